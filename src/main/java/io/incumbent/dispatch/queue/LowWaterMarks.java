@@ -38,7 +38,7 @@ class LowWaterMarks {
     /** The planner must not look the sources up, or it would sort all that they have. */
     private static final String LOWEST = """
             least(statement_timestamp() - ?::bigint * interval '1 millisecond', (
-                SELECT due_at FROM deliveries d WHERE %s AND coalesce(%s, false) AND due_at <= statement_timestamp()
+                SELECT due_at FROM deliveries d WHERE %s AND %s AND coalesce(%s, false) AND due_at <= statement_timestamp()
                  ORDER BY due_at LIMIT 1)) AS %s""";
 
     record Mark(Instant fresh, Instant retries) {}
@@ -122,8 +122,8 @@ class LowWaterMarks {
 
     private Known search(Connection connection, SourceSelection sources, Optional<Known> from, long behindMillis)
             throws SQLException {
-        var sql = "SELECT " + LOWEST.formatted(ClaimStatement.open("d.attempt = 0"), sources.sql("source"), "fresh")
-                + ", " + LOWEST.formatted(ClaimStatement.open("d.attempt > 0"), sources.sql("source"), "retries");
+        var sql = "SELECT " + LOWEST.formatted(DueRows.OPEN, "attempt = 0", sources.sql("source"), "fresh") + ", "
+                + LOWEST.formatted(DueRows.OPEN, "attempt > 0", sources.sql("source"), "retries");
         Sql.Row<Mark> read = row -> new Mark(
                 Sql.time(row, "fresh").orElseThrow(), Sql.time(row, "retries").orElseThrow());
         var fresh = List.of(behindMillis, group, from.map(it -> it.mark().fresh()));
