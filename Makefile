@@ -206,7 +206,7 @@ bench-dispatch: $(BUILT) ## The dispatcher beside a loop of plain SQL, on a dura
 	@exec $(TEST_JAVA) $(if $(ROWS),-Drows=$(ROWS)) $(if $(ROUNDS),-Drounds=$(ROUNDS)) io.incumbent.bench.DispatchBench
 
 .PHONY: bench-horizon
-bench-horizon: $(BUILT) ## A queue under an old snapshot, and one with many finished signals, beside an empty one. SIGNALS=1000000 KEPT=5000000
+bench-horizon: $(BUILT) ## A queue behind one busy key, under an old snapshot, and with many finished signals, beside an empty one. SIGNALS=1000000 KEPT=5000000
 	@exec $(TEST_JAVA) $(if $(SIGNALS),-Dsignals=$(SIGNALS)) $(if $(KEPT),-Dkept=$(KEPT)) io.incumbent.bench.HorizonBench
 
 .PHONY: bench-poison

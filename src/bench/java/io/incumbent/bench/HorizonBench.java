@@ -6,9 +6,11 @@ import static java.util.stream.Collectors.toMap;
 import io.incumbent.coordinator.ledger.LedgerFixture;
 import io.incumbent.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.dispatch.queue.ClaimedSignal;
+import io.incumbent.dispatch.queue.ManualRetry.Retryable;
 import io.incumbent.dispatch.queue.Outcome;
 import io.incumbent.dispatch.queue.QueueDatabase;
 import io.incumbent.dispatch.queue.QueueDatabase.Worker;
+import io.incumbent.dispatch.queue.Selections;
 import io.incumbent.dispatch.queue.SourceSelection;
 import io.incumbent.load.HttpConnection;
 import io.incumbent.stores.PostgresServer;
@@ -24,14 +26,15 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * A queue with a long history beside an empty one, by turns on one durable server: first while somebody holds a snapshot from before that
- * history, then without it and with more finished signals kept.
+ * A queue beside an empty one, by turns on one durable server: behind one busy ordering key, while somebody holds a snapshot from before a long
+ * history, and then without it and with more finished signals kept.
  */
 final class HorizonBench {
 
     private static final int ROUNDS = 5;
-    private static final int CLAIMED = 10_000;
+    private static final int CLAIMS = 100;
     private static final int DISPATCHED = 20_000;
+    private static final int RETRIED = 20_000;
     private static final int PIECE = 100_000;
 
     /** Each step leaves the index entries that a signal's way through the queue does. */
@@ -75,6 +78,8 @@ final class HorizonBench {
                 var many = new QueueDatabase(server)) {
             var empty = Side.of(none);
             var full = Side.of(many);
+            behindOneKey(empty, full);
+            print("%,d of one key retried".formatted(RETRIED), empty, full);
             try (var analyst = PostgresServer.connect(many.url)) {
                 analyst.createStatement().execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
                 for (int i = 0; i < held; i += PIECE) {
@@ -94,11 +99,23 @@ final class HorizonBench {
         }
     }
 
+    private static void behindOneKey(Side empty, Side full) throws Exception {
+        full.queue().fill(RETRIED);
+        full.queue()
+                .execute("UPDATE deliveries SET ordering_key = 'k', status = 'DEAD', attempt = 1, finished_at = now()");
+        full.queue().retries(full.worker()).retry(Selections.all(Retryable.DEAD), RETRIED, "bench");
+        for (int round = 0; round < ROUNDS; round++) {
+            claim(empty, 10);
+            claim(full, 10);
+        }
+        full.queue().execute("TRUNCATE signals, deliveries");
+    }
+
     private static void byTurns(Side empty, Side full) throws Exception {
         for (int round = 0; round <= ROUNDS; round++) {
             empty.queue().execute("TRUNCATE signals, deliveries");
             for (var side : List.of(empty, full)) {
-                claim(side);
+                claim(side, 100);
                 var run = DispatchBench.dispatch(side.queue(), side.worker(), DISPATCHED);
                 side.note("dispatched/s", run.rate());
                 side.note("bytes of WAL for each", run.wal());
@@ -109,15 +126,15 @@ final class HorizonBench {
         }
     }
 
-    private static void claim(Side side) throws Exception {
-        side.queue().fill(CLAIMED);
+    private static void claim(Side side, int size) throws Exception {
+        side.queue().fill(CLAIMS * size);
         var claims = side.worker().claims();
-        for (int i = 0; i < CLAIMED / 100; i++) {
+        for (int i = 0; i < CLAIMS; i++) {
             long begin = System.nanoTime();
             var signals = ((ClaimResult.Claimed)
-                            claims.claim("bench", 100, SourceSelection.ALL, Duration.ofSeconds(15)))
+                            claims.claim("bench", size, SourceSelection.ALL, Duration.ofSeconds(15)))
                     .signals();
-            side.note("claim of 100, ms", (System.nanoTime() - begin) / 1e6);
+            side.note("claim of %d, ms".formatted(size), (System.nanoTime() - begin) / 1e6);
             claims.settle(signals.stream().collect(toMap(ClaimedSignal::handle, _ -> new Outcome.Completed("done"))));
             claims.release(signals);
         }
@@ -177,6 +194,8 @@ final class HorizonBench {
             System.out.printf(
                     "  %-34s %9.1f %9.1f %6.2f %9.1f%n", what, reference, median(all), median(all) / reference, most);
         });
+        empty.figures().clear();
+        full.figures().clear();
     }
 
     private static double median(List<Double> all) {

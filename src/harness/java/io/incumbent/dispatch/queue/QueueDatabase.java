@@ -14,6 +14,7 @@ import io.incumbent.coordinator.TestConfig;
 import io.incumbent.coordinator.ledger.LedgerFixture;
 import io.incumbent.database.connection.ConnectionPool;
 import io.incumbent.database.connection.PoolConfig;
+import io.incumbent.signal.LocalWakeup;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.time.Ticker;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -132,6 +133,11 @@ public final class QueueDatabase implements AutoCloseable {
                 new ClaimMeters(meters, new DeadSignals(meters, System::nanoTime), System::nanoTime),
                 System::nanoTime);
         return new Worker(fenced, leadership, workers, claims, maintenance, meters);
+    }
+
+    public ManualRetry retries(Worker worker) {
+        return new PostgresManualRetry(
+                connections(UnaryOperator.identity()), worker.fenced().identity(), new LocalWakeup());
     }
 
     public ConnectionPool connections(UnaryOperator<AgroalDataSource> around) {

@@ -10,7 +10,6 @@ import io.incumbent.dispatch.queue.ManualRetry.Selection;
 import io.incumbent.dispatch.queue.Outcome.Dead;
 import io.incumbent.dispatch.queue.Outcome.Failed;
 import io.incumbent.dispatch.queue.QueueDatabase.Worker;
-import io.incumbent.signal.LocalWakeup;
 import io.incumbent.stores.NeedsServers;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,8 +44,7 @@ class ManualRetryTest {
     void fill() throws SQLException {
         queue = new QueueDatabase();
         worker = queue.worker("a", ALL);
-        retry = new PostgresManualRetry(
-                queue.connections(UnaryOperator.identity()), worker.fenced().identity(), new LocalWakeup());
+        retry = queue.retries(worker);
         ids = queue.fill(4);
         var claimed = claim();
         for (int i = 0; i < 3; i++) {
