@@ -37,6 +37,9 @@ final class HorizonBench {
     private static final int RETRIED = 20_000;
     private static final int PIECE = 100_000;
 
+    private static final List<String> LISTS =
+            List.of("/signals", "/signals?status=QUEUED", "/signals?status=PROCESSING", "/signals?source=quiet");
+
     /** Each step leaves the index entries that a signal's way through the queue does. */
     private static final String[] THROUGH_THE_QUEUE = {
         "UPDATE deliveries SET status = 'PROCESSING', attempt = 1, due_at = clock_timestamp() WHERE status = 'QUEUED'",
@@ -146,7 +149,8 @@ final class HorizonBench {
             for (int round = 0; round < 3; round++) {
                 empty.queue().execute("TRUNCATE signals, deliveries");
                 for (var side : List.of(empty, full)) {
-                    side.queue().execute("UPDATE leadership SET expires_at = now()");
+                    side.queue().fill(100);
+                    side.queue().execute("VACUUM ANALYZE", "CHECKPOINT", "UPDATE leadership SET expires_at = now()");
                     var environment = Map.of(
                             "INCUMBENT_DATABASE_URL",
                             side.queue().url,
@@ -172,18 +176,21 @@ final class HorizonBench {
     }
 
     private static void load(Side side, BenchInstance instance) throws Exception {
+        try (var http = new HttpConnection(instance.port())) {
+            for (var list : LISTS) {
+                for (int i = 0; i < 100; i++) {
+                    long begin = System.nanoTime();
+                    if (!http.get(list).contains("\"signals\"")) {
+                        throw new IllegalStateException("no list in the answer to GET " + list);
+                    }
+                    side.note(list + ", ms", (System.nanoTime() - begin) / 1e6);
+                }
+            }
+        }
         var load = new SignalLoad(instance.port(), Optional.empty());
         load.run(32, 3);
         side.note("stored/s", load.run(32, 4).perSecond());
-        try (var http = new HttpConnection(instance.port())) {
-            for (int i = 0; i < 100; i++) {
-                long begin = System.nanoTime();
-                if (!http.get("/signals").contains("receivedAt")) {
-                    throw new IllegalStateException("GET /signals names no signal");
-                }
-                side.note("GET /signals, ms", (System.nanoTime() - begin) / 1e6);
-            }
-        }
+        side.queue().execute(THROUGH_THE_QUEUE);
     }
 
     private static void print(String title, Side empty, Side full) {

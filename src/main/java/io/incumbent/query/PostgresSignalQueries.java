@@ -43,6 +43,10 @@ record PostgresSignalQueries(QueryRunner runner) implements SignalQueries {
              WHERE d.group_name = ? AND s.group_name = ?
             """;
 
+    /** A literal and a condition that always holds, by which the planner can use the partial indexes and leave the finished unread. */
+    private static final String OF_STATUS =
+            " AND d.status = '%s' AND (NOT d.held AND d.attempt = 0 OR NOT d.held AND d.attempt > 0 OR d.held AND d.ordering_key IS NOT NULL)";
+
     /** The index of keys begins with the source, so each source is looked up there: few send to one group. */
     private static final String OF_KEY = """
                AND d.signal = ANY (ARRAY(
@@ -104,10 +108,7 @@ record PostgresSignalQueries(QueryRunner runner) implements SignalQueries {
     public List<Entry> newest(Filter filter, int limit) {
         var sql = new StringBuilder(SOME);
         var parameters = new ArrayList<Object>(List.of(runner.group(), runner.group()));
-        // a literal, so that the planner can use the partial index for it
-        filter.status()
-                .ifPresent(status ->
-                        sql.append("   AND d.status = '").append(status.name()).append("'\n"));
+        filter.status().ifPresent(status -> sql.append(OF_STATUS.formatted(status.name())));
         filter.source().ifPresent(source -> {
             sql.append("   AND s.source = ?\n");
             parameters.add(source);

@@ -1,8 +1,12 @@
 package io.incumbent.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.incumbent.config.InstanceIdentity;
 import io.incumbent.coordinator.LedgerProfile;
+import io.incumbent.database.connection.ConnectionPool;
+import io.incumbent.database.connection.Sql;
 import io.incumbent.database.schema.DatabaseSetup;
 import io.incumbent.dispatch.queue.ManualRetry;
 import io.incumbent.dispatch.queue.ManualRetry.RetryResult;
@@ -53,6 +57,15 @@ class SignalQueriesTest {
 
     @Inject
     DatabaseSetup database;
+
+    @Inject
+    ConnectionPool pool;
+
+    @Inject
+    InstanceIdentity identity;
+
+    @Inject
+    QueryConfig config;
 
     private String url;
 
@@ -300,15 +313,35 @@ class SignalQueriesTest {
     }
 
     @Test
-    void theFewInTroubleAreFoundByAnIndexAmongMany() throws SQLException {
+    void theFewOfAStatusOrOfAQuietSourceAreFoundWithoutReadingTheFinished() throws SQLException {
+        List.of("QUEUED", "PROCESSING", "FAILED", "DEAD").forEach(status -> insert("quiet", status, 1));
         PostgresServer.execute(url, """
+                WITH stored AS (
+                    INSERT INTO signals (id, group_name, source, key, body_digest, body, received_by)
+                    SELECT uuidv7(), 'orders', 'shop', n, '', '', 'test' FROM generate_series(1, 20000) n RETURNING id)
                 INSERT INTO deliveries (signal, group_name, source, status, finished_at)
-                SELECT uuidv7(), 'orders', 'shop', 'COMPLETED', clock_timestamp() FROM generate_series(1, 20000)
-                """, "ANALYZE deliveries");
-        for (var status : List.of("DEAD", "FAILED")) {
-            assertThat(plan("SELECT * FROM deliveries WHERE group_name = 'orders' AND status = '" + status
-                            + "' ORDER BY signal DESC LIMIT 51"))
-                    .contains("deliveries_in_trouble");
+                SELECT id, 'orders', 'shop', 'COMPLETED', clock_timestamp() FROM stored
+                """, "ANALYZE signals, deliveries");
+        try (var session = PostgresServer.connect(url)) {
+            session.setAutoCommit(false);
+            var queries = new PostgresSignalQueries(new QueryRunner(pool, identity, config, 1) {
+                @Override
+                <T> List<T> ask(String sql, Sql.Row<T> row, Object... parameters) {
+                    return assertDoesNotThrow(() -> Sql.rows(session, sql, row, parameters));
+                }
+            });
+            for (int i = 0; i < 15; i++) { // after so many the server may keep one plan for all sources
+                queries.newest(of(null, "shop", null), 5);
+            }
+
+            for (var status : List.of("QUEUED", "PROCESSING", "FAILED", "DEAD")) {
+                assertThat(queries.newest(of(status, null, null), 50)).hasSize(1);
+            }
+            assertThat(queries.newest(of(null, "quiet", null), 50)).hasSize(4);
+
+            var read =
+                    "SELECT sum(pg_stat_get_xact_tuples_returned(oid)) FROM pg_class WHERE relname ~ '^(signals|deliveries)'";
+            assertThat(Sql.<Long>one(session, read, row -> row.getLong(1))).isLessThan(1_000);
         }
     }
 
@@ -326,25 +359,16 @@ class SignalQueriesTest {
         }
     }
 
-    private String plan(String query) throws SQLException {
-        try (var connection = PostgresServer.connect(url);
-                var rows = connection.createStatement().executeQuery("EXPLAIN " + query)) {
-            var plan = new StringBuilder();
-            while (rows.next()) {
-                plan.append(rows.getString(1)).append('\n');
-            }
-            return plan.toString();
-        }
+    private List<SignalQueries.Entry> newest(@Nullable String status, @Nullable String source, @Nullable UUID before) {
+        return signals.newest(of(status, source, before), 1000);
     }
 
-    private List<SignalQueries.Entry> newest(@Nullable String status, @Nullable String source, @Nullable UUID before) {
-        return signals.newest(
-                new Filter(
-                        Optional.ofNullable(status).map(DeliveryStatus::valueOf),
-                        Optional.ofNullable(source),
-                        Optional.empty(),
-                        Optional.ofNullable(before)),
-                1000);
+    private static Filter of(@Nullable String status, @Nullable String source, @Nullable UUID before) {
+        return new Filter(
+                Optional.ofNullable(status).map(DeliveryStatus::valueOf),
+                Optional.ofNullable(source),
+                Optional.empty(),
+                Optional.ofNullable(before));
     }
 
     private static Filter filter(Optional<String> key, Optional<UUID> before) {
