@@ -143,54 +143,72 @@ final class HorizonBench {
         }
     }
 
+    /** Both instances run at the same time and are asked by turns, so that a slow moment of the machine hits both. */
     private static void overHttp(PostgresServer server, Side empty, Side full) throws Exception {
+        empty.queue().execute("TRUNCATE signals, deliveries");
+        for (var side : List.of(empty, full)) {
+            side.queue().fill(100);
+            side.queue().execute("VACUUM ANALYZE", "CHECKPOINT", "UPDATE leadership SET expires_at = now()");
+        }
         try (var redis = RedisServer.start();
+                var otherRedis = RedisServer.start();
                 var processes = ProcessGroup.named("incumbent-bench").open()) {
-            for (int round = 0; round < 3; round++) {
-                empty.queue().execute("TRUNCATE signals, deliveries");
-                for (var side : List.of(empty, full)) {
-                    side.queue().fill(100);
-                    side.queue().execute("VACUUM ANALYZE", "CHECKPOINT", "UPDATE leadership SET expires_at = now()");
-                    var environment = Map.of(
-                            "INCUMBENT_DATABASE_URL",
-                            side.queue().url,
-                            "INCUMBENT_DATABASE_USERNAME",
-                            server.user(),
-                            "INCUMBENT_REDIS_HOSTS",
-                            redis.url(),
-                            "INCUMBENT_ELECTION_GROUP",
-                            LedgerFixture.GROUP,
-                            "INCUMBENT_SIGNALS_AUTHENTICATION",
-                            "none",
-                            "INCUMBENT_DISPATCH_AUTHENTICATION",
-                            "none");
-                    var program = BenchInstance.onJvm(System.getProperty("incumbent.jar"), "-XX:TieredStopAtLevel=1");
-                    long begin = System.nanoTime();
-                    try (var instance = BenchInstance.start(processes, environment, program)) {
-                        side.note("from the start to leading, ms", (System.nanoTime() - begin) / 1e6);
-                        load(side, instance);
-                    }
+            for (int round = 0; round < ROUNDS; round++) {
+                start(processes, server, redis, empty).close();
+                start(processes, server, otherRedis, full).close();
+            }
+            try (var one = start(processes, server, redis, empty);
+                    var other = start(processes, server, otherRedis, full)) {
+                for (int i = 0; i < 500; i++) {
+                    list(empty, one);
+                    list(full, other);
+                }
+                for (int round = 0; round < 2 * ROUNDS; round++) {
+                    store(empty, one);
+                    store(full, other);
                 }
             }
         }
     }
 
-    private static void load(Side side, BenchInstance instance) throws Exception {
+    private static BenchInstance start(ProcessGroup processes, PostgresServer server, RedisServer redis, Side side)
+            throws Exception {
+        var environment = Map.of(
+                "INCUMBENT_DATABASE_URL",
+                side.queue().url,
+                "INCUMBENT_DATABASE_USERNAME",
+                server.user(),
+                "INCUMBENT_REDIS_HOSTS",
+                redis.url(),
+                "INCUMBENT_ELECTION_GROUP",
+                LedgerFixture.GROUP,
+                "INCUMBENT_SIGNALS_AUTHENTICATION",
+                "none",
+                "INCUMBENT_DISPATCH_AUTHENTICATION",
+                "none");
+        var program = BenchInstance.onJvm(System.getProperty("incumbent.jar"), "-XX:TieredStopAtLevel=1");
+        long begin = System.nanoTime();
+        var instance = BenchInstance.start(processes, environment, program);
+        side.note("from the start to leading, ms", (System.nanoTime() - begin) / 1e6);
+        return instance;
+    }
+
+    private static void list(Side side, BenchInstance instance) throws Exception {
         try (var http = new HttpConnection(instance.port())) {
             for (var list : LISTS) {
-                for (int i = 0; i < 100; i++) {
-                    long begin = System.nanoTime();
-                    if (!http.get(list).contains("\"signals\"")) {
-                        throw new IllegalStateException("no list in the answer to GET " + list);
-                    }
-                    side.note(list + ", ms", (System.nanoTime() - begin) / 1e6);
+                long begin = System.nanoTime();
+                if (!http.get(list).contains("\"signals\"")) {
+                    throw new IllegalStateException("no list in the answer to GET " + list);
                 }
+                side.note(list + ", ms", (System.nanoTime() - begin) / 1e6);
             }
         }
-        var load = new SignalLoad(instance.port(), Optional.empty());
-        load.run(32, 3);
-        side.note("stored/s", load.run(32, 4).perSecond());
-        side.queue().execute(THROUGH_THE_QUEUE);
+    }
+
+    private static void store(Side side, BenchInstance instance) throws Exception {
+        side.note(
+                "stored/s",
+                new SignalLoad(instance.port(), Optional.empty()).run(32, 2).perSecond());
     }
 
     private static void print(String title, Side empty, Side full) {
