@@ -32,7 +32,7 @@ import java.util.logging.Logger;
 final class HorizonBench {
 
     private static final int ROUNDS = 5;
-    private static final int CLAIMS = 100;
+    private static final int CLAIMED = 10_000;
     private static final int DISPATCHED = 20_000;
     private static final int RETRIED = 20_000;
     private static final int PIECE = 100_000;
@@ -107,18 +107,15 @@ final class HorizonBench {
         full.queue()
                 .execute("UPDATE deliveries SET ordering_key = 'k', status = 'DEAD', attempt = 1, finished_at = now()");
         full.queue().retries(full.worker()).retry(Selections.all(Retryable.DEAD), RETRIED, "bench");
-        for (int round = 0; round < ROUNDS; round++) {
-            claim(empty, 10);
-            claim(full, 10);
-        }
+        claim(List.of(empty, full), 10);
         full.queue().execute("TRUNCATE signals, deliveries");
     }
 
     private static void byTurns(Side empty, Side full) throws Exception {
         for (int round = 0; round <= ROUNDS; round++) {
             empty.queue().execute("TRUNCATE signals, deliveries");
+            claim(List.of(empty, full), 100);
             for (var side : List.of(empty, full)) {
-                claim(side, 100);
                 var run = DispatchBench.dispatch(side.queue(), side.worker(), DISPATCHED);
                 side.note("dispatched/s", run.rate());
                 side.note("bytes of WAL for each", run.wal());
@@ -129,17 +126,19 @@ final class HorizonBench {
         }
     }
 
-    private static void claim(Side side, int size) throws Exception {
-        side.queue().fill(CLAIMS * size);
-        var claims = side.worker().claims();
-        for (int i = 0; i < CLAIMS; i++) {
-            long begin = System.nanoTime();
-            var signals = ((ClaimResult.Claimed)
-                            claims.claim("bench", size, SourceSelection.ALL, Duration.ofSeconds(15)))
-                    .signals();
-            side.note("claim of %d, ms".formatted(size), (System.nanoTime() - begin) / 1e6);
-            claims.settle(signals.stream().collect(toMap(ClaimedSignal::handle, _ -> new Outcome.Completed("done"))));
-            claims.release(signals);
+    private static void claim(List<Side> sides, int size) throws Exception {
+        sides.forEach(it -> it.queue().fill(CLAIMED));
+        for (int i = 0; i < CLAIMED / size; i++) {
+            for (var side : sides) {
+                var claims = side.worker().claims();
+                long begin = System.nanoTime();
+                var result = claims.claim("bench", size, SourceSelection.ALL, Duration.ofSeconds(15));
+                side.note("claim of " + size + ", ms", (System.nanoTime() - begin) / 1e6);
+                var signals = ((ClaimResult.Claimed) result).signals();
+                claims.settle(
+                        signals.stream().collect(toMap(ClaimedSignal::handle, _ -> new Outcome.Completed("done"))));
+                claims.release(signals);
+            }
         }
     }
 
