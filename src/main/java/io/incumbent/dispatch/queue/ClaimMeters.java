@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import jakarta.inject.Singleton;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
 @Singleton
 class ClaimMeters {
 
-    private static final String LATE = "late";
+    private static final int REMEMBERED = 10_000;
 
     private final MeterRegistry registry;
     private final Counter claimed;
@@ -27,20 +26,10 @@ class ClaimMeters {
     private final Counter retries;
     private final Timer latency;
     private final Ticker ticker;
-    private final Map<ClaimHandle, Long> storedAt = Collections.synchronizedMap(new StoredTimes());
     private final DeadSignals deadSignals;
 
     /** When the signals of the newest claims were stored. Claims that end without an outcome here are forgotten in time. */
-    private static final class StoredTimes extends LinkedHashMap<ClaimHandle, Long> {
-
-        private static final long serialVersionUID = 1;
-        private static final int MOST = 10_000;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ClaimHandle, Long> eldest) {
-            return size() > MOST;
-        }
-    }
+    private final LinkedHashMap<ClaimHandle, Long> storedAt = new LinkedHashMap<>();
 
     ClaimMeters(MeterRegistry registry, DeadSignals deadSignals, Ticker ticker) {
         this.registry = registry;
@@ -53,7 +42,7 @@ class ClaimMeters {
         claimed = registry.counter("incumbent.dispatch.claimed");
         takenOver = registry.counter("incumbent.dispatch.taken.over");
         lag = registry.timer("incumbent.dispatch.lag");
-        Stream.of("completed", "failed", "dead", "given_back", LATE).forEach(this::settled);
+        Stream.of("completed", "failed", "dead", "given_back", "late").forEach(this::settled);
     }
 
     private Counter settled(String outcome) {
@@ -69,11 +58,14 @@ class ClaimMeters {
         }
     }
 
-    private void claimed(ClaimedSignal signal) {
+    private synchronized void claimed(ClaimedSignal signal) {
         if (!signal.fresh()) {
             retries.increment();
         }
         storedAt.put(signal.handle(), ticker.nanos() - signal.age().toNanos());
+        if (storedAt.size() > REMEMBERED) {
+            storedAt.pollFirstEntry();
+        }
     }
 
     void settled(Map<ClaimHandle, Outcome> outcomes, Set<ClaimHandle> held) {
@@ -85,12 +77,12 @@ class ClaimMeters {
                     deadSignals.add(handle.signal(), given);
                 }
             } else {
-                settled(LATE).increment();
+                settled("late").increment();
             }
         });
     }
 
-    private void ended(ClaimHandle handle, Outcome outcome) {
+    private synchronized void ended(ClaimHandle handle, Outcome outcome) {
         var stored = storedAt.remove(handle);
         if (stored != null && outcome instanceof Outcome.Completed) {
             latency.record(Math.max(0, ticker.nanos() - stored), TimeUnit.NANOSECONDS);

@@ -131,14 +131,8 @@ final class OutcomeStatement {
         var others = handles.filter(handle -> !(outcomes.get(handle) instanceof Outcome.Completed));
         if (!others.list().isEmpty()) {
             var number = term.map(Term::number);
-            held.addAll(Sql.rows(
-                    connection,
-                    SETTLE,
-                    noting(others, ended, due),
-                    number,
-                    others.columns(),
-                    values(others, outcomes),
-                    group));
+            var row = noting(others, ended, due);
+            held.addAll(Sql.rows(connection, SETTLE, row, number, others.columns(), values(others, outcomes), group));
         }
         if (!ended.isEmpty()) {
             var keys = List.copyOf(ended);

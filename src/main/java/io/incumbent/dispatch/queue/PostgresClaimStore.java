@@ -129,9 +129,7 @@ record PostgresClaimStore(
         for (int attempt = 1; ; attempt++) {
             try {
                 return switch (config.workers()) {
-                    case ALL ->
-                        Optional.of(
-                                connections.withConnection(connection -> statement.run(connection, Optional.empty())));
+                    case ALL -> Optional.of(connections.withConnection(it -> statement.run(it, Optional.empty())));
                     case LEADER -> fenced(statement);
                 };
             } catch (SQLException e) {
@@ -176,11 +174,8 @@ record PostgresClaimStore(
     public Settlement settle(Map<ClaimHandle, Outcome> outcomes) throws SQLException {
         var unfenced = new HashMap<ClaimHandle, Outcome>();
         var fenced = new HashMap<ClaimHandle, Outcome>();
-        outcomes.forEach((handle, outcome) -> (config.workers() == DispatchConfig.Workers.ALL
-                                || outcome instanceof Outcome.Completed
-                        ? unfenced
-                        : fenced)
-                .put(handle, outcome));
+        boolean all = config.workers() == DispatchConfig.Workers.ALL;
+        outcomes.forEach((claim, it) -> (all || it instanceof Outcome.Completed ? unfenced : fenced).put(claim, it));
         var due = new ArrayList<Instant>();
         var held = new HashSet<>(settleUnfenced(unfenced, due::add));
         var settled = fenced.isEmpty()
