@@ -11,9 +11,13 @@ import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
+import org.postgresql.PGConnection;
 
 /**
  * The pool of connections for traffic. It lends a connection for one piece of work only. A transaction that the work
@@ -36,6 +40,10 @@ public class ConnectionPool {
     /** For so long after its use a connection needs no check. */
     private static final Duration JUST_USED = Duration.ofMillis(100);
 
+    /** A plan that was made for a few rows reads whole tables, however they grow: so none lasts for more than this much work. */
+    private static final Duration PLANS_LAST = Duration.ofSeconds(1);
+
+    private final Map<PGConnection, Long> workedNanos = Collections.synchronizedMap(new WeakHashMap<>());
     private final AgroalDataSource pool;
     private final Duration longest;
     private final int size;
@@ -87,6 +95,7 @@ public class ConnectionPool {
      */
     public <T> T withConnection(Duration longestWait, Work<T> work) throws SQLException {
         var connection = borrow(longestWait.compareTo(longest) < 0 ? longestWait : longest);
+        long begin = System.nanoTime();
         boolean broken = false;
         try {
             return work.on(connection);
@@ -95,7 +104,7 @@ public class ConnectionPool {
             broken = cause instanceof SQLException failure && SqlStates.connectionLost(failure);
             throw e;
         } finally {
-            giveBack(connection, broken);
+            giveBack(connection, broken, System.nanoTime() - begin);
             if (broken) {
                 validateIdle();
             }
@@ -140,9 +149,9 @@ public class ConnectionPool {
     }
 
     /** A failure here does not change the outcome of the work. */
-    private void giveBack(Connection connection, boolean broken) {
+    private void giveBack(Connection connection, boolean broken, long nanos) {
         try (connection) {
-            if (broken || !rolledBack(connection)) {
+            if (broken || !reset(connection, nanos)) {
                 PoolSession.close(connection);
             } else {
                 returnedAt = System.nanoTime();
@@ -154,16 +163,22 @@ public class ConnectionPool {
         }
     }
 
-    /** Asks the server only if a transaction is open. */
-    private static boolean rolledBack(Connection connection) {
+    /** Asks the server only if a transaction is open, or if its plans are to go. Behind a pooler none are kept. */
+    private boolean reset(Connection connection, long nanos) {
         try {
             // else a transaction that a statement began could not be rolled back; commits nothing
             connection.setAutoCommit(false);
             connection.rollback();
             connection.setAutoCommit(true);
+            var session = connection.unwrap(PGConnection.class);
+            if (session.getPrepareThreshold() != 0
+                    && workedNanos.merge(session, nanos, Long::sum) > PLANS_LAST.toNanos()) {
+                workedNanos.remove(session);
+                Sql.execute(connection, "DISCARD PLANS");
+            }
             return true;
         } catch (SQLException e) {
-            LOG.debugf(e, "connection closed, since it could not be rolled back");
+            LOG.debugf(e, "connection closed, since it could not be reset");
             return false;
         }
     }

@@ -1,19 +1,28 @@
 package io.incumbent.dispatch.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.incumbent.coordinator.TestConfig;
+import io.incumbent.coordinator.ledger.LedgerFixture;
+import io.incumbent.database.connection.Sql;
 import io.incumbent.stores.NeedsServers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With the statistics of a full queue of which nothing is claimed, and of another group. */
+/** With statistics that mislead: of a full queue of which nothing is claimed, of another group, and of a nearly empty queue. */
 @NeedsServers
 class StatementPlansTest {
 
@@ -47,6 +56,45 @@ class StatementPlansTest {
         assertThat(statements).allSatisfy(statement -> assertThat(plan(statement))
                 .anyMatch(line -> line.contains("signal = "))
                 .noneMatch(line -> QUADRATIC.matcher(line).find()));
+    }
+
+    @Test
+    void aPlanForAFewSignalsDoesNotOutlastABurst() throws SQLException {
+        try (var few = new QueueDatabase()) {
+            few.fill(5);
+            few.execute(
+                    "ALTER TABLE signals SET (autovacuum_enabled = off)",
+                    "ALTER TABLE deliveries SET (autovacuum_enabled = off)",
+                    "ANALYZE");
+            var pool = few.connections(UnaryOperator.identity());
+            for (int i = 0; i < 15; i++) { // after so many the server keeps its plan
+                assertThat(pool.withConnection(StatementPlansTest::tableScansOfAClaim))
+                        .isPositive();
+            }
+
+            few.fill(20_000);
+
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> pool.withConnection(StatementPlansTest::tableScansOfAClaim) == 0);
+        }
+    }
+
+    /** The pool rolls the claim back. */
+    private static Long tableScansOfAClaim(Connection connection) throws SQLException {
+        var scans = "SELECT pg_stat_get_xact_numscans('signals'::regclass)";
+        connection.setAutoCommit(false);
+        long before = Sql.one(connection, scans, row -> row.getLong(1));
+        new ClaimStatement(TestConfig.of(DispatchConfig.class, Map.of()))
+                .of(
+                        LedgerFixture.GROUP,
+                        "a",
+                        ClaimRequest.of(100),
+                        Optional.empty(),
+                        Duration.ofMinutes(1),
+                        1 << 20,
+                        false)
+                .run(connection, Optional.empty());
+        return Sql.<Long>one(connection, scans, row -> row.getLong(1)) - before;
     }
 
     /** With literals for the parameters, since the planner looks at their values, too. */
