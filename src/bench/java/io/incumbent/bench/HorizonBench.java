@@ -111,9 +111,10 @@ final class HorizonBench {
         full.queue().execute("TRUNCATE signals, deliveries");
     }
 
+    /** Both keep what goes through them meanwhile: dead index entries cost until the next vacuum, however many signals are kept. */
     private static void byTurns(Side empty, Side full) throws Exception {
+        empty.queue().execute("TRUNCATE signals, deliveries");
         for (int round = 0; round <= ROUNDS; round++) {
-            empty.queue().execute("TRUNCATE signals, deliveries");
             claim(List.of(empty, full), 100);
             for (var side : List.of(empty, full)) {
                 var run = DispatchBench.dispatch(side.queue(), side.worker(), DISPATCHED);
