@@ -12,7 +12,7 @@ NATIVE_BINARY := target/incumbent-$(VERSION)-runner
 # Dockerfile.multistage is the one list of the application's build inputs. Directories are prerequisites too, so that
 # deleting a file triggers a rebuild.
 APPLICATION_INPUTS := $(shell sed -n 's|^COPY \([^-][^ ]*\) /build/.*|\1|p' src/main/docker/Dockerfile.multistage)
-SOURCES := $(shell find $(APPLICATION_INPUTS) src -path src/main/web -prune -o -print)
+SOURCES := $(shell find $(APPLICATION_INPUTS) src clients/java/client/src/main -path src/main/web -prune -o -print)
 
 BENCHMARKS := $(shell sed -n 's|^\([a-z]*\)  *[A-Za-z]*Bench .*|\1|p' scripts/bench)
 BENCH_VARIABLES := BINARY CHANGES ENTRY FAULTS GROUPS IDLE_AFTER KEPT LOADS OTHER_BINARY OTHER_JAR POLICY ROUNDS \
@@ -34,8 +34,10 @@ demo-check:
 	@exec scripts/check-demo
 stores: $(BUILT) ## Run PostgreSQL and Redis on their default ports until you press Ctrl-C
 	@exec scripts/run-class io.incumbent.demo.Stores
+# dash would drop the variables that have a dot in their names.
+run: private SHELL := $(shell command -v bash || echo /bin/sh)
 run: $(BUILT) ## Run one instance, configured by INCUMBENT_* variables. PROGRAM='python3 bot.py' runs on the leader
-	@exec scripts/run $(if $(PROGRAM),run -- $(PROGRAM))
+	@exec $(SHELL) scripts/run $(if $(PROGRAM),run -- $(PROGRAM))
 
 ##### Packaging
 native: ## Build the native binary with GraalVM 25, Mandrel 25 or a container engine
@@ -64,6 +66,8 @@ test-smoke: $(BUILT) ## Run the smoke test on archives, binaries and images. ART
 	@scripts/test smoke
 test-programs: $(BUILT) ## Test with poolers, HAProxy, nginx, Prometheus and the examples; skips what is not installed
 	@scripts/test programs
+test-clients: ## Build and test the Java client, its Quarkus and Spring Boot modules, and the Quarkus example
+	@scripts/test clients
 test-browser: $(BUILT) ## Test the web UI in Chromium. CHROMIUM=path SHOTS=directory
 	@scripts/test browser
 test-upgrades: $(BUILT) ## Test upgrades from and rollbacks to earlier releases
@@ -87,7 +91,7 @@ stress-pools: $(BUILT) ## Run 200 threads against small pools while connections 
 	@scripts/test stress-pools $(SECONDS)
 chaos-signals: $(BUILT) ## Verify that faults lose no signal. SIGNALS=10000 LEASE_STORE=redis|postgresql|switch
 	@scripts/test chaos-signals
-chaos-run: $(BUILT) ## Verify that a supervised program never runs twice at once. ROUNDS=1000 SEED=1
+chaos-run: $(BUILT) ## Verify that a program or cron job never runs twice. MODE=daemon|cron ROUNDS=1000 SEED=1
 	@scripts/test chaos-run
 chaos-kube: require-cluster $(BUILT) ## Verify that no webhook is lost during failovers on Kubernetes. EVENTS=10000
 	@scripts/test chaos-kube
@@ -98,7 +102,7 @@ $(BENCHMARKS:%=bench-%): bench-%: $(BUILT)
 
 ##### Maintenance
 format: ## Format the Java sources
-	@. scripts/common.sh && maven -ntp spotless:apply
+	@. scripts/common.sh && maven -ntp spotless:apply && maven -ntp -f clients/java/pom.xml spotless:apply
 lint: ## Lint the shell scripts, the workflows, the web UI, and the Python and Go examples
 	@scripts/lint
 web: ## Rebuild the web UI from src/main/web. The result is committed, so that other builds need no Node.js
@@ -110,7 +114,7 @@ chart-docs: $(BUILT) ## Regenerate the chart's schema, its provider list, and it
 cli-docs: $(BUILT) ## Regenerate docs/cli.md from the help text of the commands
 	@exec scripts/run-class io.incumbent.cli.CliReference
 clean: ## Remove all build output
-	@rm -rf target
+	@rm -rf target clients/java/target clients/java/*/target examples/quarkus/target
 
 ##### Files
 $(NATIVE_BINARY): $(shell find $(APPLICATION_INPUTS))

@@ -22,6 +22,7 @@
     <!-- A fixed timestamp for all jar entries, including those that Quarkus writes, makes builds reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <quarkus.version>3.33.2</quarkus.version>
+    <postgresql.version>42.7.15</postgresql.version>
 
     <compiler-plugin.version>3.14.0</compiler-plugin.version>
     <surefire.version>3.5.4</surefire.version>
@@ -83,6 +84,12 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <!-- Quarkus selects an older driver. Before 42.7.12, it does not enforce channel binding (CVE-2026-54291). -->
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-bom</artifactId>
@@ -295,6 +302,8 @@
                     <file>src/main/resources/META-INF/services/io.smallrye.config.ConfigSourceFactory</file>
                     <file>src/main/resources/META-INF/services/io.smallrye.config.ConfigSourceInterceptor</file>
                     <file>src/main/resources/META-INF/services/io.smallrye.config.ConfigSourceInterceptorFactory</file>
+                    <file>src/main/resources/META-INF/services/io.smallrye.config.SmallRyeConfigBuilderCustomizer</file>
+                    <file>src/main/resources/META-INF/services/org.eclipse.microprofile.config.spi.Converter</file>
                     <file>src/main/resources/application.properties</file>
                     <file>src/main/resources/config-keys.properties</file>
                     <file>src/main/resources/db/migration/V1__leadership.sql</file>
@@ -307,7 +316,10 @@
                     <file>src/main/resources/db/migration/V8__compatibility.sql</file>
                     <file>src/main/resources/db/migration/V9__fence_requires_primary.sql</file>
                     <file>src/main/resources/db/migration/V10__lease.sql</file>
+                    <file>src/main/resources/db/migration/V11__priority.sql</file>
+                    <file>src/main/resources/db/migration/V12__runs.sql</file>
                     <file>src/main/resources/senders.properties</file>
+                    <file>src/main/resources/sql</file>
                     <file>src/main/version/incumbent-version</file>
                   </files>
                 </requireFilesExist>
@@ -376,6 +388,8 @@
                 <source>src/harness/java</source>
                 <source>src/demo/java</source>
                 <source>src/bench/java</source>
+                <!-- Tests and benchmarks use the Java client, which has its own build in clients/java. -->
+                <source>clients/java/client/src/main/java</source>
               </sources>
             </configuration>
           </execution>

@@ -37,9 +37,10 @@ public class Scheduler {
         try (var connection = DriverManager.getConnection(jdbcUrl);
                 var fence = connection.prepareStatement("SELECT incumbent.incumbent_fence('default', ?)")) {
             connection.setAutoCommit(false);
+            job.run(connection);
+            // Call the fence last. It protects the earlier writes too, and allows only 2 seconds until the commit.
             fence.setLong(1, term);
             fence.execute();
-            job.run(connection);
             connection.commit();
             System.out.println("job completed (term " + term + ")");
         } catch (Exception e) { // An uncaught exception would cancel all future runs.

@@ -27,8 +27,9 @@ async function fenced({ group, term }, work) {
   const connection = await pool.connect()
   try {
     await connection.query('BEGIN')
-    await connection.query('SELECT incumbent.incumbent_fence($1, $2)', [group, term])
     const result = await work(connection)
+    // Call the fence last. It protects the earlier writes too, and allows only 2 seconds until the commit.
+    await connection.query('SELECT incumbent.incumbent_fence($1, $2)', [group, term])
     await connection.query('COMMIT')
     connection.release()
     return result

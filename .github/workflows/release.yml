@@ -38,7 +38,7 @@ jobs:
         run: |
           pin() {
             name=$(sed -n "s|^ARG $2=||p" "src/main/docker/$3")
-            digest=$(docker buildx imagetools inspect "$name" --format '{{.Manifest.Digest}}')
+            digest=$(scripts/image-digest "$name")
             echo "$1=${name%:*}@$digest" | tee -a "$GITHUB_OUTPUT"
           }
           pin jvm JVM_IMAGE Dockerfile.jvm
@@ -135,28 +135,29 @@ jobs:
           pattern: release-*
           merge-multiple: true
       - name: Create the multi-architecture manifests
-        id: images
         run: |
           echo "$GH_TOKEN" | docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin
           for kind in "" -jvm; do
             docker buildx imagetools create -t "$IMAGE:$VERSION$kind" \
               "$IMAGE:$VERSION$kind-amd64" "$IMAGE:$VERSION$kind-arm64"
-            digest=$(docker buildx imagetools inspect "$IMAGE:$VERSION$kind" --format '{{.Manifest.Digest}}')
-            echo "digest$kind=$digest" >>"$GITHUB_OUTPUT"
+            digest=$(scripts/image-digest "$IMAGE:$VERSION$kind")
             echo "$IMAGE:$VERSION$kind@$digest" >>release/images.txt
           done
-      # Pinning the digest makes the chart install exactly the image from this release.
-      - name: Publish the chart, pinned to the image digest
+      # The chart selects one of these digests by image.runtime, so it installs exactly an image from this release.
+      - name: Publish the chart, pinned to the image digests
         run: |
-          sed -i -e "0,/^  repository: .*/s||  repository: $IMAGE|" \
-            -e "0,/^  digest: .*/s||  digest: \"$DIGEST\"|" helm/incumbent/values.yaml
-          grep -q "^  digest: \"$DIGEST\"" helm/incumbent/values.yaml
+          pin() {
+            image=$(grep -F "$IMAGE:$2@" release/images.txt)
+            sed -i "/^annotations:/a\  incumbent.io/$1-digest: ${image#*@}" helm/incumbent/Chart.yaml
+            grep "^  incumbent.io/$1-digest: " helm/incumbent/Chart.yaml
+          }
+          pin jvm "$VERSION-jvm"
+          pin native "$VERSION"
+          sed -i "0,/^  repository: .*/s||  repository: $IMAGE|" helm/incumbent/values.yaml
           helm lint helm/incumbent
           helm package helm/incumbent --version "$VERSION" --app-version "$VERSION" --destination release
           echo "$GH_TOKEN" | helm registry login ghcr.io -u "$GITHUB_ACTOR" --password-stdin
           helm push "release/incumbent-$VERSION.tgz" "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
-        env:
-          DIGEST: ${{ steps.images.outputs.digest-jvm }}
       - name: Sign the artifacts and create the release
         run: |
           xargs cosign sign --yes "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts/incumbent:$VERSION" <release/images.txt

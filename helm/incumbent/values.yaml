@@ -6,7 +6,8 @@ replicas: 3
 image:
   # Image name, including the registry if there is one. No image is published yet, so build and load your own.
   repository: incumbent
-  # Image tag. Defaults to the chart's appVersion.
+  # Image tag. If both the tag and the digest are empty, a published chart uses the digest of its release's image for
+  # `runtime`, and a chart from the source tree uses its appVersion as the tag.
   tag: ""
   # Image digest (`sha256:...`). Use it instead of a tag to run exactly the image that you tested.
   digest: ""
@@ -34,7 +35,8 @@ incumbent:
   routing: readiness
   election:
     # Name of the election group. Defaults to `<namespace>.<release>`, so that two releases that use the same stores
-    # hold separate elections.
+    # hold separate elections. To prefer one zone, install one release per zone in the same group, and set
+    # `incumbent.instance.priority` and optionally `incumbent.election.failback-delay`.
     group: ""
     # Maximum time to wait for fenced transactions when the leader steps down. Counts toward the termination grace
     # period.
@@ -171,9 +173,10 @@ migrate:
   secretKeys:
     # Secret key that holds the PostgreSQL URL. If empty, the URL from `stores` is used.
     databaseUrl: ""
-    # Secret key that holds the username.
+    # Secret key that holds the username. Set it to an empty string if the Job's own URL contains the login.
     databaseUsername: owner-username
-    # Secret key that holds the password.
+    # Secret key that holds the password. Set it to an empty string if the Job's own URL contains the login, or if the
+    # user needs no password.
     databasePassword: owner-password
   # PostgreSQL URL for the Job, for example to bypass a connection pooler. Defaults to the URL from `stores`.
   databaseUrl: ""

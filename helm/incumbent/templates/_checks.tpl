@@ -98,9 +98,8 @@
 {{- fail "migrate.enabled is set, but incumbent.schema.mode is 'self'. Leave the mode empty, so that it defaults to 'external'." -}}
 {{- end -}}
 {{- range $key := list "databaseUsername" "databasePassword" -}}
-{{- if not (or (index $.Values.migrate $key)
-    (and $.Values.migrate.existingSecret (index $.Values.migrate.secretKeys $key))) -}}
-{{- fail (printf "migrate.enabled is set, but migrate.%s is missing. Provide it in a Secret (migrate.existingSecret) or set migrate.%s." $key $key) -}}
+{{- if and (index $.Values.migrate.secretKeys $key) (not (include "incumbent.migrateHas" (list $ $key))) -}}
+{{- fail (printf "migrate.enabled is set, but migrate.%[1]s is missing. Provide it in a Secret (migrate.existingSecret) or set migrate.%[1]s. If the Job logs in without it, set migrate.secretKeys.%[1]s to an empty string." $key) -}}
 {{- end -}}
 {{- end -}}
 {{- if and .Values.migrate.secretKeys.databaseUrl (not .Values.migrate.existingSecret) -}}
@@ -159,7 +158,10 @@
 {{- if has .name (list "QUARKUS_HTTP_PORT" "QUARKUS_MANAGEMENT_PORT" "QUARKUS_MANAGEMENT_ENABLED") -}}
 {{- fail (printf "extraEnv sets %s, but the Services and probes require ports 8080 and 9000. Change service.port instead." .name) -}}
 {{- end -}}
-{{- if or (has (printf "- name: %s" .name) $own) (has .name $seen) -}}
+{{- if regexMatch "^incumbent\\.sources\\..+\\.(scheme|retries)$" .name -}}
+{{- fail (printf "extraEnv sets %s, which determines how the chart routes webhooks. Set it as a chart value instead." .name) -}}
+{{- end -}}
+{{- if or (has (printf "- name: %s" .name) $own) (has (printf "- name: %q" .name) $own) (has .name $seen) -}}
 {{- fail (printf "extraEnv sets %s, which is already set. Remove the duplicate, or use the corresponding chart value." .name) -}}
 {{- end -}}
 {{- $seen = append $seen .name -}}

@@ -30,8 +30,8 @@
 - name: {{ .variable }}
   valueFrom:
     secretKeyRef:
-      name: {{ .secret }}
-      key: {{ .key }}
+      name: {{ .secret | quote }}
+      key: {{ .key | quote }}
       {{- if .optional }}
       optional: true
       {{- end }}
@@ -114,19 +114,6 @@
 {{- range $key, $value := index . 1 }}
 - name: {{ printf "%s.%s" $name $key | quote }}
   value: {{ include "incumbent.scalar" $value | quote }}
-{{- end }}
-{{- end -}}
-
-{{- /* The migration Job shares the instances' schema settings, except for the mode and the retry deadline. */ -}}
-{{- define "incumbent.migrateKeyEnv" -}}
-{{- range $key, $value := omit .Values.incumbent.schema "mode" "give-up-after" }}
-{{- include "incumbent.keyVariable" (list (printf "incumbent.schema.%s" $key) $value) }}
-{{- end }}
-{{- include "incumbent.keyVariable" (list "incumbent.schema.give-up-after" .Values.migrate.giveUpAfter) }}
-{{- range .Values.extraEnv }}
-{{- if ne .name "INCUMBENT_SCHEMA_GIVE_UP_AFTER" }}
-{{ toYaml (list .) }}
-{{- end }}
 {{- end }}
 {{- end -}}
 

@@ -19,8 +19,8 @@
 
 {{- /* The selector labels, which must never change. Takes a list: the root context and the component. */ -}}
 {{- define "incumbent.selector" -}}
-app.kubernetes.io/name: {{ include "incumbent.name" (index . 0) }}
-app.kubernetes.io/instance: {{ (index . 0).Release.Name }}
+app.kubernetes.io/name: {{ include "incumbent.name" (index . 0) | quote }}
+app.kubernetes.io/instance: {{ (index . 0).Release.Name | quote }}
 app.kubernetes.io/component: {{ index . 1 }}
 {{- end -}}
 
@@ -31,9 +31,19 @@ app.kubernetes.io/managed-by: {{ (index . 0).Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" (index . 0).Chart.Name (index . 0).Chart.Version | replace "+" "_" }}
 {{- end -}}
 
-{{- define "incumbent.image" -}}
+{{- /* Returns the digest of the image, or nothing if a tag identifies it. The release workflow records the digest of
+     each runtime's image in the annotations of the published chart. */ -}}
+{{- define "incumbent.imageDigest" -}}
 {{- if .Values.image.digest -}}
-{{ .Values.image.repository }}@{{ .Values.image.digest }}
+{{ .Values.image.digest }}
+{{- else if not .Values.image.tag -}}
+{{ index .Chart.Annotations (printf "incumbent.io/%s-digest" .Values.image.runtime) }}
+{{- end -}}
+{{- end -}}
+
+{{- define "incumbent.image" -}}
+{{- with include "incumbent.imageDigest" . -}}
+{{ $.Values.image.repository }}@{{ . }}
 {{- else -}}
 {{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
 {{- end -}}

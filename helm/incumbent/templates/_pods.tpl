@@ -34,11 +34,11 @@ securityContext:
 {{- with (index . 0).Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
-  - name: {{ . }}
+  - name: {{ . | quote }}
   {{- end }}
 {{- end }}
 {{- with (index . 0).Values.priorityClassName }}
-priorityClassName: {{ . }}
+priorityClassName: {{ . | quote }}
 {{- end }}
 {{- with (index . 0).Values.nodeSelector }}
 nodeSelector:
@@ -87,7 +87,7 @@ initContainers:
 {{- if eq $root.Values.image.runtime "native" -}}
 {{- $arguments = prepend $arguments (printf "-Xmx%sm" (include "incumbent.heapMi" $root)) -}}
 {{- end -}}
-image: {{ include "incumbent.image" $root }}
+image: {{ include "incumbent.image" $root | quote }}
 imagePullPolicy: {{ $root.Values.image.pullPolicy }}
 {{- with $arguments }}
 args: {{ toJson . }}
@@ -97,11 +97,11 @@ securityContext:
 resources:
   {{- $memory := printf "%dMi" (add (include "incumbent.heapMi" $root) (include "incumbent.otherMi" $root)) }}
   requests:
-    cpu: {{ $root.Values.cpu.request }}
+    cpu: {{ $root.Values.cpu.request | quote }}
     memory: {{ $memory }}
   limits:
     {{- with $root.Values.cpu.limit }}
-    cpu: {{ . }}
+    cpu: {{ . | quote }}
     {{- end }}
     memory: {{ $memory }}
 {{- end -}}

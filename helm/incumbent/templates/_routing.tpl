@@ -35,6 +35,6 @@ incumbent.io/routing: {{ .Values.incumbent.routing }}
     (include "incumbent.routingLabel" .) }}
 {{- include "incumbent.keyVariable" (list "incumbent.kubernetes.service" (include "incumbent.fullname" .)) }}
 {{- include "incumbent.keyVariable"
-    (list "incumbent.kubernetes.pod-selector" ($selector | replace ": " "=" | replace "\n" ",")) }}
+    (list "incumbent.kubernetes.pod-selector" ($selector | replace ": " "=" | replace "\"" "" | replace "\n" ",")) }}
 {{- end }}
 {{- end -}}

@@ -60,7 +60,7 @@ spec:
         {{- end }}
       containers:
         - name: {{ $store.name }}
-          image: {{ $values.image }}
+          image: {{ $values.image | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           {{- if eq $store.name "redis" }}
           # Disable eviction, because the lease has a TTL and would be evicted first.
@@ -128,7 +128,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ . | quote }}
         {{- end }}
         resources:
           requests:

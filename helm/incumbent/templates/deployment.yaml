@@ -3,7 +3,7 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ include "incumbent.fullname" . }}
+  name: {{ include "incumbent.fullname" . | quote }}
   labels:
     {{- include "incumbent.labels" (list . "instance") | nindent 4 }}
   {{- if not $writesRoute }}
@@ -49,12 +49,12 @@ spec:
         {{- end }}
       annotations:
         # Restarts the pods when the chart's Secret changes. An existing Secret needs `kubectl rollout restart`.
-        checksum/values: {{ include "incumbent.ownSecretData" . | sha256sum }}
+        checksum/values: {{ include "incumbent.ownSecretData" . | sha256sum | quote }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ include "incumbent.fullname" . }}
+      serviceAccountName: {{ include "incumbent.fullname" . | quote }}
       {{- include "incumbent.podBasics" (list . (not (empty $writesRoute))) | nindent 6 }}
       terminationGracePeriodSeconds: {{ include "incumbent.grace" . }}
       {{- include "incumbent.sidecars" (concat (default list .Values.extraContainers)
@@ -95,7 +95,7 @@ spec:
       topologySpreadConstraints:
         {{- range .Values.topologySpread.keys }}
         - maxSkew: 1
-          topologyKey: {{ . }}
+          topologyKey: {{ . | quote }}
           whenUnsatisfiable: {{ $.Values.topologySpread.whenUnsatisfiable }}
           # Ignore nodes that are unreachable or being drained.
           nodeTaintsPolicy: Honor

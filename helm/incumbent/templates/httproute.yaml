@@ -2,7 +2,7 @@
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
-  name: {{ include "incumbent.fullname" . }}
+  name: {{ include "incumbent.fullname" . | quote }}
   labels:
     {{- include "incumbent.labels" (list . "instance") | nindent 4 }}
   {{- with .Values.httpRoute.annotations }}
@@ -36,6 +36,6 @@ spec:
             type: PathPrefix
             value: /
       backendRefs:
-        - name: {{ include "incumbent.fullname" . }}
+        - name: {{ include "incumbent.fullname" . | quote }}
           port: {{ int .Values.service.port }}
 {{- end }}

@@ -1,13 +1,5 @@
 {{- if .Values.migrate.enabled }}
 {{- $name := printf "%s-migrate" (include "incumbent.fullname" .) }}
-{{- $values := .Values.migrate }}
-{{- $own := dict }}
-{{- range $key := list "databaseUrl" "databaseUsername" "databasePassword" }}
-{{- with index $values $key }}{{ $_ := set $own $key . }}{{ end }}
-{{- end }}
-{{- if not (or (get $own "databaseUrl") $values.secretKeys.databaseUrl) }}
-{{- with .Values.stores.databaseUrl }}{{ $_ := set $own "databaseUrl" . }}{{ end }}
-{{- end }}
 {{- /* All of these resources are hooks, because a pre-install Job cannot use the release's regular resources. */ -}}
 apiVersion: v1
 kind: ServiceAccount
@@ -21,7 +13,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 automountServiceAccountToken: false
-{{- with $own }}
+{{- with include "incumbent.migrateSecretData" . | fromJson }}
 ---
 apiVersion: v1
 kind: Secret
@@ -34,7 +26,7 @@ metadata:
 type: Opaque
 data:
   {{- range $key, $value := . }}
-  {{ $key }}: {{ $value | b64enc }}
+  {{ $key }}: {{ $value | b64enc | quote }}
   {{- end }}
 {{- end }}
 ---
@@ -51,7 +43,7 @@ metadata:
 spec:
   # The command already retries while the database is unavailable, so a second pod would fail in the same way.
   backoffLimit: 0
-  activeDeadlineSeconds: {{ int $values.activeDeadlineSeconds }}
+  activeDeadlineSeconds: {{ int .Values.migrate.activeDeadlineSeconds }}
   # Keep a failed Job for its log, but delete it eventually, because `helm uninstall` does not delete hooks.
   ttlSecondsAfterFinished: 3600
   template:
@@ -75,23 +67,7 @@ spec:
         - name: migrate
           {{- include "incumbent.container" (list . (list "migrate")) | nindent 10 }}
           env:
-            {{- with include "incumbent.jvmEnv" . | trim }}
-            {{- . | nindent 12 }}
-            {{- end }}
-            {{- include "incumbent.migrateKeyEnv" . | trim | nindent 12 }}
-            {{- range $key, $variable := dict "databaseUrl" "INCUMBENT_DATABASE_URL" "databaseUsername" "INCUMBENT_DATABASE_USERNAME" "databasePassword" "INCUMBENT_DATABASE_PASSWORD" }}
-            {{- $secret := $values.existingSecret }}
-            {{- $secretKey := index $values.secretKeys $key }}
-            {{- if and (eq $key "databaseUrl") (not $secretKey) }}
-            {{- $secret = $.Values.stores.existingSecret }}
-            {{- $secretKey = $.Values.stores.secretKeys.databaseUrl }}
-            {{- end }}
-            {{- include "incumbent.secretVariable" (dict "variable" $variable "value" (get $own $key) "ownSecret" $name
-                "ownKey" $key "secret" $secret "key" $secretKey "optional" false) | trim | nindent 12 }}
-            {{- end }}
-            {{- with include "incumbent.migrateTlsEnv" . | trim }}
-            {{- . | nindent 12 }}
-            {{- end }}
+            {{- include "incumbent.migrateEnv" . | nindent 12 }}
           {{- include "incumbent.mounts" (list . (include "incumbent.migrateTlsFiles" . | fromJson)) | trim
               | nindent 10 }}
       {{- include "incumbent.volumes" (list . (include "incumbent.migrateTlsFiles" . | fromJson)) | trim | nindent 6 }}

@@ -2,7 +2,7 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ include "incumbent.fullname" . }}
+  name: {{ include "incumbent.fullname" . | quote }}
   labels:
     {{- include "incumbent.labels" (list . "instance") | nindent 4 }}
 spec:

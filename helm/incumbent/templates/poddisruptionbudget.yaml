@@ -3,7 +3,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "incumbent.fullname" . }}
+  name: {{ include "incumbent.fullname" . | quote }}
   labels:
     {{- include "incumbent.labels" (list . "instance") | nindent 4 }}
 spec:

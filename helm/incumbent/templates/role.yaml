@@ -43,6 +43,6 @@ roleRef:
   name: {{ $name }}
 subjects:
   - kind: ServiceAccount
-    name: {{ include "incumbent.fullname" . }}
-    namespace: {{ .Release.Namespace }}
+    name: {{ include "incumbent.fullname" . | quote }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}

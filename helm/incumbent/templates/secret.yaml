@@ -9,6 +9,6 @@ metadata:
 type: Opaque
 data:
   {{- range $key, $value := . }}
-  {{ $key }}: {{ $value | b64enc }}
+  {{ $key }}: {{ $value | b64enc | quote }}
   {{- end }}
 {{- end }}

@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "incumbent.fullname" . }}
+  name: {{ include "incumbent.fullname" . | quote }}
   labels:
     {{- include "incumbent.labels" (list . "instance") | nindent 4 }}
   {{- with .Values.service.annotations }}

@@ -29,6 +29,17 @@ export interface GroupStatus {
   outage: Outage | null;
   /** Null if the instance cannot query PostgreSQL. */
   instances: Instance[] | null;
+  /** Missing if the response comes from a release that does not record runs. */
+  runs?: JobRun[] | null;
+}
+
+export interface JobRun {
+  term: number;
+  hostname: string;
+  startedAt: string;
+  millis: number | null;
+  outcome: string;
+  exitCode: number | null;
 }
 
 export interface Outage {
@@ -45,6 +56,8 @@ export interface Instance {
   hostname: string;
   version: string;
   secondsSinceHeartbeat: number;
+  /** Missing if the response comes from a release without priorities. */
+  priority?: number;
   role: string;
   roleLabel: string;
   actions: string[];
@@ -57,6 +70,7 @@ export interface HistoryEntry {
   from: string;
   to: string | null;
   outage?: Outage;
+  idle?: boolean;
 }
 
 export interface Signal {

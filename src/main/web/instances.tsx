@@ -62,6 +62,7 @@ export function Instances({
   const collapsed = sorted.filter(
     member => member.role === "no_heartbeat" && member.secondsSinceHeartbeat > COLLAPSE_AFTER_SECONDS,
   );
+  const showPriority = sorted.some(member => member.priority);
 
   const renderList = (rows: Instance[]) => (
     <ul class="instances">
@@ -75,6 +76,7 @@ export function Instances({
           </span>
           <span class="dim">
             Last seen {formatSeconds(member.secondsSinceHeartbeat * 1000)} ago
+            {showPriority && `, priority ${member.priority ?? 0}`}
             <span class="wide">, version {member.version}</span>
           </span>
           {canManage && <InstanceActions member={member} />}

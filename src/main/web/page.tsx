@@ -14,6 +14,7 @@ import {
 } from "./api";
 import {type Action, ActionButton, ConfirmDialog} from "./controls";
 import {Instances} from "./instances";
+import {Runs} from "./runs";
 import {Signals} from "./signals";
 import {NOT_RESPONDING, StatusPanel, statusUnavailable} from "./status";
 import {displayName} from "./text";
@@ -101,6 +102,7 @@ function Page() {
           canManage={canManage}
           now={now}
         />
+        <Runs runs={status?.runs} />
         <Timeline now={now} latestOutage={status?.outage} />
         <Instances
           members={status?.instances}

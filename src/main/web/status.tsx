@@ -12,6 +12,7 @@ const STATE_STYLES: Record<string, {label: string; tone: string}> = {
   no_standby: {label: "No standby", tone: "warn"},
   degraded: {label: "Degraded", tone: "warn"},
   paused: {label: "Maintenance mode", tone: "warn"},
+  idle: {label: "Between runs", tone: ""},
   no_leader: {label: "Outage", tone: "outage"},
 };
 const UNKNOWN_STYLE = {label: "Unknown", tone: ""};

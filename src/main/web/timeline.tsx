@@ -59,7 +59,9 @@ export function Timeline({now, latestOutage}: {now: number; latestOutage?: Outag
     .map(outage => toGap(outage, to))
     .filter(gap => gap.to > from);
   const outages = gaps.filter(gap => !gap.planned || gap.to - gap.from > MAX_HANDOVER_MILLIS);
-  const openTermEnd = gaps[0]?.ongoing ? gaps[0].from : to;
+  // The term of a job whose host crashed stays open until the next run, but it ended where the idle gap begins.
+  const idleSince = history[0]?.idle ? Date.parse(history[0].from) : to;
+  const openTermEnd = gaps[0]?.ongoing ? gaps[0].from : idleSince;
   const endOf = (entry: HistoryEntry) => (entry.to ? Date.parse(entry.to) : openTermEnd);
   const terms = history.filter(entry => entry.kind === "leadership" && endOf(entry) > from);
   const names = [...new Set(terms.map(entry => displayName(entry.instance)))].slice(0, MAX_LANES).sort();

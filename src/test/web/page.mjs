@@ -128,18 +128,6 @@ async function saveReadmeImages(leader) {
   await page.close();
 }
 
-/** Retries an idempotent request while the instance reports that PostgreSQL is slow, as it can on a busy machine. */
-async function fetchWithRetries(url, options) {
-  const deadline = Date.now() + 45_000;
-  while (true) {
-    const response = await fetch(url, options);
-    const json = await response.json();
-    if (response.status === 200 && json.instances !== null) return json;
-    assert.ok([200, 503].includes(response.status) && Date.now() < deadline, `${url}: ${JSON.stringify(json)}`);
-    await new Promise(resolve => setTimeout(resolve, 250));
-  }
-}
-
 /** Covers states that are slow or impossible to produce in a real group, by editing a healthy leader's responses. */
 async function checkSimulatedStates(leader) {
   const healthy = {};
@@ -153,7 +141,9 @@ async function checkSimulatedStates(leader) {
     "signals",
     "access",
   ]) {
-    healthy[path] = await fetchWithRetries(leader.url + path, {headers: {Authorization: `Bearer ${OPERATOR_TOKEN}`}});
+    const response = await fetch(leader.url + path, {headers: {Authorization: `Bearer ${OPERATOR_TOKEN}`}});
+    assert.equal(response.status, 200, path);
+    healthy[path] = await response.json();
   }
   const states = {
     "token-rejected": [
@@ -166,7 +156,26 @@ async function checkSimulatedStates(leader) {
       "A state from a newer version",
       api => Object.assign(api.status, {state: "newer", title: "A state from a newer version"}),
     ],
+    "idle-job": [
+      /Between runs.*Recent runs.*cron-2.*Unknown.*cron-1.*1\.5\ss.*Exit code 3/,
+      api => {
+        const run = {startedAt: api.status.asOf, millis: null, outcome: "unknown", exitCode: null};
+        const runs = [
+          {...run, term: 2, hostname: "cron-2"},
+          {...run, term: 1, hostname: "cron-1", millis: 1500, outcome: "exited", exitCode: 3},
+        ];
+        Object.assign(api.status, {state: "idle", title: "Idle", leader: null, runs});
+      },
+    ],
     "webhooks-delayed": ["Delayed by", api => Object.assign(api.queue, {queued: 120, oldestDueSeconds: 150})],
+    "preferred-instance-in-backoff": [
+      /Backoff after failed health checks.*, priority 10/,
+      api =>
+        Object.assign(
+          api.status.instances.find(instance => instance.role === "standby"),
+          {priority: 10, role: "backoff", roleLabel: "Backoff after failed health checks"},
+        ),
+    ],
     loading: [
       "Loading…",
       api => {
@@ -200,15 +209,17 @@ async function checkSimulatedStates(leader) {
 }
 
 async function post(instance, path, body, headers = {}) {
-  const options = {
+  const response = await fetch(instance.url + path, {
     method: "POST",
     body,
     headers: {"Content-Type": "application/json", Authorization: `Bearer ${OPERATOR_TOKEN}`, ...headers},
-  };
-  if ("Idempotency-Key" in headers) return fetchWithRetries(instance.url + path, options);
-  const response = await fetch(instance.url + path, options);
-  assert.equal(response.status, 200);
-  return response.json();
+  });
+  const json = await response.json();
+  // The time limit for storing a webhook is not configurable, and a busy machine can exceed it. Every other error,
+  // including a rejection by an instance that is not the leader, fails the test.
+  if (json.type?.endsWith("/not-stored")) return post(instance, path, body, headers);
+  assert.equal(response.status, 200, JSON.stringify(json));
+  return json;
 }
 
 async function createFailedSignal(instance, key, failure) {
@@ -290,6 +301,7 @@ try {
   await confirm(button(instanceRow(page, "web-2"), "Make leader"), "kernel upgrade");
   await expectHeading(page, "Leader: web-2");
   await expectText(page, "2 standbys are available");
+  assert.doesNotMatch(await instanceRow(page, "web-2").innerText(), /priority/);
   await checkLayoutAndAccessibility(page, "healthy");
   if (SHOTS) await saveReadmeImages(web2);
   await checkSimulatedStates(web2);

@@ -43,11 +43,11 @@ spec:
       {{- include "incumbent.container" (list $ (list "smoke-test" $test.name)) | nindent 6 }}
       env:
         - name: SMOKE_TEST_SERVICE
-          value: {{ include "incumbent.fullname" $ }}
+          value: {{ include "incumbent.fullname" $ | quote }}
         - name: SMOKE_TEST_PORT
           value: {{ int $.Values.service.port | quote }}
         - name: SMOKE_TEST_NAMESPACE
-          value: {{ $.Release.Namespace }}
+          value: {{ $.Release.Namespace | quote }}
         - name: SMOKE_TEST_TIMEOUT
           value: {{ int $.Values.tests.timeoutSeconds }}s
         {{- if $test.sends }}

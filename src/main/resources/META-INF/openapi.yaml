@@ -324,8 +324,9 @@ paths:
                     instances:
                       - {instance: web-1-77aa01fe, hostname: web-1, version: 0.1.0, startedAt: "2026-01-02T03:00:00Z",
                          lastHeartbeat: "2026-01-02T03:05:10Z", leader: true, stale: false, secondsSinceHeartbeat: 1.25,
-                         name: web-1, candidacy: standing, mayTakeOver: false, ttlMillis: 9000, marginMillis: 1000,
+                         name: web-1, candidacy: standing, priority: 0, mayTakeOver: false, ttlMillis: 9000, marginMillis: 1000,
                          heartbeatMillis: 3000, address: null, role: leader, roleLabel: Leader, actions: [cordon]}
+                    runs: []
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
@@ -366,7 +367,7 @@ paths:
                   value:
                     - {instance: web-1-77aa01fe, hostname: web-1, version: 0.1.0, startedAt: "2026-01-02T03:00:00Z",
                        lastHeartbeat: "2026-01-02T03:05:10Z", leader: false, stale: false, secondsSinceHeartbeat: 1.25, name: web-1,
-                       candidacy: standing, mayTakeOver: true, ttlMillis: 9000, marginMillis: 1000, heartbeatMillis: 3000, address: null,
+                       candidacy: standing, priority: 0, mayTakeOver: true, ttlMillis: 9000, marginMillis: 1000, heartbeatMillis: 3000, address: null,
                        role: standby, roleLabel: Standby, actions: [transfer, cordon]}
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
@@ -1490,16 +1491,18 @@ components:
       description: The status of the election group. The text fields are meant for people and may be reworded.
       type: object
       required: [group, asOf, reportedBy, state, title, reason, action, runbook, runbookUrl, leader, standbys,
-                worstCaseFailoverMillis, pause, outage, instances]
+                worstCaseFailoverMillis, pause, outage, instances, runs]
       properties:
         group: {type: string, examples: [default], description: The name of the election group.}
         asOf: {type: string, $ref: "#/components/schemas/Instant",
           description: When the status was computed (clock of the responding instance).}
         reportedBy: {type: [string, "null"], examples: [web-0-1c9e04ab],
           description: The ID of the responding instance. Null if the CLI read the status directly from PostgreSQL.}
-        state: {type: string, enum: [healthy, no_standby, degraded, paused, no_leader, unknown], examples: [healthy],
+        state: {type: string, enum: [healthy, no_standby, degraded, paused, idle, no_leader, unknown],
+          examples: [healthy],
           description: "The overall state. There is a leader in the first four states. `degraded` means that the
-            leader's renewal is overdue or that the responding instance cannot reach a store. `unknown` means that the
+            leader's renewal is overdue or that the responding instance cannot reach a store. `idle` means that the
+            group is between the runs of a job, and needs no leader. `unknown` means that the
             responding instance is not the leader and cannot query PostgreSQL."}
         title: {type: string, examples: ["Leader: web-0"], description: A short headline.}
         reason: {type: string, examples: [1 standby is available.], description: Why the group is in this state.}
@@ -1523,7 +1526,11 @@ components:
           description: "The ongoing outage, or else the most recent one. Null if there is none or PostgreSQL could not
             be queried."}
         instances: {type: [array, "null"], items: {$ref: "#/components/schemas/Instance"},
-          description: All known instances. Null if PostgreSQL could not be queried.}
+          description: "All known instances. If the group runs a job, stopped instances other than the most recent
+            leader are omitted. Null if PostgreSQL could not be queried."}
+        runs: {type: [array, "null"], items: {$ref: "#/components/schemas/JobRun"},
+          description: "The five most recent runs of the group's job, newest first. Null if PostgreSQL could not be
+            queried."}
     GroupLeader:
       description: The leader of the group.
       type: object
@@ -1547,8 +1554,8 @@ components:
     Instance:
       description: An instance as recorded in the database. Timestamps use the database clock.
       type: object
-      required: [instance, hostname, version, startedAt, lastHeartbeat, leader, stale, secondsSinceHeartbeat, name, candidacy, mayTakeOver,
-                ttlMillis, marginMillis, heartbeatMillis, address, role, roleLabel, actions]
+      required: [instance, hostname, version, startedAt, lastHeartbeat, leader, stale, secondsSinceHeartbeat, name, candidacy, priority,
+                mayTakeOver, ttlMillis, marginMillis, heartbeatMillis, address, role, roleLabel, actions]
       properties:
         instance: {type: string, examples: [web-0-1c9e04ab],
           description: "The instance ID, which changes on every start."}
@@ -1566,8 +1573,10 @@ components:
           description: The instance ID without its random suffix. Several instances can have the same name.}
         candidacy: {type: string, examples: [standing],
           description: "Whether the instance is eligible for election. One of `standing` (eligible), `draining`
-            (shutting down), `unhealthy` (its application is failing), `cordoned` or `ineligible`. More values may be
-            added."}
+            (shutting down), `unhealthy` (its application is failing), `backoff` (its application failed
+            recently while it was the leader), `cordoned` or `ineligible`. More values may be added."}
+        priority: {type: integer, format: int32, examples: [0],
+          description: The value of `incumbent.instance.priority`. The standby with the highest priority is preferred.}
         mayTakeOver: {type: boolean,
           description: "Whether the instance could be the next leader. True exactly if `role` is `standby`."}
         ttlMillis: {type: [integer, "null"], format: int64, examples: [9000], description: The instance's lease TTL.}
@@ -1580,12 +1589,31 @@ components:
           description: The address at which the instance can be reached. Null if it does not advertise one.}
         role: {type: string, examples: [standby],
           description: "One of `leader`, `standby`, `suspended` (it holds the latest term but could not renew it),
-            `cordoned`, `cooldown`, `ineligible`, `unhealthy`, `stopped` or `no_heartbeat`. More values may be added."}
+            `cordoned`, `cooldown`, `ineligible`, `unhealthy`, `backoff`, `stopped` or `no_heartbeat`. More values may
+            be added."}
         roleLabel: {type: string, examples: [Standby], description: The role as text for display.}
         actions: {type: array, items: {type: string}, examples: [[transfer, cordon]],
           description: "The operator commands that would have an effect on this instance: `transfer` (make it the
             leader), `cordon` or `uncordon`. More values may be added."}
     Instant: {type: string, format: date-time, examples: ["2022-03-10T16:15:50Z"]}
+    JobRun:
+      description: One run of an `incumbent run --once` job. Timestamps use the database clock.
+      type: object
+      required: [term, instance, hostname, startedAt, endedAt, millis, outcome, exitCode]
+      properties:
+        term: {type: integer, format: int64, examples: [7], description: The term in which the job ran.}
+        instance: {type: string, examples: [web-0-1c9e04ab], description: The ID of the instance that ran the job.}
+        hostname: {type: string, examples: [web-0], description: The name of that instance's host or pod.}
+        startedAt: {type: string, $ref: "#/components/schemas/Instant", description: When the job started.}
+        endedAt: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
+          description: When the job ended. Null if it is running or its outcome is unknown.}
+        millis: {type: [integer, "null"], format: int64, examples: [1500],
+          description: "The duration of the run, or its duration so far. Null if its outcome is unknown."}
+        outcome: {type: string, examples: [exited],
+          description: "One of `running`, `exited`, `timed_out`, `interrupted` or `unknown` (the term ended or expired
+            before a result was recorded). More values may be added."}
+        exitCode: {type: [integer, "null"], format: int32, examples: [0],
+          description: "The job's exit code, or 124 if it timed out. Null for any other outcome."}
     LastError:
       description: The most recent failure of a store.
       type: object
@@ -1730,8 +1758,8 @@ components:
           description: "Why the instance became the leader. Currently always `elected`, but more values may be added.
             Null for a gap."}
         whyLost: {type: [string, "null"], examples: [expired],
-          description: "Why the leadership ended. One of `stepped_down`, `shutdown`, `unhealthy`, `crashed`, `exited`,
-            `expired`, `superseded`, `split_brain` or `unverified`. More values may be added. Null while the period is
+          description: "Why the leadership ended. One of `stepped_down`, `shutdown`, `unhealthy`, `failback`, `crashed`,
+            `exited`, `expired`, `superseded`, `split_brain` or `unverified`. More values may be added. Null while the period is
             ongoing, and for a gap."}
         cause: {type: [string, "null"], examples: [redis_unreachable],
           description: "Why there was no leader. If an instance reported a cause, this is one of `redis_unreachable`,
@@ -1752,8 +1780,12 @@ components:
           description: "For a gap that began when the leader released its term, the reason for the release. Omitted if
             the term expired first, and for a leadership period."}
         outage: {type: object, $ref: "#/components/schemas/Outage",
-          description: "For a gap, the whole outage, which includes the wait for the lease to expire. Omitted for a
-            leadership period."}
+          description: "For a gap, the whole outage, which includes the wait for the lease to expire. Omitted for an
+            idle gap and for a leadership period."}
+        run: {type: object, $ref: "#/components/schemas/JobRun",
+          description: The run of a job that started in this term. Omitted if there is none.}
+        idle: {type: boolean,
+          description: "True for a gap between the runs of a job, which is not an outage. Omitted otherwise."}
     Pool:
       description: The utilization of a connection pool.
       type: object

@@ -3,6 +3,7 @@ package io.incumbent;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.flatMapping;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -46,6 +48,14 @@ class ArchitectureTest {
     private static final Pattern RECORD_BEAN =
             Pattern.compile("^@(Singleton|ApplicationScoped|Dependent)\\b[^{]*?^(public )?record ", Pattern.MULTILINE);
 
+    private static final String SQL_COMMAND =
+            "(?:SELECT|WITH|INSERT|UPDATE|DELETE|SET|CREATE|ALTER|DROP|LOCK|GRANT|LISTEN|UNLISTEN|NOTIFY)\\s";
+
+    /** Matches a text block or a string literal that starts with a SQL command. */
+    private static final Pattern SQL_LITERAL =
+            Pattern.compile("(?s)(?:\"\"\"\\s*%1$s.*?\"\"\"|\"%1$s(?:[^\"\\\\]|\\\\.)*+\")".formatted(SQL_COMMAND));
+
+    private static final int MAX_POSITIONAL_PARAMETERS = 3;
     private static final int MAX_LINES_PER_FILE = 400;
     private static final int MAX_FILES_PER_PACKAGE = 30;
     private static final int MAX_LINE_LENGTH = 120;
@@ -63,6 +73,19 @@ class ArchitectureTest {
         var clients = Set.of("webhook", "run");
 
         assertThat(findDependencies((from, to) -> clients.contains(topLevel(from)) && to.startsWith("election.")))
+                .isEmpty();
+    }
+
+    @Test
+    void electionPackagesUseOnlyThoseListedBeforeThem() {
+        var order = Stream.of(("protocol store eligibility restart loop postgres redis fence handover session history"
+                                + " status monitoring routing wiring")
+                        .split(" ", -1))
+                .map("election."::concat)
+                .toList();
+
+        assertThat(findDependencies(
+                        (from, to) -> from.startsWith("election.") && order.indexOf(to) > order.indexOf(from)))
                 .isEmpty();
     }
 
@@ -128,6 +151,48 @@ class ArchitectureTest {
         assertThat(MAIN_SOURCES)
                 .filteredOn(file -> RECORD_BEAN.matcher(file.code()).find())
                 .isEmpty();
+    }
+
+    @Test
+    void sqlHasFewPositionalParameters() {
+        assertThat(MAIN_SOURCES.stream()
+                        .flatMap(file -> SQL_LITERAL.matcher(file.code()).results()))
+                .map(MatchResult::group)
+                .isNotEmpty()
+                .filteredOn(sql -> sql.chars().filter(c -> c == '?').count() > MAX_POSITIONAL_PARAMETERS)
+                .isEmpty();
+    }
+
+    /** Except in the claim of signals, only identifiers are spliced in, because they cannot be parameters. */
+    @Test
+    void sqlIsWrittenInOnePiece() {
+        assertThat(MAIN_SOURCES.stream().flatMap(ArchitectureTest::findAssembledSql))
+                .containsExactlyInAnyOrder(
+                        "ChannelListener.java: \"LISTEN \"",
+                        "ChannelListener.java: \"UNLISTEN \"",
+                        "ClaimVariant.java: SqlStatement.source",
+                        "PoolerCheck.java: \"LISTEN \"",
+                        "PoolerCheck.java: \"NOTIFY \"",
+                        "PoolerCheck.java: \"UNLISTEN \"",
+                        "SchemaLocation.java: \"CREATE SCHEMA \\\"\"",
+                        "SchemaLocation.java: HAS_GROUP");
+    }
+
+    /** Finds the SQL literals, and the variables that hold one, that are concatenated, formatted or modified. */
+    private static Stream<String> findAssembledSql(SourceFile file) {
+        var code = file.code();
+        var variables = Pattern.compile("(\\w+) =\\s*" + SQL_LITERAL)
+                .matcher(code)
+                .results()
+                .map(match -> "|\\b" + match.group(1) + "\\b")
+                .collect(joining());
+        var assembled = Pattern.compile("(?<before>(?:\\+=?|\\b(?:append|concat|format|StringBuilder)\\()\\s*)?(?<sql>"
+                + SQL_LITERAL + variables + "|SqlStatement\\.source)(?<after>\\s*[+.(:])?");
+        return assembled
+                .matcher(code)
+                .results()
+                .filter(match -> match.group("before") != null || match.group("after") != null)
+                .map(match -> file.name() + ": " + match.group("sql"));
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.incumbent.bench;
 
-import io.incumbent.election.postgres.FenceLockSql;
+import io.incumbent.election.postgres.LeadershipStoreFixture;
 import java.util.List;
 
 /**
@@ -42,7 +42,7 @@ record FenceVariant(String name, String enter, String renew, String claim) {
                         "incumbent_fence()",
                         "SELECT incumbent_fence('g', 1)",
                         "UPDATE leadership SET renewed_at = clock_timestamp() WHERE group_name = 'g'",
-                        "SELECT " + FenceLockSql.exclusive("'g'")
+                        LeadershipStoreFixture.lockFenceSql("g")
                                 + "; UPDATE leadership SET elected_at = clock_timestamp() WHERE group_name = 'g'"),
                 new FenceVariant(
                         "table lock, ROW SHARE / EXCLUSIVE",

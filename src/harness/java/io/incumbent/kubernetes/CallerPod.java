@@ -86,12 +86,26 @@ public final class CallerPod implements AutoCloseable {
                 release.name(),
                 Integer.getInteger("incumbent.kube.rate", 20)));
         var caller = new CallerPod(namespace);
-        await("a signal is accepted").atMost(TIMEOUT).until(() -> caller.log().acceptedCount() > 0);
+        await("a signal is accepted")
+                .atMost(TIMEOUT)
+                .pollInSameThread()
+                .until(() -> caller.log().acceptedCount() > 0);
         return caller;
     }
 
     public CallLog log() {
-        return CallLog.of(namespace.tryRun("kubectl", "logs", NAME).out());
+        return CallLog.of(output());
+    }
+
+    /** Retries until kubectl succeeds, because a failed command would look like a pod that has sent nothing. */
+    private String output() {
+        return await("the caller's log is readable")
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .pollInSameThread()
+                .atMost(TIMEOUT)
+                .until(() -> namespace.tryRun("kubectl", "logs", NAME), CommandOutput::succeeded)
+                .out();
     }
 
     /**
@@ -99,10 +113,7 @@ public final class CallerPod implements AutoCloseable {
      * was originally sent with.
      */
     Map<String, Set<String>> deliveryKeysBySignal() {
-        return namespace
-                .tryRun("kubectl", "logs", NAME)
-                .out()
-                .lines()
+        return output().lines()
                 .map(line -> line.split(" "))
                 .filter(fields -> fields.length == 3 && fields[0].equals("delivered"))
                 .collect(Collectors.groupingBy(

@@ -29,10 +29,11 @@ public record FaultRun(Disruption fault, CallLog calls, List<List<String>> endpo
     public static FaultRun of(Disruption fault, Namespace namespace, Release release, CallerPod caller) {
         int podCount = release.pods().size();
         var leader = release.awaitLeader();
-        var initialLog = caller.log();
+
         try (var watch = EndpointWatch.of(namespace, release.service())) {
             await("the watch has started").atMost(TIMEOUT).until(() -> !watch.states()
                     .isEmpty());
+            var initialLog = caller.log();
             fault.inject(namespace, release, leader);
             try {
                 // The new leader may be the same pod, if its process was killed and restarted.

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 final class DeliveryAudit {
 
     /**
-     * The grace period for requests with a stale term, measured from when a frozen process resumes.
+     * The grace period for requests with a stale term, measured from when a resumed process first responds.
      *
      * <p>A process can be frozen after it checks its deadline but before it sends the request. It then sends the
      * request as soon as it resumes. The sender cannot prevent this, so each request carries the term as a fencing
@@ -100,7 +100,7 @@ final class DeliveryAudit {
         boolean justResumed = resumptions.stream()
                 .anyMatch(resumption -> resumption.term() == request.term()
                         && request.receivedAt() - resumption.resumedAt() >= 0
-                        && request.receivedAt() - resumption.resumedAt() < RESUME_TOLERANCE.toNanos());
+                        && request.receivedAt() - resumption.respondedAt() < RESUME_TOLERANCE.toNanos());
         if (justResumed) {
             lateCount++;
         } else {

@@ -28,9 +28,12 @@ final class FaultInjector {
      * Records that a frozen leader was resumed.
      *
      * @param term the term that it held when it was frozen
-     * @param resumedAt when it was resumed, according to {@link System#nanoTime}
+     * @param resumedAt the {@link System#nanoTime} just before SIGCONT was sent
+     * @param respondedAt when the process was first seen to respond again
      */
-    record Resumption(long term, long resumedAt) {}
+    record Resumption(long term, long resumedAt, long respondedAt) {}
+
+    private record Leader(InstanceProcess process, long term) {}
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -78,16 +81,19 @@ final class FaultInjector {
 
     /** Freezes the leader until another instance takes over, so that it resumes with a stale term. */
     private void pauseLeader() throws IOException {
-        var leader = awaitLeader(Optional.empty());
-        long term = cluster.term(leader).orElse(0L);
-        leader.pause();
+        var leader = awaitLeaderAndTerm(Optional.empty());
+        var process = leader.process();
+        process.pause();
         pauses++;
+        long resumedAt;
         try {
-            awaitLeader(Optional.of(leader));
+            awaitLeader(Optional.of(process));
         } finally {
-            resumptions.add(new Resumption(term, System.nanoTime()));
-            leader.resume();
+            resumedAt = System.nanoTime();
+            process.resume();
         }
+        cluster.awaitResponse(process);
+        resumptions.add(new Resumption(leader.term(), resumedAt, System.nanoTime()));
     }
 
     private void pauseStandby() throws IOException {
@@ -112,6 +118,10 @@ final class FaultInjector {
      * @param excluded an instance to ignore even if it reports being the leader
      */
     InstanceProcess awaitLeader(Optional<InstanceProcess> excluded) {
+        return awaitLeaderAndTerm(excluded).process();
+    }
+
+    private Leader awaitLeaderAndTerm(Optional<InstanceProcess> excluded) {
         return Awaitility.await("a leader")
                 .pollDelay(Duration.ZERO)
                 .pollInterval(POLL_INTERVAL)
@@ -121,7 +131,8 @@ final class FaultInjector {
                         () -> cluster.running().stream()
                                 .filter(instance ->
                                         excluded.filter(instance::equals).isEmpty())
-                                .filter(instance -> cluster.term(instance).isPresent())
+                                .flatMap(instance ->
+                                        cluster.term(instance).map(term -> new Leader(instance, term)).stream())
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();

@@ -39,8 +39,19 @@ final class InstanceCluster implements AutoCloseable {
             "INCUMBENT_ELECTION_CALL_TIMEOUT", "900ms",
             "INCUMBENT_ELECTION_DRAIN_TIMEOUT", "1s");
 
-    /** The default timings with a longer call timeout, for tests in which a stall must not interrupt leadership. */
+    /** The default timings with a longer call timeout. Leadership survives a stall of up to five seconds. */
     static final Map<String, String> STALL_TOLERANT_TIMINGS = Map.of("INCUMBENT_ELECTION_CALL_TIMEOUT", "3s");
+
+    /**
+     * Timings under which leadership cannot lapse, because the TTL is longer than any wait in a test. Use them unless
+     * the test needs this instance's lease to expire.
+     */
+    static final Map<String, String> STABLE_TIMINGS = Map.of(
+            "INCUMBENT_ELECTION_TTL", "10m",
+            "INCUMBENT_ELECTION_RENEW_INTERVAL", "5s",
+            "INCUMBENT_ELECTION_CALL_TIMEOUT", "5s",
+            "INCUMBENT_FENCE_LIMIT", "8s",
+            "INCUMBENT_QUERY_TIMEOUT", "8s");
 
     /** JDBC URL parameters for tests that must not fail because a single login is slow on a busy machine. */
     static final String LONG_LOGIN_TIMEOUTS =
@@ -89,6 +100,11 @@ final class InstanceCluster implements AutoCloseable {
                 "INCUMBENT_DATABASE_URL", database,
                 "INCUMBENT_DATABASE_USERNAME", postgres.user(),
                 "INCUMBENT_REDIS_HOSTS", redis.url());
+    }
+
+    /** Like {@link #storeEnvironment}, but with {@link #STABLE_TIMINGS} and {@link #LONG_LOGIN_TIMEOUTS}. */
+    static Map<String, String> stableEnvironment(PostgresServer postgres, String database, RedisServer redis) {
+        return withOverrides(STABLE_TIMINGS, storeEnvironment(postgres, database + "?" + LONG_LOGIN_TIMEOUTS, redis));
     }
 
     static Map<String, String> withOverrides(Map<String, String> base, Map<String, String> overrides) {
@@ -183,15 +199,20 @@ final class InstanceCluster implements AutoCloseable {
         return view(instance).filter(LeadershipView::isLeader).isPresent();
     }
 
-    /** Waits until the instance reports that it is the leader, and returns its term. */
-    long awaitTerm(InstanceProcess instance) {
-        return Awaitility.await("the instance is the leader")
+    /** Returns the instance's first response. A request is repeated only if it gets no response in time. */
+    LeadershipView awaitView(InstanceProcess instance) {
+        return Awaitility.await("the instance responds")
                 .atMost(START_TIMEOUT)
                 .pollInSameThread()
-                .until(() -> view(instance).filter(LeadershipView::isLeader), Optional::isPresent)
-                .orElseThrow()
-                .term()
+                .until(() -> view(instance), Optional::isPresent)
                 .orElseThrow();
+    }
+
+    /** Asserts that the instance is the leader, without waiting for it to become one, and returns its term. */
+    long leaderTerm(InstanceProcess instance) {
+        var view = awaitView(instance);
+        assertThat(view.isLeader()).as(() -> view + "\n" + instance.logTail(8)).isTrue();
+        return view.term().orElseThrow();
     }
 
     List<InstanceProcess> leaders() {

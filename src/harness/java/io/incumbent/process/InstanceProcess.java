@@ -98,6 +98,11 @@ public final class InstanceProcess {
         return LogTail.of(launch.log(), lines);
     }
 
+    /** Waits until the log contains a match for the regular expression. Prefer the HTTP API if it has the same fact. */
+    void awaitLog(String regex) {
+        LogTail.awaitMatch(launch.log(), Integer.MAX_VALUE, regex);
+    }
+
     public boolean isAlive() {
         return process.isAlive();
     }

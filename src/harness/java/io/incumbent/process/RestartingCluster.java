@@ -108,6 +108,10 @@ final class RestartingCluster implements AutoCloseable {
                 : Optional.of(all.get(ThreadLocalRandom.current().nextInt(all.size())));
     }
 
+    void awaitResponse(InstanceProcess instance) {
+        cluster.awaitView(instance);
+    }
+
     /** Waits until every running instance has opened its ports and can reach the database. */
     void awaitAllResponding() {
         Awaitility.await("all instances to respond")

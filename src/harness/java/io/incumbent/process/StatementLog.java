@@ -34,7 +34,7 @@ final class StatementLog {
             if (TRANSACTION_CONTROL.matcher(sql).lookingAt()) {
                 return TRANSACTION;
             }
-            if (sql.startsWith("WITH asked AS MATERIALIZED (SELECT clock_timestamp() AS at)")
+            if (sql.startsWith("WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at)")
                     || sql.startsWith("WITH members AS MATERIALIZED")) {
                 return SAMPLE;
             }

@@ -28,6 +28,7 @@ public enum Program {
     PSQL("psql"),
     PGBOUNCER("pgbouncer"),
     PGPOOL("pgpool"),
+    QEMU_X86_64("qemu-x86_64-static"),
     SCHEMATHESIS("schemathesis");
 
     private final String command;

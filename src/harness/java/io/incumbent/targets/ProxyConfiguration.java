@@ -92,6 +92,11 @@ final class ProxyConfiguration {
         return haproxy(Files.readString(COMPOSE_CONFIG), port, healthPort, instances);
     }
 
+    /** Removes the time pressure from HAProxy's health checks. A check's connect timeout is at most its interval. */
+    static String withSlowChecks(String haproxyConfiguration) {
+        return haproxyConfiguration.replaceAll("\\b(timeout check|timeout connect|inter) \\d+m?s", "$1 2m");
+    }
+
     /** Like {@link #haproxyForInstances}, but adds the documented backend that routes webhooks to all instances. */
     static String haproxyForStoringInstances(int port, int healthPort, List<Integer> instances) throws IOException {
         var documentedBlock = HAPROXY_ROUTE_TO_ALL_BLOCK.matcher(Files.readString(DOCUMENTATION_PAGE));

@@ -68,6 +68,16 @@ public final class ReverseProxy implements AutoCloseable {
         return new ReverseProxy(kind, configuration, port);
     }
 
+    /**
+     * Starts HAProxy as documented, but with slow health checks. Otherwise, a stall of one second would make HAProxy
+     * close its connections to the leader.
+     */
+    public static ReverseProxy forStableLeader(int leaderPort) throws IOException {
+        int port = Ports.free();
+        var configuration = ProxyConfiguration.haproxyForInstances(port, Ports.free(), List.of(leaderPort));
+        return new ReverseProxy(Kind.HAPROXY, ProxyConfiguration.withSlowChecks(configuration), port);
+    }
+
     /** Starts HAProxy with the documented configuration that routes webhooks to all instances. */
     public static ReverseProxy forStoringInstances(List<Integer> instances) throws IOException {
         int port = Ports.free();

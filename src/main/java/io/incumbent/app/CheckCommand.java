@@ -2,13 +2,13 @@ package io.incumbent.app;
 
 import io.incumbent.check.Checklist;
 import io.incumbent.check.ConfigChecks;
+import io.incumbent.check.PortChecks;
 import io.incumbent.check.Report;
 import io.incumbent.check.Result;
 import io.incumbent.check.Setting;
 import io.incumbent.check.StartupWarnings;
 import io.incumbent.platform.config.ConfigFiles;
 import io.incumbent.platform.config.RunMode;
-import io.incumbent.platform.logging.Causes;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import jakarta.inject.Singleton;
@@ -30,13 +30,20 @@ public class CheckCommand implements QuarkusApplication {
         this.checklist = checklist;
     }
 
-    /** Runs the command and exits. A configuration with which Quarkus cannot start is reported as a failed check. */
-    static void launch(boolean json, boolean allSettings) {
-        var arguments = RunMode.CHECK.toArguments(List.of(Boolean.toString(json), Boolean.toString(allSettings)));
+    /**
+     * Runs the command and exits. A configuration with which Quarkus cannot start is reported as a failed check.
+     *
+     * @param disableHttp prevents Quarkus from listening, by overriding the settings that enable its servers
+     */
+    static void launch(boolean json, boolean allSettings, Runnable disableHttp) {
+        var parameters = new ArrayList<>(List.of(Boolean.toString(json), Boolean.toString(allSettings)));
         if (ConfigChecks.files(CheckCommand::loadFiles).getFirst().status() == Result.Status.FAILED) {
             // The other checks would test stores and a group that the user did not mean.
-            System.exit(printInvalidConfig(List.of(), arguments));
+            System.exit(printInvalidConfig(List.of(), RunMode.CHECK.toArguments(parameters)));
         }
+        parameters.addAll(PortChecks.enabledServers(loadFiles().config()));
+        var arguments = RunMode.CHECK.toArguments(parameters);
+        disableHttp.run();
         // The report is the only output. Opening a log file could also rotate the file of a running instance.
         System.setProperty("quarkus.log.console.level", "OFF");
         for (var handler : List.of("file", "syslog", "socket")) {
@@ -52,13 +59,13 @@ public class CheckCommand implements QuarkusApplication {
     @Override
     public int run(String... arguments) {
         var results = new ArrayList<>(ConfigChecks.validSettings(StartupWarnings.collected()));
-        results.addAll(checklist.run());
+        var enabledServers = RunMode.parameters(arguments).stream().skip(2).toList();
+        results.addAll(checklist.run(enabledServers));
         return print(Setting.listAll(ConfigProvider.getConfig()), results, arguments);
     }
 
     private static int printStartupFailure(Throwable cause, String... arguments) {
-        var error = StartupErrorMessage.explain(cause)
-                .orElseGet(() -> Causes.of(cause).toList().getLast().toString());
+        var error = StartupErrorMessage.explain(cause).orElseGet(() -> StartupErrorMessage.rootCause(cause));
         return printInvalidConfig(List.of(ConfigChecks.invalidSettings(error)), arguments);
     }
 
@@ -85,8 +92,10 @@ public class CheckCommand implements QuarkusApplication {
         boolean json = Boolean.parseBoolean(parameters.get(0));
         boolean allSettings = Boolean.parseBoolean(parameters.get(1));
         var environment = System.getenv();
-        var results = new ArrayList<>(
-                ConfigChecks.environment(environment, EnvironmentCheck.findUnknownVariable(environment)));
+        var results = new ArrayList<>(ConfigChecks.environment(
+                environment,
+                EnvironmentCheck.findUnknownVariable(environment),
+                EnvironmentCheck.findIgnoredVariables(environment)));
         results.addAll(ConfigChecks.files(CheckCommand::loadFiles));
         results.addAll(otherResults);
         var shown = settings.stream()

@@ -5,11 +5,13 @@ import io.incumbent.platform.config.RenamedKeys;
 import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.config.Spelling;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Detects environment variables that look like Incumbent settings but match no key. SmallRye Config rejects unknown
@@ -42,34 +44,58 @@ final class EnvironmentCheck {
     static Optional<String> findUnknownVariable(Map<String, String> environment) {
         var known = new HashSet<>(toVariableNames(ConfigKeys.ALL));
         known.addAll(toVariableNames(RenamedKeys.CURRENT_NAMES.keySet()));
-        return environment.entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith("INCUMBENT_"))
-                .filter(entry -> !KUBERNETES_SERVICE_LINK
-                        .matcher(entry.getKey() + "=" + entry.getValue())
-                        .matches())
-                .map(Map.Entry::getKey)
+        return names(environment)
+                .filter(name -> name.startsWith("INCUMBENT_"))
                 .filter(name -> !SET_BY_RUN_COMMAND.contains(name))
                 .filter(name -> !known.contains(LIST_INDEX.matcher(name).replaceFirst("")) && !known.contains(name))
                 .filter(name -> !known.contains(withWildcard(name)))
-                .sorted()
                 .findFirst()
                 .map(name -> "unknown setting " + name + " (value redacted). " + hint(name));
     }
 
-    /** Returns a hint for an unknown variable. Former names of renamed keys are never suggested. */
-    private static String hint(String variable) {
-        var suggestion = SettingNames.commonGuess(variable)
-                .map(SettingNames::toVariable)
-                .or(() -> Spelling.findClosestMatch(withWildcard(variable), toVariableNames(ConfigKeys.ALL)));
-        if (suggestion.isPresent()) {
-            return "Did you mean " + suggestion.get() + "?";
+    /**
+     * Returns a warning for each other variable that looks like a setting but is not read. These are not errors,
+     * because they may be meant for another program.
+     */
+    static List<String> findIgnoredVariables(Map<String, String> environment) {
+        boolean startedByRun = environment.containsKey("INCUMBENT_TERM");
+        return names(environment)
+                .filter(name -> SET_BY_RUN_COMMAND.contains(name) ? !startedByRun : isMisspelled(name))
+                .map(name -> name + " is ignored. " + hint(name) + SettingNames.caution(name))
+                .toList();
+    }
+
+    /** Covers the names that do not start with {@code INCUMBENT_}: lowercase, dots, a profile, or a typo. */
+    private static boolean isMisspelled(String name) {
+        if (SettingNames.misspelledQuarkusKey(name).isPresent()) {
+            return true;
         }
-        if (variable.startsWith("INCUMBENT_SCHEDULES_") || variable.startsWith("INCUMBENT_SOURCES_")) {
+        var variable = SettingNames.toVariable(SettingNames.baseName(name));
+        var words = variable.split("_", 2);
+        return !name.startsWith("INCUMBENT_")
+                && words.length == 2
+                && Spelling.distance(words[0], "INCUMBENT") <= 1
+                && !SettingNames.isKey(name)
+                && !SettingNames.isVariable(variable);
+    }
+
+    private static Stream<String> names(Map<String, String> environment) {
+        return environment.entrySet().stream()
+                .filter(entry -> !KUBERNETES_SERVICE_LINK
+                        .matcher(entry.getKey() + "=" + entry.getValue())
+                        .matches())
+                .map(Map.Entry::getKey)
+                .sorted();
+    }
+
+    private static String hint(String variable) {
+        if (variable.matches("INCUMBENT_(SCHEDULES|SOURCES)_.*")
+                && SettingNames.similarKey(variable).isEmpty()) {
             return "In this form, the name of a schedule or source can contain only letters and digits, as in"
                     + " INCUMBENT_SCHEDULES_REPORT_CRON. For any other name, use the key itself as the variable name,"
                     + " as in incumbent.schedules.my-report.cron";
         }
-        return "Check the spelling; see docs/configuration.md for all settings.";
+        return SettingNames.hint(variable, !variable.contains("."));
     }
 
     private static Set<String> toVariableNames(Set<String> keys) {

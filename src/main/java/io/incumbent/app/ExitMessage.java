@@ -1,5 +1,6 @@
 package io.incumbent.app;
 
+import io.incumbent.check.Redaction;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.Map;
@@ -25,7 +26,8 @@ final class ExitMessage {
         return format(environment, "WARN", "incumbent: warning: " + message);
     }
 
-    private static String format(Map<String, String> environment, String level, String message) {
+    private static String format(Map<String, String> environment, String level, String text) {
+        var message = Redaction.text(text);
         return Boolean.parseBoolean(
                         System.getProperty(JSON_LOG_PROPERTY, environment.getOrDefault(JSON_LOG_VARIABLE, "false")))
                 ? new JsonObject()

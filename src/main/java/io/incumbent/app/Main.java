@@ -10,13 +10,17 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.run.CommandLineException;
 import io.incumbent.run.InheritedState;
+import io.incumbent.run.ProcessAge;
 import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.ProgramSignals;
 import io.incumbent.run.Supervisor;
 import io.quarkus.runtime.Quarkus;
+import io.quarkus.runtime.QuarkusApplication;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +40,9 @@ public final class Main {
     public static void main(String... args) throws IOException, InterruptedException {
         if (args.length > 0 && args[0].equals(Supervisor.MODE_ARGUMENT)) {
             Supervisor.main(args);
+        }
+        if (List.of(args).contains("run")) {
+            ProcessAge.start();
         }
         // Set the default locale first, so that text formatted for SQL, HTTP, or commands never uses the digits and
         // case rules of the host's locale.
@@ -62,18 +69,29 @@ public final class Main {
                 disableHttp();
                 Quarkus.run(MigrateCommand.class, Main::exit, RunMode.MIGRATE.toArguments(List.of()));
             }
-            case Action.Check(boolean json, boolean allSettings) -> {
-                disableHttp();
-                CheckCommand.launch(json, allSettings);
-            }
+            case Action.Check(boolean json, boolean allSettings) ->
+                CheckCommand.launch(json, allSettings, Main::disableHttp);
             case Action.QueryDatabase(var arguments) -> {
                 prepareToStart();
-                useRunProfile();
-                RenamedKeys.override("incumbent.query.timeout", "10s"); // The first query of a new process is slow.
-                disableHttp();
-                Quarkus.run(StatusCommand.class, Main::exit, RunMode.STATUS.toArguments(arguments));
+                queryDatabase(StatusCommand.class, arguments);
+            }
+            case Action.QueryHealth() -> {
+                discardOutput();
+                queryDatabase(HealthCommand.class, List.of());
             }
         }
+    }
+
+    private static void queryDatabase(Class<? extends QuarkusApplication> command, List<String> arguments) {
+        useRunProfile();
+        RenamedKeys.override("incumbent.query.timeout", "10s"); // The first query of a new process is slow.
+        disableHttp();
+        Quarkus.run(command, Main::exit, RunMode.STATUS.toArguments(arguments));
+    }
+
+    private static void discardOutput() {
+        System.setProperty("quarkus.log.console.level", "OFF");
+        System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
     }
 
     private static void prepareToStart() {
@@ -85,6 +103,7 @@ public final class Main {
             printStartupError(unknownKeyError.get());
             System.exit(1);
         }
+        EnvironmentCheck.findIgnoredVariables(System.getenv()).forEach(Main::printWarning);
     }
 
     /** Returns all arguments as text. A native binary does not pass the arguments of {@code run} to {@code main}. */
@@ -121,6 +140,9 @@ public final class Main {
             printStartupError(String.valueOf(e.getMessage()));
             System.exit(e.exitCode());
         }
+        if (options.once()) {
+            System.setProperty("incumbent.election.failback-delay", ""); // A failback would interrupt the job.
+        }
         ProgramSignals.ignoreForwardedSignals();
         useRunProfile();
         Quarkus.run(null, Main::exit, RunMode.RUN.toArguments(options.encode()));
@@ -146,7 +168,7 @@ public final class Main {
     /** Runs a check and prints its warnings. Exits if the check fails. */
     private static void checkConfigFiles(Supplier<List<String>> check) {
         try {
-            check.get().forEach(warning -> System.err.println(ExitMessage.formatWarning(System.getenv(), warning)));
+            check.get().forEach(Main::printWarning);
         } catch (IllegalArgumentException | NoSuchElementException | ConfigurationException e) {
             printStartupError(String.valueOf(e.getMessage()));
             System.exit(1);
@@ -160,10 +182,17 @@ public final class Main {
 
     private static void exit(int code, Throwable cause) {
         if (cause != null) {
-            StartupErrorMessage.explain(cause).ifPresentOrElse(Main::printStartupError, () -> Log.of(Main.class)
-                    .fatal("incumbent cannot start", cause));
+            var explanation = StartupErrorMessage.explain(cause);
+            if (explanation.isEmpty()) {
+                Log.of(Main.class).fatal("startup failed", cause);
+            }
+            printStartupError(explanation.orElseGet(() -> StartupErrorMessage.rootCause(cause)));
         }
         System.exit(code);
+    }
+
+    private static void printWarning(String message) {
+        System.err.println(ExitMessage.formatWarning(System.getenv(), message));
     }
 
     private static void printStartupError(String message) {

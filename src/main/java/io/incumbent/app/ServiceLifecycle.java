@@ -2,10 +2,11 @@ package io.incumbent.app;
 
 import io.incumbent.api.connection.ServerConnections;
 import io.incumbent.election.TermWork;
-import io.incumbent.election.checks.RedisStartupCheck;
-import io.incumbent.election.coordinator.Coordinator;
 import io.incumbent.election.handover.Handover;
+import io.incumbent.election.redis.RedisStartupCheck;
 import io.incumbent.election.routing.Routing;
+import io.incumbent.election.wiring.Coordinator;
+import io.incumbent.election.wiring.SessionService;
 import io.incumbent.metrics.Sampler;
 import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -16,6 +17,7 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogQueue;
 import io.incumbent.platform.loop.Housekeeping;
+import io.incumbent.platform.tls.ServerTls;
 import io.incumbent.run.ProgramLoop;
 import io.incumbent.run.ProgramService;
 import io.incumbent.run.SystemSignals;
@@ -64,6 +66,7 @@ class ServiceLifecycle {
     private final Handover handover;
     private final DispatchService dispatch;
     private final Optional<ProgramLoop> program;
+    private final SessionService sessions;
     private final IntakePipeline intake;
     private final ServerConnections connections;
     private final Housekeeping housekeeping;
@@ -87,6 +90,7 @@ class ServiceLifecycle {
             Handover handover,
             DispatchService dispatch,
             ProgramService program,
+            SessionService sessions,
             IntakePipeline intake,
             ServerConnections connections,
             Housekeeping housekeeping,
@@ -106,6 +110,7 @@ class ServiceLifecycle {
         this.handover = handover;
         this.dispatch = dispatch;
         this.program = program.loop();
+        this.sessions = sessions;
         this.intake = intake;
         this.connections = connections;
         this.housekeeping = housekeeping;
@@ -120,13 +125,20 @@ class ServiceLifecycle {
     }
 
     /** Runs after all other observers, so that an invalid configuration is rejected before anything is started. */
-    void start(@Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) StartupEvent event) {
+    void start(@Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) StartupEvent event, ServerTls tls) {
+        if (httpEnabled) {
+            tls.loadForApi();
+        }
+        if (managementEnabled) {
+            tls.loadForManagement();
+        }
         var obsolete = ConfigKeys.obsoleteKeysInUse(ConfigProvider.getConfig());
         if (!obsolete.isEmpty()) {
             LOG.warn(LogMessage.of("some settings have no effect and should be removed")
                     .with("keys", String.join(",", obsolete)));
         }
         if (runMode.joinsElection()) {
+            sessions.start();
             if (LaunchMode.current() == LaunchMode.NORMAL) {
                 // Not installed in tests or dev mode, which replace the log handlers while they are in use.
                 logQueue = Optional.of(LogQueue.install());
@@ -213,6 +225,7 @@ class ServiceLifecycle {
     private void onRepeatedShutdownSignal() {
         handover.cancelWaits();
         program.ifPresent(ProgramLoop::kill);
+        sessions.stopWaiting();
     }
 
     /**
@@ -233,13 +246,14 @@ class ServiceLifecycle {
             sampler.stop();
             housekeeping.stop();
         }
+        sessions.stop();
         database.stop();
         logQueue.ifPresent(LogQueue::beginShutdown);
     }
 
     /**
      * The work to drain before a handover. Deliveries in progress finish first, in the term in which they started. The
-     * program stops afterward, because it may be their target.
+     * program or the attached application stops afterward, because it may be their target.
      */
     private final class LeaderWork implements TermWork {
 
@@ -249,10 +263,12 @@ class ServiceLifecycle {
             if (program.isPresent()) {
                 program.get().drain();
             }
+            sessions.drain();
         }
 
         @Override
         public void resume() {
+            sessions.resume();
             program.ifPresent(ProgramLoop::resume);
             dispatch.resume();
         }

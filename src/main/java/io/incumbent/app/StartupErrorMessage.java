@@ -1,7 +1,9 @@
 package io.incumbent.app;
 
-import io.incumbent.platform.config.ConfigKeys;
-import io.incumbent.platform.config.Spelling;
+import io.incumbent.check.Redaction;
+import io.incumbent.platform.config.SecretRecorder;
+import io.incumbent.platform.config.SettingNames;
+import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.LogText;
 import io.quarkus.runtime.QuarkusBindException;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -19,17 +21,12 @@ final class StartupErrorMessage {
     private static final Pattern FRAMEWORK_BOILERPLATE =
             Pattern.compile("SRCFG\\d+: | to enum class [^ ,]+|[a-z]+(?:\\.[a-zA-Z$]+)+(?:Exception|Error): ");
     private static final Pattern INVALID_VALUE = Pattern.compile(
-            "The config property (\\S+) with the config value \"(.*)\" threw an Exception whilst being converted (.*)");
-
-    /** In a malformed URL, there is no reliable way to tell where the password ends. */
-    private static final Pattern DATABASE_URL_WITH_CREDENTIALS = Pattern.compile(
-            "The config property (incumbent\\.(?:database\\.|schema\\.direct-)url) with the config value"
-                    + " \".*(?:@|(?i:password)).*\" threw an Exception whilst being converted (.*)");
+            "The config property (\\S+) with the config value \"(.*)\" threw an Exception whilst being converted (.*)",
+            Pattern.DOTALL);
 
     private static final Pattern EMPTY_VALUE =
             Pattern.compile("The config property (\\S+) is defined as the empty String.*");
     private static final Pattern UNKNOWN_KEY = Pattern.compile("(\\S+) in (.*) does not map to any root.*");
-    private static final Pattern SCHEDULE_NAME = Pattern.compile("(?<=^incumbent\\.schedules\\.)[^.]+");
 
     /** Quarkus throws a specific exception if the HTTP port is in use, but not if the management port is. */
     private static final Pattern MANAGEMENT_BIND_FAILURE =
@@ -45,6 +42,11 @@ final class StartupErrorMessage {
                 .map(StartupErrorMessage::describe)
                 .flatMap(Optional::stream)
                 .findFirst();
+    }
+
+    /** Describes a failure that {@link #explain} does not recognize. */
+    static String rootCause(Throwable cause) {
+        return LogText.oneLine(Causes.of(cause).toList().getLast().toString());
     }
 
     private static Optional<String> describe(Throwable cause) {
@@ -67,15 +69,16 @@ final class StartupErrorMessage {
     }
 
     private static String portInUse(int port) {
-        return "port " + port + " is already in use. Stop the process that uses it, or set quarkus.http.port"
+        return "port " + port + " is already in use, possibly by another instance. Set quarkus.http.port"
                 + " (or quarkus.management.port) to a free port";
     }
 
     private static String simplify(String message) {
-        var line = LogText.oneLine(LogText.withoutCredentials(
-                FRAMEWORK_BOILERPLATE.matcher(message).replaceAll("")));
-        line = DATABASE_URL_WITH_CREDENTIALS.matcher(line).replaceFirst("$1 is invalid (value redacted): $2");
-        line = INVALID_VALUE.matcher(line).replaceFirst("$1 is '$2': $3");
+        var line = INVALID_VALUE
+                .matcher(FRAMEWORK_BOILERPLATE.matcher(message).replaceAll(""))
+                .replaceFirst(match ->
+                        Matcher.quoteReplacement(invalidValue(match.group(1), match.group(2), match.group(3))));
+        line = LogText.oneLine(LogText.withoutCredentials(line));
         line = EMPTY_VALUE
                 .matcher(line)
                 .replaceFirst("$1 is empty. Set a value, or remove the setting to use the default");
@@ -85,10 +88,14 @@ final class StartupErrorMessage {
         return line.replaceFirst("(Invalid duration): (.*)", "$1. Specify a number and a unit, such as 10s or 500ms");
     }
 
+    /** The message of a {@link java.net.URISyntaxException} ends with the value, or with one element of a list. */
+    private static String invalidValue(String key, String value, String problem) {
+        var shown = SecretRecorder.isUrl(key) ? Redaction.value(key, value) : value;
+        var reason = shown.equals(value) ? problem : problem.replaceFirst("(?s) at index \\d+: .*", "");
+        return key + " is '" + shown + "': " + reason;
+    }
+
     private static String unknownSetting(String key, String source) {
-        var hint = Spelling.findClosestMatch(SCHEDULE_NAME.matcher(key).replaceFirst("*"), ConfigKeys.ALL)
-                .map("Did you mean %s?"::formatted)
-                .orElse("Check the spelling; see docs/configuration.md for all settings.");
-        return "unknown setting " + key + " in " + source + ". " + hint;
+        return "unknown setting " + key + " in " + source + ". " + SettingNames.hint(key, false);
     }
 }

@@ -2,9 +2,12 @@ package io.incumbent.app;
 
 import static java.util.stream.Collectors.toMap;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.api.http.ProblemException;
 import io.incumbent.api.http.QueryParams;
+import io.incumbent.api.operator.DatabaseOnlyOperator;
 import io.incumbent.api.status.DatabaseOnlyStatus;
 import io.incumbent.cli.CommandFailure;
 import io.incumbent.cli.Commands;
@@ -17,25 +20,36 @@ import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.quarkus.runtime.QuarkusApplication;
 import jakarta.inject.Singleton;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Implements {@code incumbent status}, {@code instances} and {@code history} by querying PostgreSQL. This is the
- * fallback for a local instance that does not respond over HTTP, such as {@code incumbent run} without {@code --http}.
+ * Executes the status and operator commands through PostgreSQL. This is the fallback if no local instance of the group
+ * serves HTTP, as with {@code incumbent run} without {@code --http}.
  */
 @Singleton
 public class StatusCommand implements QuarkusApplication, ElectionSource {
 
     private final DatabaseOnlyStatus database;
+    private final DatabaseOnlyOperator operator;
     private final InstanceIdentity identity;
     private final DatabaseErrorMessage errors;
+    private final ObjectMapper json;
 
-    StatusCommand(DatabaseOnlyStatus database, InstanceIdentity identity, DatabaseErrorMessage errors) {
+    StatusCommand(
+            DatabaseOnlyStatus database,
+            DatabaseOnlyOperator operator,
+            InstanceIdentity identity,
+            DatabaseErrorMessage errors,
+            ObjectMapper json) {
         this.database = database;
+        this.operator = operator;
         this.identity = identity;
         this.errors = errors;
+        this.json = json;
     }
 
     @Override
@@ -43,22 +57,41 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
         return Commands.query(RunMode.parameters(arguments), this, System.out, System.err);
     }
 
-    /** Fails if this host runs no instance, which usually means that the settings select another group. */
+    @Override
+    public String group() {
+        return identity.group();
+    }
+
+    /** Fails if there is no trace of the group, which usually means that the settings are not the instance's. */
     @Override
     public JsonNode status() {
         var status = query(database::status);
-        boolean hasLocalInstance = status.path("instances")
-                .valueStream()
-                .anyMatch(instance -> !instance.path("stale").asBoolean()
-                        && instance.path("hostname").asText().equals(identity.hostname()));
-        if (!hasLocalInstance) {
+        if (status.path("instances").isEmpty()
+                && query(() -> database.history(Filter.NONE, 1)).path("history").isEmpty()) {
             throw new CommandFailure(
                     ExitCode.UNREACHABLE,
-                    ("no instance is running on this host in group '%s'. Use the same settings as the instance, or"
-                                    + " specify an instance with --url.")
-                            .formatted(identity.group()));
+                    ("group '%s' has no instances and no history in this database. Use the same settings as the"
+                                    + " instance, or specify --group or --url.")
+                            .formatted(group()));
         }
         return status;
+    }
+
+    @Override
+    public ElectionSource.Result execute(String action, Optional<String> instance, JsonNode body) {
+        try {
+            var result = operator.execute(action, instance, body.toString());
+            return new ElectionSource.Result(json.readTree(result.json()), result.inProgress());
+        } catch (ProblemException e) {
+            throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()));
+        } catch (SQLException e) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "the command failed in PostgreSQL. Run 'incumbent status' to check whether it took effect. Cause: "
+                            + explain(e));
+        } catch (InterruptedException | JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override
@@ -87,11 +120,13 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
         } catch (DatabaseUnavailableException e) {
             throw new CommandFailure(
                     ExitCode.UNREACHABLE,
-                    "no local instance responded over HTTP, and PostgreSQL could not be queried instead."
-                            + " To check on 'incumbent run', use the same environment variables as that process."
-                            + " Cause: "
-                            + DatabaseErrorMessage.withoutRetryPhrase(errors.explain(e))
-                                    .text());
+                    ("no local instance of group '%s' responded over HTTP, and PostgreSQL could not be queried instead."
+                                    + " Next to 'incumbent run', use the same settings as that process. Cause: %s")
+                            .formatted(group(), explain(e)));
         }
+    }
+
+    private String explain(Exception failure) {
+        return DatabaseErrorMessage.withoutRetryPhrase(errors.explain(failure)).text();
     }
 }

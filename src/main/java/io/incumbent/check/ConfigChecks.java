@@ -4,6 +4,7 @@ import io.incumbent.check.Result.Status;
 import io.incumbent.platform.config.ConfigFiles;
 import io.quarkus.runtime.ImageMode;
 import io.quarkus.runtime.configuration.ConfigurationException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -16,9 +17,10 @@ import java.util.stream.Stream;
 /** Reports on the configuration itself. These checks also work if the configuration prevents Quarkus from starting. */
 public final class ConfigChecks {
 
+    private static final String ENVIRONMENT = "config.environment";
     private static final String FILES = "config.files";
     private static final String SETTINGS = "config.settings";
-    private static final String DEFAULT_FIX = "Correct or remove the setting; see docs/configuration.md.";
+    private static final String DEFAULT_FIX = "Correct the setting; see docs/configuration.md.";
     private static final Pattern OPENTELEMETRY_AGENT = Pattern.compile("-javaagent:\\S*(opentelemetry|otel)");
     private static final Pattern AGENT_DISABLED =
             Pattern.compile("(?i)otel.(javaagent|instrumentation.common.default).enabled=false");
@@ -28,14 +30,19 @@ public final class ConfigChecks {
     /**
      * Reports on the environment variables.
      *
-     * @param unknownVariable the error message for a variable that matches no setting
+     * @param error the message for a variable that prevents startup
+     * @param warnings the messages for variables that are ignored
      */
-    public static List<Result> environment(Map<String, String> environment, Optional<String> unknownVariable) {
-        var variables = unknownVariable
-                .map(error -> Result.of("config.environment", Status.FAILED, error, DEFAULT_FIX))
-                .orElse(Result.ok("config.environment", "All INCUMBENT_ variables are known."));
-        return Stream.concat(Stream.of(variables), tracingAgent(environment).stream())
-                .toList();
+    public static List<Result> environment(
+            Map<String, String> environment, Optional<String> error, List<String> warnings) {
+        var results = new ArrayList<Result>();
+        error.ifPresent(message -> results.add(Result.of(ENVIRONMENT, Status.FAILED, message, DEFAULT_FIX)));
+        warnings.forEach(message -> results.add(Result.of(ENVIRONMENT, Status.WARNING, message, DEFAULT_FIX)));
+        if (results.isEmpty()) {
+            results.add(Result.ok(ENVIRONMENT, "All INCUMBENT_ variables are known."));
+        }
+        tracingAgent(environment).ifPresent(results::add);
+        return results;
     }
 
     /** Loads the configuration files, and reports the lines that would be ignored or misread. */
@@ -68,7 +75,16 @@ public final class ConfigChecks {
 
     /** Returns the results of the checks that need a valid configuration. */
     public static List<Result> skippedChecks() {
-        return Stream.of("postgresql", "group", "redis", "target", "application", "access")
+        return Stream.of(
+                        "postgresql",
+                        "group",
+                        "redis",
+                        "target",
+                        "application",
+                        "access",
+                        "port",
+                        "routing",
+                        "runtime-directory")
                 .map(name -> Result.skipped(name, "The configuration is invalid."))
                 .toList();
     }

@@ -2,6 +2,7 @@ package io.incumbent.check;
 
 import io.incumbent.platform.database.connection.PoolStates;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -10,23 +11,8 @@ final class ConnectionBudget {
 
     private static final String NAME = "postgresql.connections";
 
-    /** Returns the limit that leaves the fewest connections after those that other applications use. */
-    private static final String SELECT_TIGHTEST_LIMIT = """
-            WITH others AS (SELECT datid, usesysid FROM pg_stat_activity
-                             WHERE datid IS NOT NULL AND usesysid IS NOT NULL AND pid <> pg_backend_pid()
-                               AND application_name NOT LIKE 'incumbent%')
-            SELECT name, size, used FROM pg_roles r, pg_database d, LATERAL (VALUES
-                ('max_connections',
-                 current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
-                     - coalesce(current_setting('reserved_connections', true)::int, 0),
-                 (SELECT count(*) FROM others)),
-                ('the CONNECTION LIMIT of the role', r.rolconnlimit,
-                 (SELECT count(*) FROM others WHERE usesysid = r.oid)),
-                ('the CONNECTION LIMIT of the database', d.datconnlimit,
-                 (SELECT count(*) FROM others WHERE datid = d.oid))) limits (name, size, used)
-             WHERE r.rolname = session_user AND d.datname = current_database() AND size >= 0
-             ORDER BY size - used LIMIT 1
-            """;
+    private static final SqlStatement SELECT_TIGHTEST_LIMIT =
+            SqlStatement.load("platform/schema.sql", "select_tightest_connection_limit");
 
     /** An application's own table named "instances" has no such column. */
     private static final String CAN_LIST_INSTANCES = """
@@ -35,9 +21,11 @@ final class ConnectionBudget {
                               AND has_table_privilege(attrelid, 'SELECT'))
             """;
 
+    /** Excludes instances that have stopped gracefully. The first release's view has no candidacy column. */
     private static final String SELECT_DEMAND = """
             SELECT coalesce(sum(connections_max), 0), coalesce(max(connections_max), 0)
-              FROM instances WHERE NOT stale
+              FROM instances i
+             WHERE NOT stale AND (to_jsonb(i) ->> 'candidacy' IS DISTINCT FROM 'draining' OR is_leader)
             """;
 
     /** The connections reserved for all running instances, and for the one that needs the most. */
@@ -59,7 +47,7 @@ final class ConnectionBudget {
     static Result check(Connection connection, boolean pooled, int own) throws SQLException {
         if (pooled) {
             return Result.skipped(
-                    NAME, "The pooler limits the connections. Allow " + own + " client connections per instance.");
+                    NAME, "The limits of the pooler or proxy are unknown. Allow " + own + " connections per instance.");
         }
         var demand = Sql.queryOne(connection, CAN_LIST_INSTANCES, row -> row.getBoolean(1))
                 ? Sql.queryOne(connection, SELECT_DEMAND, row -> new Demand(row.getLong(1), row.getInt(2)))
@@ -67,7 +55,7 @@ final class ConnectionBudget {
         long running = demand.total();
         // The configuration does not show how the next instance will be started, so assume that it is like the others.
         int next = demand.isSupervisorsOnly() ? demand.largest() : own;
-        return Sql.queryOne(connection, SELECT_TIGHTEST_LIMIT, row -> {
+        return SELECT_TIGHTEST_LIMIT.queryOne(connection, row -> {
             var limit = row.getString("name");
             long others = row.getLong("used");
             long needed = running + next + others;

@@ -3,41 +3,20 @@ package io.incumbent.check;
 import io.incumbent.api.access.AccessConfig;
 import io.incumbent.api.access.KeySetProbe;
 import io.incumbent.check.Result.Status;
-import io.incumbent.election.application.ApplicationProbe;
+import io.incumbent.election.eligibility.ApplicationProbe;
 import io.incumbent.platform.auth.TokenLine;
 import io.incumbent.webhook.dispatch.delivery.TargetProbe;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Creates the checks of delivery targets, the application's health URL, and API authentication. */
 final class EndpointChecks {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private record SingleCheck(String name, Callable<Result> check) implements Check {
-        @Override
-        public void run(Consumer<Result> results) throws Exception {
-            results.accept(check.call());
-        }
-
-        @Override
-        public Duration timeout() {
-            return TIMEOUT;
-        }
-    }
-
     private EndpointChecks() {}
-
-    static Check skipped(String name, String reason) {
-        return new SingleCheck(name, () -> Result.skipped(name, reason));
-    }
 
     /** Checks the target whose URL is in the setting {@code key}. */
     static Check target(String name, String key, TargetProbe probe) {
@@ -87,7 +66,9 @@ final class EndpointChecks {
             checks.add(new SingleCheck("access.keys", () -> keySet(location, config)));
             checks.add(new SingleCheck("access.roles", () -> roles(config)));
         });
-        return checks.isEmpty() ? List.of(skipped("access", "No token file or key set is configured.")) : checks;
+        return checks.isEmpty()
+                ? List.of(SingleCheck.skipped("access", "No token file or key set is configured."))
+                : checks;
     }
 
     /** An invalid token file has already been reported, because it prevents startup. */

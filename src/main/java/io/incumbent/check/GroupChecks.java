@@ -20,12 +20,13 @@ final class GroupChecks {
     private static final String INSTANCES = "group.instances";
     private static final String SETTINGS = "group.settings";
 
+    /** An instance that has stopped gracefully is listed as draining until its heartbeat becomes stale. */
     private static final String SELECT_RUNNING = """
             SELECT group_name, instance, version,
                    (1000 * extract(epoch FROM ttl))::bigint AS ttl,
                    (1000 * extract(epoch FROM margin))::bigint AS margin,
                    (1000 * extract(epoch FROM heartbeat))::bigint AS renew_interval
-              FROM instances WHERE NOT stale ORDER BY group_name, instance
+              FROM instances WHERE NOT stale AND (candidacy <> 'draining' OR is_leader) ORDER BY group_name, instance
             """;
 
     private final InstanceIdentity identity;
@@ -71,10 +72,8 @@ final class GroupChecks {
         compare(members, "incumbent.election.renew-interval", timing.renewInterval(), Instance::renewInterval)
                 .ifPresent(results::add);
         differences(members, identity.version(), instance -> Optional.of(instance.version()))
-                .ifPresent(found -> results.add(Result.warning(
-                        SETTINGS,
-                        "This is version %s, but %s.".formatted(identity.version(), found),
-                        "Run the same version on all instances once the upgrade is complete.")));
+                .ifPresent(found -> results.add(
+                        Result.ok(SETTINGS, "This is version %s, and %s.".formatted(identity.version(), found))));
         if (results.size() == 1) {
             results.add(Result.ok(SETTINGS, "All instances have this TTL, margin, renewal interval and version."));
         }
@@ -83,12 +82,12 @@ final class GroupChecks {
 
     private Result emptyGroup(List<Instance> others) {
         var message = "No instance is running in group " + identity.group();
-        return others.isEmpty()
-                ? Result.ok(INSTANCES, message + ".")
-                : Result.warning(
-                        INSTANCES,
-                        message + ", but these groups have instances: " + join(others, Instance::group) + ".",
-                        "Each group elects its own leader. To join an existing group, set incumbent.election.group.");
+        // Groups may share a database, so other groups do not show that this group's name is wrong.
+        return Result.ok(
+                INSTANCES,
+                others.isEmpty()
+                        ? message + "."
+                        : message + ". These other groups have instances: " + join(others, Instance::group) + ".");
     }
 
     private static Optional<Result> compare(

@@ -1,9 +1,7 @@
 package io.incumbent.check;
 
-import io.incumbent.check.Result.Status;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.PoolerCheck;
-import io.incumbent.platform.database.connection.PrimarySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -13,36 +11,48 @@ final class PoolerChecks {
     /** A pooler may choose a server for each session at random, so one session is not enough. */
     private static final int SESSIONS_TO_SAMPLE = 8;
 
-    private static final String SELECT_BACKEND = "SELECT pg_backend_pid() " + PrimarySql.ROUTE_TO_PRIMARY;
+    /** Identifies a database and its server without any privileges, independently of the session's time zone. */
+    private static final String SELECT_DATABASE =
+            "SELECT extract(epoch FROM pg_postmaster_start_time()) || current_database() FOR KEY SHARE";
 
     /** Avoids pg_is_in_recovery(), because Pgpool-II sends calls of volatile functions to the primary by default. */
     private static final String READ_ON_STANDBY = "SELECT current_setting('in_hot_standby')::boolean";
 
     /** A pooler routes this statement like a call of the fence, but PostgreSQL never evaluates the call. */
     private static final String FENCE_ON_STANDBY =
-            READ_ON_STANDBY + ", CASE WHEN false THEN incumbent_fence('', 0)::text END";
+            "SELECT current_setting('in_hot_standby')::boolean, CASE WHEN false THEN incumbent_fence('', 0)::text END";
 
     private PoolerChecks() {}
 
-    /** Reports whether there is a pooler, and its mode. Only transaction mode can be proven. */
-    static Result mode(Connection connection, PoolerCheck pooler, FreshConnections connections) throws SQLException {
+    /** Reports whether there is a pooler, and whether notifications get through it. */
+    static Result pooler(Connection connection, boolean pooled, FreshConnections connections) throws SQLException {
         var name = "postgresql.pooler";
-        if (!pooler.poolerPresent()) {
-            return Result.ok(name, "No connection pooler that shares sessions was detected.");
+        if (!pooled) {
+            return Result.ok(name, "No connection pooler was detected.");
         }
-        var problem = pooler.findPreparedStatementProblem();
-        if (problem.isPresent()) {
-            return Result.of(name, Status.FAILED, problem.get());
-        }
-        try (var other = connections.open()) {
-            var backend = query(connection, SELECT_BACKEND);
-            boolean shared =
-                    backend.equals(query(other, SELECT_BACKEND)) || !backend.equals(query(connection, SELECT_BACKEND));
-            return Result.ok(
-                    name,
-                    shared
-                            ? "A connection pooler is in use, in transaction mode."
-                            : "A connection pooler is in use, apparently in session mode.");
+        return Result.ok(
+                name,
+                "A connection pooler or proxy is in use, so Incumbent keeps no state in its sessions. Notifications "
+                        + (PoolerCheck.receivesNotifications(connection, connections) ? "get" : "do not get")
+                        + " through it.");
+    }
+
+    /** Reports whether {@code incumbent.schema.direct-url} reaches the same database and delivers notifications. */
+    static Result directUrl(Connection main, FreshConnections directConnections) throws SQLException {
+        var name = "postgresql.direct-url";
+        try (var direct = directConnections.open()) {
+            if (!identifyDatabase(direct).equals(identifyDatabase(main))) {
+                return Result.failed(
+                        name,
+                        "incumbent.schema.direct-url connects to a different database than incumbent.database.url.",
+                        "Set it to the address of the same database on the primary.");
+            }
+            return PoolerCheck.adaptToPooler(direct) && !PoolerCheck.receivesNotifications(direct, directConnections)
+                    ? Result.warning(
+                            name,
+                            "Notifications do not get through incumbent.schema.direct-url, so Incumbent polls instead.",
+                            "Set it to the address of PostgreSQL itself, not to that of a connection pooler.")
+                    : Result.ok(name, "incumbent.schema.direct-url connects to the same database.");
         }
     }
 
@@ -70,6 +80,11 @@ final class PoolerChecks {
                         "Connect directly to the primary. In Pgpool-II, you can instead turn off load balancing for"
                                 + " this database with database_redirect_preference_list; see docs/fencing.md.")
                 : Result.ok(name, "All test statements ran on the primary.");
+    }
+
+    /** Returns a value that is equal for all connections to the same database on the same server. */
+    static String identifyDatabase(Connection connection) throws SQLException {
+        return query(connection, SELECT_DATABASE);
     }
 
     private static String query(Connection connection, String sql) throws SQLException {

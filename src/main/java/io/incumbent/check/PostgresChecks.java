@@ -1,7 +1,7 @@
 package io.incumbent.check;
 
 import io.incumbent.check.Result.Status;
-import io.incumbent.election.stores.LeaseStoreType;
+import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.PoolerCheck;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.postgresql.PGConnection;
 
 /** Connects to PostgreSQL and runs the checks of the server, the schema and the election group. */
 final class PostgresChecks implements Check {
@@ -63,7 +62,7 @@ final class PostgresChecks implements Check {
             int ownConnections,
             LeaseStoreType leaseStore) {
         this.connections = () -> withQueryTimeout(connections.open());
-        this.directConnections = directConnections;
+        this.directConnections = directConnections.map(direct -> () -> withQueryTimeout(direct.open()));
         this.searchPath = searchPath;
         this.schema = schema;
         this.group = group;
@@ -85,13 +84,11 @@ final class PostgresChecks implements Check {
     @Override
     public void run(Consumer<Result> results) {
         try (var connection = connections.open()) {
-            var pooler = PoolerCheck.run(connection);
-            // Behind a pooler, named statements would affect other clients.
-            connection.unwrap(PGConnection.class).setPrepareThreshold(0);
+            boolean pooled = PoolerCheck.adaptToPooler(connection);
             results.accept(ServerChecks.login(connection));
-            new Session(connection, pooler, results).run();
+            new Session(connection, pooled, results).run();
         } catch (SQLException | RuntimeException e) {
-            results.accept(failure(CONNECTION, e));
+            results.accept(failure(CONNECTION, e, errors));
             results.accept(Result.skipped(name(), "The other PostgreSQL checks need a connection."));
             results.accept(Result.skipped(GROUP, "The instances are listed in PostgreSQL."));
         } finally {
@@ -104,7 +101,7 @@ final class PostgresChecks implements Check {
         return connection;
     }
 
-    private Result failure(String name, Exception error) {
+    static Result failure(String name, Exception error, DatabaseErrorMessage errors) {
         var message = error instanceof SearchPath.MismatchException
                 ? LogMessage.of(String.valueOf(error.getMessage()))
                 : errors.explain(error);
@@ -118,19 +115,18 @@ final class PostgresChecks implements Check {
     /** The checks on one connection. */
     private final class Session {
         private final Connection connection;
-        private final PoolerCheck pooler;
+        private final boolean pooled;
         private final Consumer<Result> results;
         private Optional<Compatibility> compatibility = Optional.empty();
         private boolean onStandby;
 
-        Session(Connection connection, PoolerCheck pooler, Consumer<Result> results) {
+        Session(Connection connection, boolean pooled, Consumer<Result> results) {
             this.connection = connection;
-            this.pooler = pooler;
+            this.pooled = pooled;
             this.results = results;
         }
 
         void run() throws SQLException {
-            boolean pooled = pooler.poolerPresent();
             check("postgresql.version", () -> List.of(ServerChecks.version(connection)));
             check("postgresql.primary", () -> {
                 onStandby = ServerChecks.isStandby(connection);
@@ -138,11 +134,13 @@ final class PostgresChecks implements Check {
             });
             check("postgresql.tls", () -> List.of(ServerChecks.tls(connection, pooled)));
             check("postgresql.durability", () -> ServerChecks.durability(connection, schema));
-            check("postgresql.replication", () -> List.of(ServerChecks.replication(connection)));
-            if (leaseStore == LeaseStoreType.POSTGRESQL) {
-                check("postgresql.lease", () -> List.of(ServerChecks.lease(connection, schema)));
+            if (!onStandby) {
+                check("postgresql.replication", () -> List.of(ReplicationChecks.replication(connection)));
             }
-            check("postgresql.pooler", () -> List.of(PoolerChecks.mode(connection, pooler, connections)));
+            if (leaseStore == LeaseStoreType.POSTGRESQL) {
+                check("postgresql.lease", () -> List.of(ReplicationChecks.lease(connection, schema)));
+            }
+            check("postgresql.pooler", () -> List.of(PoolerChecks.pooler(connection, pooled, connections)));
             check(SCHEMA, this::schemaVersion);
             boolean usable = compatibility
                     .filter(found -> found == Compatibility.CURRENT || found == Compatibility.NEWER)
@@ -159,7 +157,9 @@ final class PostgresChecks implements Check {
                         () -> List.of(PoolerChecks.routing(searchPath.appliedTo(connections), usable)));
             }
             if (directConnections.isPresent()) {
-                check("postgresql.direct-url", () -> directUrl(directConnections.get()));
+                check(
+                        "postgresql.direct-url",
+                        () -> List.of(PoolerChecks.directUrl(connection, directConnections.get())));
             }
             check("postgresql.connections", () -> List.of(ConnectionBudget.check(connection, pooled, ownConnections)));
             check(
@@ -193,13 +193,14 @@ final class PostgresChecks implements Check {
             var message = "Migrations are pending (schema version: %s, required: %d)."
                     .formatted(version.message().fields().get("found"), SchemaVersion.REQUIRED_VERSION);
             return schema.migratesAtStartup()
-                    ? Result.warning(SCHEMA, message, "Start an instance to apply them, or run `incumbent migrate`.")
+                    ? Result.ok(SCHEMA, message + " An instance applies them when it starts.")
                     : Result.failed(SCHEMA, message, "Run `incumbent migrate` as the owner of the schema.");
         }
 
         private Optional<String> readDatabaseId() throws SQLException {
-            var mayRead = "SELECT has_table_privilege(oid, 'SELECT') FROM pg_class"
-                    + " WHERE oid = to_regclass('database_identity')";
+            var mayRead = """
+                    SELECT has_table_privilege(oid, 'SELECT') FROM pg_class WHERE oid = to_regclass('database_identity')
+                    """;
             var readable = Sql.queryFirst(connection, mayRead, row -> row.getBoolean(1));
             if (readable.isEmpty()) {
                 return Optional.of(NO_DATABASE_ID);
@@ -234,7 +235,7 @@ final class PostgresChecks implements Check {
                         PRIVILEGES,
                         () -> okUnless(
                                 PRIVILEGES,
-                                schema.findMigrationPrivilegeProblem(connection),
+                                findMigrationPrivilegeProblem(),
                                 Status.FAILED,
                                 "The user can apply the migrations."));
             } else {
@@ -250,22 +251,13 @@ final class PostgresChecks implements Check {
                             "No other role is granted access to the tables."));
         }
 
-        private List<Result> directUrl(FreshConnections direct) throws SQLException {
-            var name = "postgresql.direct-url";
-            try (var other = withQueryTimeout(direct.open())) {
-                return List.of(
-                        PoolerCheck.run(other).poolerPresent()
-                                ? Result.warning(
-                                        name,
-                                        "incumbent.schema.direct-url points to a connection pooler.",
-                                        "Set it to the address of PostgreSQL itself, or remove it.")
-                                : Result.ok(name, "incumbent.schema.direct-url connects directly to PostgreSQL."));
-            } catch (SQLException e) {
-                var problem = failure(name, e);
-                // The message names incumbent.database.url, because it does not know which URL was used.
-                var message = problem.message()
-                        .replaceFirst(" key=incumbent\\.database\\.url value=\\S+", " key=incumbent.schema.direct-url");
-                return List.of(new Result(name, Status.FAILED, message, problem.fix()));
+        /** Migrations use the direct URL, which can have its own user. */
+        private Optional<LogMessage> findMigrationPrivilegeProblem() throws SQLException {
+            if (directConnections.isEmpty()) {
+                return schema.findMigrationPrivilegeProblem(connection);
+            }
+            try (var direct = searchPath.appliedTo(directConnections.get()).open()) {
+                return schema.findMigrationPrivilegeProblem(direct);
             }
         }
 
@@ -278,7 +270,7 @@ final class PostgresChecks implements Check {
             try {
                 query.run().forEach(results);
             } catch (SQLException | RuntimeException e) {
-                results.accept(failure(name, e));
+                results.accept(failure(name, e, errors));
             }
         }
     }

@@ -1,14 +1,16 @@
 package io.incumbent.check;
 
+import io.incumbent.platform.config.SecretRecorder;
 import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.logging.UrlCredentials;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Removes secrets from a report, which users paste into tickets and chats. */
-final class Redaction {
+/** Removes secrets from a report or a startup error, which users paste into tickets and chats. */
+public final class Redaction {
 
     private static final String REDACTED = "***";
 
@@ -16,7 +18,7 @@ final class Redaction {
     private static final Pattern MAY_CONTAIN_SECRET = Pattern.compile("incumbent\\.(.*-headers|.*-conditions"
             + "|schedules\\..*\\.body|.*-body)|quarkus\\..*(password|secret|token|header|encryption|passphrase).*");
 
-    private static final Pattern QUERY_IN_TEXT = Pattern.compile("(?<=\\S\\?)[^\\s'\"]+");
+    private static final Pattern QUERY_IN_TEXT = Pattern.compile("(?<=\\S\\?)\\S*[^\\s'\",]");
     private static final Pattern PARAMETER = Pattern.compile("([\\w.-]+)=.*", Pattern.DOTALL);
 
     /** Matches the PostgreSQL URL parameters that help with a diagnosis and are never secret. */
@@ -31,23 +33,23 @@ final class Redaction {
     private Redaction() {}
 
     /** Redacts the value of a setting. */
-    static String value(String key, String value) {
+    public static String value(String key, String value) {
         if (SettingNames.isSecret(key) || MAY_CONTAIN_SECRET.matcher(key).matches()) {
             return REDACTED;
         }
-        var redacted = LogText.withoutCredentials(value);
-        if (!redacted.contains("://") && !redacted.startsWith("jdbc:") && !key.matches(".*(url|hosts)")) {
-            return redacted;
+        if (SecretRecorder.isUrl(key) && !UrlCredentials.isUrl(value) && !value.matches("(\\$\\{\\w+})?")) {
+            return REDACTED;
         }
-        // In a malformed URL, the credentials may contain any character or lack the leading slashes.
-        redacted = redacted.replaceFirst("(?s)^((?:[\\w:]+://)?+)(?!\\*\\*\\*@)[^?]*@", "$1" + REDACTED + "@");
-        redacted = paths(redacted);
+        if (!SecretRecorder.isUrl(key) && !value.contains("://") && !value.startsWith("jdbc:")) {
+            return LogText.withoutCredentials(value);
+        }
+        var redacted = paths(LogText.withoutCredentials(UrlCredentials.redact(value)));
         int start = redacted.indexOf('?') + 1;
         return start == 0 ? redacted : redacted.substring(0, start) + query(redacted.substring(start));
     }
 
     /** Redacts the credentials, long path segments and query parameters of all URLs in a message. */
-    static String text(String text) {
+    public static String text(String text) {
         return QUERY_IN_TEXT
                 .matcher(paths(LogText.withoutCredentials(text)))
                 .replaceAll(match -> Matcher.quoteReplacement(query(match.group())));

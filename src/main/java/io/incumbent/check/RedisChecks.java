@@ -1,19 +1,20 @@
 package io.incumbent.check;
 
-import static io.incumbent.election.checks.RedisEvictionCheck.parseField;
+import static io.incumbent.election.redis.RedisEvictionCheck.parseField;
 
 import io.incumbent.check.Result.Status;
-import io.incumbent.election.checks.RedisEvictionCheck;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.redis.LeaseInspection;
 import io.incumbent.election.redis.RedisClient;
 import io.incumbent.election.redis.RedisConfig;
 import io.incumbent.election.redis.RedisErrorMessage;
+import io.incumbent.election.redis.RedisEvictionCheck;
 import io.incumbent.election.redis.RedisFailure;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.RedisRecordLog;
 import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,7 @@ final class RedisChecks implements Check {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final String CONNECTION = "redis.connection";
     private static final String PERMISSIONS = "redis.permissions";
+    private static final String WRITES = "redis.writes";
     private static final String LEASE = "redis.lease";
 
     /** The election works without these commands, but handovers are slower or the eviction policy is not checked. */
@@ -33,7 +35,7 @@ final class RedisChecks implements Check {
 
     private final LeaseInspection redis;
     private final RedisKeys keys;
-    private final RedisConfig config;
+    private final List<String> addresses;
     private final boolean verifiesServer;
     private final RedisErrorMessage errors;
     private final Supplier<Optional<String>> databaseId;
@@ -46,7 +48,7 @@ final class RedisChecks implements Check {
     RedisChecks(RedisClient client, RedisKeys keys, RedisConfig config, Supplier<Optional<String>> databaseId) {
         this.redis = new LeaseInspection(client.commands(), keys, CALL_TIMEOUT);
         this.keys = keys;
-        this.config = config;
+        this.addresses = client.addresses().orElseGet(config::hosts);
         this.verifiesServer = client.verifiesServer();
         this.errors = new RedisErrorMessage(config);
         this.databaseId = databaseId;
@@ -75,15 +77,31 @@ final class RedisChecks implements Check {
         } catch (RuntimeException e) {
             results.accept(failure(PERMISSIONS, e));
         }
-        checkIfPermitted("redis.server", () -> server(redis.serverInfo())).forEach(results);
+        checkIfPermitted(WRITES, this::writes).forEach(results);
         checkIfPermitted(LEASE, () -> List.of(lease())).forEach(results);
+        // This comes last, because a proxy may close the connection when it receives INFO.
+        server().forEach(results);
+    }
+
+    private List<Result> writes() {
+        redis.requireWritable();
+        return List.of(Result.ok(WRITES, "The server accepts writes."));
+    }
+
+    /** The election does not need {@code INFO}, which managed services and proxies often disable. */
+    private List<Result> server() {
+        try {
+            return server(redis.serverInfo());
+        } catch (RuntimeException _) {
+            return List.of(Result.skipped(
+                    "redis.server", "INFO is not available, so the version and the eviction policy are unknown."));
+        }
     }
 
     private Result tls() {
         var name = "redis.tls";
-        var remote =
-                config.hosts().stream().filter(address -> !isLocal(address)).toList();
-        if (verifiesServer && config.hosts().stream().allMatch(address -> address.startsWith("rediss:"))) {
+        var remote = addresses.stream().filter(address -> !isLocal(address)).toList();
+        if (verifiesServer && addresses.stream().allMatch(address -> address.startsWith("rediss:"))) {
             return Result.ok(name, "TLS is in use, and the certificate and host name are verified.");
         }
         if (remote.isEmpty()) {
@@ -93,7 +111,8 @@ final class RedisChecks implements Check {
                 ? Result.warning(
                         name,
                         "TLS is in use, but the certificate or the host name is not verified.",
-                        "Set incumbent.redis.verify-hostname=true, and remove any trust-all setting.")
+                        "Set incumbent.redis.verify-hostname=true, and replace any trust-all setting with"
+                                + " incumbent.redis.ca.")
                 : Result.warning(
                         name,
                         "The connection is not encrypted.",
@@ -106,25 +125,36 @@ final class RedisChecks implements Check {
     }
 
     private List<Result> permissions() {
-        return List.of(redis.deniedCommands()
-                .map(this::permissions)
-                .orElseGet(() -> Result.skipped(
+        return redis.unavailableCommands()
+                .map(RedisChecks::permissions)
+                .orElseGet(() -> List.of(Result.skipped(
                         PERMISSIONS, "Testing permissions without writing requires Redis 7.0 or later.")));
     }
 
-    private Result permissions(List<String> denied) {
-        if (denied.isEmpty()) {
-            return Result.ok(PERMISSIONS, "The user may use the group's keys and channel.");
+    private static List<Result> permissions(LeaseInspection.UnavailableCommands commands) {
+        var results = new ArrayList<Result>();
+        if (!commands.denied().isEmpty()) {
+            results.add(unavailable(
+                    commands.denied(),
+                    "The user may not run these commands on the group's keys or channel",
+                    Result.of(PERMISSIONS, Status.FAILED, LeaseInspection.PERMISSION_ADVICE, "")
+                            .fix()));
         }
-        var message = "The user may not run these commands on the group's keys or channel: " + String.join(", ", denied)
-                + ".";
-        var status = OPTIONAL_COMMANDS.containsAll(denied) ? Status.WARNING : Status.FAILED;
-        return new Result(
-                PERMISSIONS,
-                status,
-                message,
-                Result.of(PERMISSIONS, status, LeaseInspection.PERMISSION_ADVICE, "")
-                        .fix());
+        if (!commands.unknown().isEmpty()) {
+            results.add(unavailable(
+                    commands.unknown(),
+                    "The server has disabled these commands",
+                    Optional.of("Remove their rename-command lines from the Redis configuration, and restrict them"
+                            + " with an ACL instead.")));
+        }
+        return results.isEmpty()
+                ? List.of(Result.ok(PERMISSIONS, "The user may use the group's keys and channel."))
+                : results;
+    }
+
+    private static Result unavailable(List<String> commands, String problem, Optional<String> fix) {
+        var status = OPTIONAL_COMMANDS.containsAll(commands) ? Status.WARNING : Status.FAILED;
+        return new Result(PERMISSIONS, status, problem + ": " + String.join(", ", commands) + ".", fix);
     }
 
     /** Evaluates the output of {@code INFO}. */
@@ -151,8 +181,10 @@ final class RedisChecks implements Check {
         }
         return parseField(info, "redis_version")
                 .map(version -> version.matches("([0-5]\\.|6\\.[01]\\.).*")
-                        ? Result.failed(
-                                name, "Redis " + version + " is not supported.", "Upgrade to Redis 6.2 or later.")
+                        ? Result.warning(
+                                name,
+                                "Redis " + version + " is not supported, so an instance may not work.",
+                                "Upgrade to Redis 6.2 or later.")
                         : Result.ok(name, "Redis " + version + " is supported."))
                 .orElse(Result.skipped(name, "The server does not report its version."));
     }

@@ -1,7 +1,6 @@
 package io.incumbent.check;
 
 import io.incumbent.check.Result.Status;
-import io.incumbent.platform.database.connection.PrimarySql;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.schema.SchemaInspection;
 import java.sql.Connection;
@@ -18,12 +17,6 @@ import org.postgresql.jdbc.SslMode;
 final class ServerChecks {
 
     private static final int MIN_MAJOR_VERSION = 15;
-
-    private static final String SELECT_REPLICATION = """
-            SELECT current_setting('synchronous_standby_names') AS names,
-                   current_setting('synchronous_commit') AS commit_mode,
-                   (SELECT count(*) FROM pg_stat_replication) AS standbys
-            """ + PrimarySql.ROUTE_TO_PRIMARY;
 
     private ServerChecks() {}
 
@@ -42,14 +35,14 @@ final class ServerChecks {
         var version = "PostgreSQL " + server.getDatabaseProductVersion();
         return server.getDatabaseMajorVersion() >= MIN_MAJOR_VERSION
                 ? Result.ok(name, version + " is supported.")
-                : Result.failed(
+                : Result.warning(
                         name,
-                        version + " is not supported.",
+                        version + " is not supported, so an instance may not work.",
                         "Upgrade to PostgreSQL " + MIN_MAJOR_VERSION + " or later.");
     }
 
     static boolean isStandby(Connection connection) throws SQLException {
-        return queryOnPrimary(connection, "pg_is_in_recovery()");
+        return Sql.queryOne(connection, "SELECT pg_is_in_recovery() FOR KEY SHARE", row -> row.getBoolean(1));
     }
 
     static Result primary(Connection connection, boolean standby) throws SQLException {
@@ -60,7 +53,8 @@ final class ServerChecks {
                     "The server is a standby.",
                     "Set incumbent.database.url to the primary, or list all hosts in it.");
         }
-        return queryOnPrimary(connection, "current_setting('transaction_read_only')::boolean")
+        var isReadOnly = "SELECT current_setting('transaction_read_only')::boolean FOR KEY SHARE";
+        return Sql.queryOne(connection, isReadOnly, row -> row.getBoolean(1))
                 ? Result.failed(
                         name,
                         "Transactions are read-only.",
@@ -68,12 +62,8 @@ final class ServerChecks {
                 : Result.ok(name, "The server is a primary.");
     }
 
-    private static boolean queryOnPrimary(Connection connection, String condition) throws SQLException {
-        var query = "SELECT " + condition + " " + PrimarySql.ROUTE_TO_PRIMARY;
-        return Sql.queryOne(connection, query, row -> row.getBoolean(1));
-    }
-
     static Result tls(Connection connection, boolean pooled) throws SQLException {
+        // LoginDriver puts the TLS settings that are in effect into the URL.
         var properties =
                 Objects.requireNonNull(Driver.parseURL(connection.getMetaData().getURL(), null));
         // Behind a pooler, this view describes the pooler's own connection.
@@ -122,64 +112,5 @@ final class ServerChecks {
         var note = commit.equals("off") ? ", which Incumbent raises to on for terms and signals" : "";
         return List.of(
                 Result.ok(name, "fsync and full_page_writes are on. synchronous_commit is " + commit + note + "."));
-    }
-
-    /** Reports whether PostgreSQL is durable enough to be the only store that prevents a second leader. */
-    static Result lease(Connection connection, SchemaInspection schema) throws SQLException {
-        boolean replicatesAsynchronously = Sql.queryOne(
-                connection, SELECT_REPLICATION, row -> row.getString("names").isBlank() && row.getInt("standbys") > 0);
-        return lease(schema.findDurabilityProblems(connection).isEmpty(), replicatesAsynchronously);
-    }
-
-    static Result lease(boolean durable, boolean replicatesAsynchronously) {
-        var name = "postgresql.lease";
-        var mode = "The lease is stored in PostgreSQL";
-        if (!durable) {
-            return Result.warning(
-                    name,
-                    mode + ", which can lose commits if its host crashes. Two leaders could then overlap.",
-                    "Turn on fsync and full_page_writes.");
-        }
-        return replicatesAsynchronously
-                ? Result.warning(
-                        name,
-                        mode + ", whose replication is asynchronous. Two leaders could overlap after a PostgreSQL"
-                                + " failover.",
-                        "If a standby can be promoted, set synchronous_standby_names.")
-                : Result.ok(
-                        name,
-                        mode + ". At most one leader depends on PostgreSQL keeping its commits across a failover.");
-    }
-
-    static Result replication(Connection connection) throws SQLException {
-        return Sql.queryOne(
-                connection,
-                SELECT_REPLICATION,
-                row -> replication(row.getString("names"), row.getString("commit_mode"), row.getInt("standbys")));
-    }
-
-    static Result replication(String synchronousNames, String commitMode, int standbys) {
-        var name = "postgresql.replication";
-        if (synchronousNames.isBlank()) {
-            return standbys == 0
-                    ? Result.ok(name, "No standby is connected.")
-                    : Result.warning(
-                            name,
-                            "Replication is asynchronous, so a PostgreSQL failover can lose accepted signals.",
-                            "If a standby can be promoted, set synchronous_standby_names; see"
-                                    + " docs/disaster-recovery.md.");
-        }
-        if (commitMode.equals("local")) {
-            return Result.warning(
-                    name,
-                    "synchronous_commit is local, so signals are accepted before a standby has them.",
-                    "Run `ALTER ROLE <user> SET synchronous_commit = on`.");
-        }
-        return standbys == 0
-                ? Result.warning(
-                        name,
-                        "synchronous_standby_names is set, but no standby is connected, so commits may block.",
-                        "Start a standby, or clear synchronous_standby_names.")
-                : Result.ok(name, "Replication is synchronous (connected standbys: " + standbys + ").");
     }
 }

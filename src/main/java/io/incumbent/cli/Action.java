@@ -26,9 +26,12 @@ public sealed interface Action {
     record Check(boolean json, boolean allSettings) implements Action {}
 
     /**
-     * Calls {@link Commands#query} with data from PostgreSQL, because no local instance responded over HTTP.
+     * Calls {@link Commands#query} with data from PostgreSQL, because no local instance of the group serves HTTP.
      *
      * @param arguments the original command line
      */
     record QueryDatabase(List<String> arguments) implements Action {}
+
+    /** Looks up the health of the local instance in PostgreSQL, because it does not serve the health probes. */
+    record QueryHealth() implements Action {}
 }

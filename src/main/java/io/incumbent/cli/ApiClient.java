@@ -1,5 +1,6 @@
 package io.incumbent.cli;
 
+import static java.net.HttpURLConnection.HTTP_ACCEPTED;
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_MULT_CHOICE;
 import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
@@ -23,6 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * Calls the HTTP API of one instance. It reports a connection failure or an error response as a {@link CommandFailure}.
+ * It sends the token only after it has identified the listener as an instance of the expected group, and it never
+ * follows a redirect.
  */
 final class ApiClient implements ElectionSource {
 
@@ -32,11 +35,14 @@ final class ApiClient implements ElectionSource {
     private final URI url;
     private final HttpConnector http;
     private final Optional<String> token;
+    private final Optional<String> expectedGroup;
+    private Optional<Listener> listener = Optional.empty();
 
-    private ApiClient(URI url, HttpConnector http, Optional<String> token) {
+    private ApiClient(URI url, HttpConnector http, Optional<String> token, Optional<String> expectedGroup) {
         this.url = url;
         this.http = http;
         this.token = token;
+        this.expectedGroup = expectedGroup;
     }
 
     /** Returns a client for the first {@code --url}, or for the local instance if there is none. */
@@ -49,7 +55,7 @@ final class ApiClient implements ElectionSource {
         try {
             boolean isLocal = invocation.urls().isEmpty();
             var urls = isLocal
-                    ? List.of(LocalAddress.apiUrl())
+                    ? List.of(LocalInstance.apiUrl())
                     : invocation.urls().stream()
                             .map(text -> parseUrl(invocation, text))
                             .toList();
@@ -59,7 +65,10 @@ final class ApiClient implements ElectionSource {
                     : InstanceTls.verifying(urls, ca);
             var http = new HttpConnector(REQUEST_TIMEOUT, tls);
             var token = readToken(invocation);
-            return urls.stream().map(url -> new ApiClient(url, http, token)).toList();
+            var group = isLocal ? LocalInstance.group() : invocation.group();
+            return urls.stream()
+                    .map(url -> new ApiClient(url, http, token, group))
+                    .toList();
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.UNREACHABLE, InstanceTls.explain(e));
         } catch (IllegalArgumentException e) {
@@ -72,6 +81,45 @@ final class ApiClient implements ElectionSource {
 
     static String encode(String text) {
         return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+    }
+
+    /** Identifies the listener on the first call, with a request that contains no token. */
+    Listener listener() {
+        if (listener.isEmpty()) {
+            try {
+                var response = http.get(InstanceUrl.append(url, "/leadership"));
+                listener = Optional.of(Listener.of(url, response, expectedGroup));
+            } catch (IOException e) {
+                listener = Optional.of(new Listener.Unusable(Listener.Kind.NO_RESPONSE, InstanceTls.explain(e)));
+            }
+        }
+        return listener.orElseThrow();
+    }
+
+    private Listener.Instance requireInstance() {
+        return switch (listener()) {
+            case Listener.Instance instance -> instance;
+            case Listener.Unusable(var kind, var reason) ->
+                throw new CommandFailure(
+                        kind == Listener.Kind.NO_RESPONSE ? ExitCode.UNREACHABLE : ExitCode.FAILURE, reason);
+        };
+    }
+
+    /** Returns the document of {@code GET /leadership}. */
+    JsonNode leadership() {
+        return requireInstance().leadership();
+    }
+
+    @Override
+    public String group() {
+        return requireInstance().group();
+    }
+
+    @Override
+    public ElectionSource.Result execute(String action, Optional<String> instance, JsonNode body) {
+        var resource = instance.map(id -> "/instances/" + encode(id)).orElse("/leadership");
+        var response = post(resource + "/" + action, body);
+        return new ElectionSource.Result(response.json(), response.status() == HTTP_ACCEPTED);
     }
 
     @Override
@@ -108,6 +156,7 @@ final class ApiClient implements ElectionSource {
 
     /** Sends a request and returns the response, whatever its status. */
     HttpResult send(String method, String path, String body) {
+        var _ = requireInstance();
         var headers = new HashMap<String, String>();
         token.ifPresent(value -> headers.put("Authorization", "Bearer " + value));
         if (!body.isEmpty()) {
@@ -128,15 +177,20 @@ final class ApiClient implements ElectionSource {
                     .formatted(url, token.isPresent() ? "rejected the token" : "requires a token");
         }
         if (detail.isTextual()) {
-            return LogText.oneLine(detail.asText())
-                    .replaceAll(" \\(GET /\\w+\\)", "")
-                    .replace("GET /instances", "'incumbent instances'")
-                    .replaceAll("GET /leadership(?![/\\w])", "'incumbent status'");
+            return withCommandNames(detail.asText());
         }
         return response.status() == HTTP_FORBIDDEN
                 ? "%s denied access (HTTP %s).".formatted(url, response.excerpt())
                 : "Unexpected response from %s (HTTP %s). Check that this is the HTTP API port of an instance."
                         .formatted(url, response.excerpt());
+    }
+
+    /** Replaces the routes in an error message of the API with the commands that call them. */
+    static String withCommandNames(String detail) {
+        return LogText.oneLine(detail)
+                .replaceAll(" \\(GET /\\w+\\)", "")
+                .replace("GET /instances", "'incumbent instances'")
+                .replaceAll("GET /leadership(?![/\\w])", "'incumbent status'");
     }
 
     private HttpResult requireSuccess(HttpResult response) {
@@ -155,14 +209,15 @@ final class ApiClient implements ElectionSource {
             // A CA file shows that the user expects TLS, so the token must not be sent unencrypted.
             return InstanceUrl.parse(text, invocation.has(Options.CA_FILE) ? "https" : "http");
         } catch (IllegalArgumentException e) {
-            throw invocation.usageError("Invalid --url '%s'. %s".formatted(text, e.getMessage()));
+            throw invocation.usageError(
+                    "Invalid --url '%s'. %s".formatted(LogText.withoutParameters(text), e.getMessage()));
         }
     }
 
     /** Without {@code --token-file}, uses the local instance's token file if that is readable, as it is in the pod. */
     private static Optional<String> readToken(Invocation invocation) {
         var specifiedFile = invocation.option(Options.TOKEN_FILE, Path.class);
-        var file = specifiedFile.or(() -> LocalAddress.setting("incumbent.access.operators-file")
+        var file = specifiedFile.or(() -> LocalInstance.setting("incumbent.access.operators-file")
                 .map(Path::of)
                 .filter(Files::isReadable));
         if (file.isEmpty()) {

@@ -29,7 +29,7 @@ enum Command {
             If the program exits on its own and --restart is not set, Incumbent exits with the same code (except that \
             192 becomes 255), or with 128 + N if the program was killed by OS signal N.""", """
             incumbent run -- python3 bot.py
-            incumbent run --once --config /etc/incumbent.properties -- /opt/job"""),
+            incumbent run --once --group backup --timeout 1h -- /opt/backup"""),
     CHECK(Group.SETUP, "Check the configuration, the stores and the delivery targets.", """
             This command uses the same settings as an instance. It prints a checklist with a fix for each failure, \
             and the effective settings with secrets redacted. It changes nothing and does not join the election.""", """
@@ -66,15 +66,19 @@ enum Command {
             Group.MANAGE,
             "Hand over leadership to any standby (switchover).",
             """
-            The leader steps down only after a standby has agreed to take over. If none does, the leader is \
-            unchanged.""",
+            The leader steps down only after a standby has agreed to take over, and prefers the standby with the \
+            highest priority. If none agrees, the leader is unchanged. The command returns as soon as the successor \
+            has claimed its term. If the successor fails first, the former leader can be elected again.""",
             "incumbent step-down --for 10m --reason 'kernel upgrade'"),
     TRANSFER(Group.MANAGE, "Transfer leadership to the specified instance.", """
             The leader steps down only after that instance has agreed to take over. If it does not, the leader is \
-            unchanged.""", "incumbent transfer web-1"),
+            unchanged. The command returns as soon as the instance has claimed its term.
+
+            If INCUMBENT_ELECTION_FAILBACK_DELAY is set, leadership moves to an instance of higher priority after \
+            that delay. To prevent this, run 'incumbent cordon' for that instance.""", "incumbent transfer web-1"),
     PAUSE(Group.MANAGE, "Pause automatic failover (maintenance mode).", """
             If the leader crashes, there is no leader until you run 'incumbent resume'. A graceful shutdown, \
-            step-down or transfer still hands over leadership as usual.""", """
+            step-down or transfer still hands over leadership as usual, but there is no failback.""", """
             incumbent pause --reason 'network maintenance'"""),
     RESUME(Group.MANAGE, "Resume automatic failover.", """
             Ends the maintenance mode that 'incumbent pause' started.""", "incumbent resume"),
@@ -88,7 +92,8 @@ enum Command {
             INCUMBENT_INSTANCE_ELIGIBLE=false.""",
             "incumbent cordon web-1 --reason 'failing disk'"),
     UNCORDON(Group.MANAGE, "Make an instance eligible for election again.", """
-            This also ends the cooldown that 'incumbent step-down --for' started.""", "incumbent uncordon web-1"),
+            This also ends the cooldown that 'incumbent step-down --for' started, and the backoff after failed \
+            health checks.""", "incumbent uncordon web-1"),
     SIGNALS(Group.QUEUE, "List signals (stored webhooks), or show one of them.", """
             Without an ID, lists the signals that match the filters, newest first. With an ID, shows that signal with \
             its recent attempts and its body.""", """
@@ -150,9 +155,8 @@ enum Command {
     }
 
     private static final String DATABASE_FALLBACK = """
-            If you do not specify --url and the local instance does not respond over HTTP, this command queries \
-            PostgreSQL instead. This lets you check on 'incumbent run' without --http. Use the same environment \
-            variables and --config file as that process.""";
+            If you do not specify --url and no local instance of the group serves HTTP, as with 'incumbent run' \
+            without --http, this command uses PostgreSQL instead. Use the same settings as that process.""";
 
     final Group group;
 
@@ -183,6 +187,11 @@ enum Command {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** Returns the text between the usage line and the options in the help. */
+    String description() {
+        return summary + "\n\n" + details + (group == Group.MANAGE ? "\n\n" + DATABASE_FALLBACK : "");
+    }
+
     int usageErrorCode() {
         return List.of(RUN, SMOKE_TEST, COMPLETION).contains(this) ? ExitCode.SHELL_USAGE_ERROR : ExitCode.USAGE_ERROR;
     }
@@ -206,9 +215,10 @@ enum Command {
             case RUN ->
                 Map.ofEntries(
                         Map.entry(FAILURE, "Incumbent could not start, for example because of an invalid setting."),
-                        Map.entry(69, "There was no leader to run the program (--once only)."),
+                        Map.entry(69, "An outage prevented or interrupted the job (--once only)."),
                         Map.entry(70, "Incumbent stopped because of an unrecoverable error."),
-                        Map.entry(75, "The program was skipped because of --once."),
+                        Map.entry(75, "The job was skipped because of another run (--once only)."),
+                        Map.entry(124, "The job exceeded --timeout."),
                         Map.entry(126, "The program is not executable."),
                         Map.entry(127, "The program was not found."),
                         Map.entry(143, "Incumbent was stopped with SIGTERM."));
@@ -218,7 +228,7 @@ enum Command {
             case STATUS ->
                 Map.of(
                         SUCCESS, "There is a leader.",
-                        FAILURE, "The instances report different leaders, or a setting is invalid.",
+                        FAILURE, "The instances report different leaders or the wrong group, or a setting is invalid.",
                         NO_LEADER, "There is no leader.",
                         UNREACHABLE, "No instance could be reached or returned its status. The reason is printed.");
             case INSTANCES, HISTORY, STEP_DOWN, TRANSFER, PAUSE, RESUME, CORDON, UNCORDON, SIGNALS, QUEUE, RETRY ->

@@ -67,7 +67,8 @@ final class CommandTree {
         var root = CommandSpec.create().name("incumbent").exitCodeOnInvalidInput(ExitCode.USAGE_ERROR);
         Options.ofInstance().forEach(root::add);
         root.usageMessage()
-                .customSynopsis("incumbent [--config=FILE] [--port=PORT]", "       incumbent COMMAND [OPTIONS]")
+                .customSynopsis(
+                        "incumbent [--config=FILE] [--group=NAME] [--port=PORT]", "       incumbent COMMAND [OPTIONS]")
                 .descriptionHeading("%n")
                 .description(lines(DESCRIPTION))
                 .optionListHeading("%nOptions:%n")
@@ -88,7 +89,7 @@ final class CommandTree {
         command.exitCodes().forEach((code, meaning) -> exitCodes.put(code.toString(), meaning));
         spec.usageMessage()
                 .descriptionHeading("%n")
-                .description(lines(command.summary + "\n\n" + command.details))
+                .description(lines(command.description()))
                 .parameterListHeading("%nArguments:%n")
                 .optionListHeading("%nOptions:%n")
                 .abbreviateSynopsis(true)

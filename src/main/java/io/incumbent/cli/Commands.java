@@ -12,7 +12,8 @@ public final class Commands {
 
     /**
      * Handles a command line. Commands that do not need Quarkus are executed immediately. The options that affect the
-     * configuration, {@code --config} and {@code --port}, are applied to this process as system properties.
+     * configuration, {@code --config}, {@code --group} and {@code --port}, are applied to this process as system
+     * properties.
      */
     public static Action run(
             List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.incumbent.platform.config.ConfigOption;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,8 +25,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Parses a command line with picocli and executes the commands that do not need Quarkus. */
 final class Dispatcher {
-
-    private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(3);
 
     private final List<String> arguments;
     private final Map<String, String> environment;
@@ -54,6 +52,7 @@ final class Dispatcher {
             // `incumbent check` reports a missing file as a failed check.
             boolean isCheck = last.commandSpec().name().equals(Command.CHECK.commandName());
             config.ifPresent(isCheck ? ConfigOption::setUnchecked : ConfigOption::set);
+            group(root).ifPresent(name -> System.setProperty(LocalInstance.GROUP_KEY, name));
             return root.hasSubcommand() ? execute(invocation(root)) : serve(root);
         } catch (ParameterException e) {
             return new Action.Exit(reportUsageError(e));
@@ -68,9 +67,27 @@ final class Dispatcher {
     /** Executes a command line for which {@link #dispatch} returned {@link Action.QueryDatabase}. */
     int query(ElectionSource source) {
         try {
-            return new InspectCommands(invocation(parse())).run(source);
+            var invocation = invocation(parse());
+            if (invocation.command().group == Command.Group.INSPECT) {
+                return new InspectCommands(invocation).run(source);
+            }
+            requireUnambiguousGroup(source.group());
+            var _ = source.status(); // Fails if the group does not exist.
+            return new OperatorCommands(invocation, source).run();
         } catch (CommandFailure e) {
-            return fail(e.exitCode(), e.reason()).code();
+            return fail(e.exitCode(), ApiClient.withCommandNames(e.reason())).code();
+        }
+    }
+
+    /** An instance reads the files in the working directory, but {@code incumbent run} and this process do not. */
+    private static void requireUnambiguousGroup(String group) {
+        var other = LocalInstance.setting(LocalInstance.GROUP_KEY).filter(name -> !name.equals(group));
+        if (other.isPresent()) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    ("A file in the working directory selects group '%s', but 'incumbent run' ignores that file and"
+                                    + " uses group '%s'. Specify the group with --group, or the file with --config.")
+                            .formatted(other.get(), group));
         }
     }
 
@@ -81,7 +98,7 @@ final class Dispatcher {
     private Invocation invocation(ParseResult root) {
         var parsed = root.subcommand();
         var command = Command.named(parsed.commandSpec().name()).orElseThrow();
-        var invocation = new Invocation(command, parsed, out, err);
+        var invocation = new Invocation(command, parsed, group(root), out, err);
         if (root.hasMatchedOption(Options.PORT)) {
             throw invocation.usageError("--port applies only to starting an instance, not to a command.");
         }
@@ -94,6 +111,15 @@ final class Dispatcher {
 
     private static Optional<Path> configFile(ParseResult parsed) {
         return Optional.ofNullable(parsed.matchedOptionValue(Options.CONFIG, (Path) null));
+    }
+
+    /** Returns the value of {@code --group}, which can come before or after the name of the command. */
+    private static Optional<String> group(ParseResult root) {
+        var beforeCommand = root.matchedOptionValue(Options.GROUP, (String) null);
+        return Optional.ofNullable(
+                root.hasSubcommand()
+                        ? root.subcommand().matchedOptionValue(Options.GROUP, beforeCommand)
+                        : beforeCommand);
     }
 
     private static Action serve(ParseResult root) {
@@ -111,8 +137,7 @@ final class Dispatcher {
             case MIGRATE -> new Action.Migrate();
             case STATUS -> invocation.has(Options.QUIET) ? checkHealth(invocation) : inspect(invocation);
             case INSTANCES, HISTORY -> inspect(invocation);
-            case STEP_DOWN, TRANSFER, PAUSE, RESUME, CORDON, UNCORDON ->
-                new Action.Exit(new OperatorCommands(invocation, ApiClient.of(invocation)).run());
+            case STEP_DOWN, TRANSFER, PAUSE, RESUME, CORDON, UNCORDON -> manage(invocation);
             case SIGNALS -> new Action.Exit(signalCommands(invocation).signals());
             case QUEUE -> new Action.Exit(signalCommands(invocation).queue());
             case RETRY -> new Action.Exit(signalCommands(invocation).retry());
@@ -136,13 +161,51 @@ final class Dispatcher {
                 invocation.option(Options.STOP_TIMEOUT, Duration.class).orElse(ProgramOptions.DEFAULT_STOP_TIMEOUT),
                 invocation.has(Options.RESTART),
                 invocation.has(Options.HTTP),
-                invocation.has(Options.ONCE),
+                jobOptions(invocation),
                 invocation.has(Options.PASS_SETTINGS));
     }
 
+    private static Optional<JobOptions> jobOptions(Invocation invocation) {
+        if (invocation.has(Options.ONCE)) {
+            return Optional.of(new JobOptions(
+                    invocation.option(Options.WINDOW, Duration.class).orElse(JobOptions.DEFAULT_WINDOW),
+                    invocation.option(Options.TIMEOUT, Duration.class)));
+        }
+        for (var option : List.of(Options.WINDOW, Options.TIMEOUT)) {
+            if (invocation.has(option)) {
+                throw invocation.usageError(option + " applies only to a job. Add --once.");
+            }
+        }
+        return Optional.empty();
+    }
+
     private Action inspect(Invocation invocation) {
-        var exitCode = new InspectCommands(invocation).runOverHttp(ApiClient.all(invocation));
-        return exitCode.isPresent() ? new Action.Exit(exitCode.getAsInt()) : new Action.QueryDatabase(arguments);
+        var clients = ApiClient.all(invocation);
+        return usesDatabase(invocation, clients.getFirst())
+                ? new Action.QueryDatabase(arguments)
+                : new Action.Exit(new InspectCommands(invocation).runOverHttp(clients));
+    }
+
+    private Action manage(Invocation invocation) {
+        var client = ApiClient.of(invocation);
+        return usesDatabase(invocation, client)
+                ? new Action.QueryDatabase(arguments)
+                : new Action.Exit(new OperatorCommands(invocation, client).run());
+    }
+
+    /** Next to {@code incumbent run}, the port may be closed, or may belong to another program or another group. */
+    private static boolean usesDatabase(Invocation invocation, ApiClient client) {
+        // With --ca-file, the user expects HTTPS, and a fallback would hide a certificate error.
+        if (!invocation.urls().isEmpty() || invocation.has(Options.CA_FILE)) {
+            return false;
+        }
+        return client.listener() instanceof Listener.Unusable unusable
+                && switch (unusable.kind()) {
+                    case NO_RESPONSE, OTHER_GROUP, OTHER_PROGRAM -> true;
+                    // Many programs respond with 401 to every request. That must not prevent reading the status.
+                    case ACCESS_DENIED -> invocation.command().group == Command.Group.INSPECT;
+                    case INSTANCE_ERROR -> false;
+                };
     }
 
     /** Checks silently whether the local instance is a healthy leader or standby, for container health checks. */
@@ -151,13 +214,13 @@ final class Dispatcher {
                 "--quiet, which checks only the local instance and prints nothing",
                 List.of(Options.URL, Options.TOKEN_FILE, Options.CA_FILE, Options.JSON, Options.OUTPUT));
         try {
-            var healthUrl = LocalAddress.managementUrl().resolve("/q/health/group/instance");
-            var response =
-                    new HttpConnector(HEALTH_CHECK_TIMEOUT, InstanceTls.forLocalInstance(healthUrl)).get(healthUrl);
-            return new Action.Exit(
-                    response.status() == HttpURLConnection.HTTP_OK ? ExitCode.SUCCESS : ExitCode.FAILURE);
+            return LocalInstance.probeHealth()
+                    .<Action>map(healthy -> new Action.Exit(healthy ? ExitCode.SUCCESS : ExitCode.FAILURE))
+                    .orElseGet(() -> LocalInstance.hasInstanceSettings()
+                            ? new Action.QueryHealth()
+                            : new Action.Exit(ExitCode.FAILURE));
         } catch (IOException | RuntimeException e) {
-            return new Action.Exit(ExitCode.FAILURE); // The instance did not respond, or its configuration is invalid.
+            return new Action.Exit(ExitCode.FAILURE); // The configuration is invalid.
         }
     }
 
@@ -203,7 +266,7 @@ final class Dispatcher {
             var suggestions = unmatched.getSuggestions().stream().limit(3).toList();
             message += suggestions.isEmpty() ? "" : ". Did you mean " + String.join(" or ", suggestions) + "?";
         }
-        err.println("incumbent: " + LogText.oneLine(message));
+        err.println("incumbent: " + LogText.oneLine(LogText.withoutCredentials(message)));
         err.printf("Run '%s --help' for usage.%n", command.qualifiedName());
         return command.exitCodeOnInvalidInput();
     }

@@ -2,12 +2,28 @@ package io.incumbent.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * Provides the documents that {@code status}, {@code instances} and {@code history} display, in the JSON format of the
- * HTTP API. Each method throws a {@link CommandFailure} if the document is unavailable.
+ * The HTTP API of an instance, or PostgreSQL, as seen by the commands that inspect and manage the election. All
+ * documents have the JSON format of the HTTP API. Each method throws a {@link CommandFailure} if it fails.
  */
 public interface ElectionSource {
+
+    /** The response to an operator command, and whether its handover is still in progress. */
+    record Result(JsonNode response, boolean inProgress) {}
+
+    /** Returns the name of the group. */
+    String group();
+
+    /**
+     * Executes an operator command.
+     *
+     * @param action the name of the command
+     * @param instance the ID of the instance to cordon or uncordon
+     * @param body the body of the command's HTTP request
+     */
+    Result execute(String action, Optional<String> instance, JsonNode body);
 
     /** Returns the document of {@code GET /status}. */
     JsonNode status();

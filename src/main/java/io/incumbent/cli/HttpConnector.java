@@ -8,6 +8,7 @@ import io.incumbent.platform.network.UnderscoreHostVerifier;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -62,6 +63,13 @@ record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
             var reason = LogText.excerpt(cause.getClass().getSimpleName() + ": " + cause.getMessage());
             throw new IOException(method + " " + uri + ": no response (" + reason + ")", e);
         }
+    }
+
+    /** Returns whether {@link #send} failed because there was no response in time. */
+    static boolean isTimeout(IOException failure) {
+        var cause = failure.getCause();
+        return cause instanceof TimeoutException
+                || (cause != null && cause.getCause() instanceof SocketTimeoutException);
     }
 
     private HttpResult exchange(String method, URI uri, Map<String, String> headers, String body) throws IOException {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.incumbent.platform.logging.LogText;
+import java.net.HttpURLConnection;
 
 /** The status code and body of an HTTP response. */
 record HttpResult(int status, String body) {
@@ -24,6 +25,10 @@ record HttpResult(int status, String body) {
     /** Returns whether the body is an error response from an instance, as opposed to another server. */
     boolean isIncumbentProblem() {
         return json().path("type").asText().startsWith("tag:incumbent.io,");
+    }
+
+    boolean isAccessDenied() {
+        return status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN;
     }
 
     /** Returns the status code and the start of the body, for use in a one-line error message. */

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.stream.Collectors;
 
 /** Implements {@code status}, {@code instances} and {@code history}, which only display what the server computes. */
 record InspectCommands(Invocation invocation) {
@@ -42,21 +42,15 @@ record InspectCommands(Invocation invocation) {
         }
     }
 
-    /** Returns the exit code, or empty if there is no {@code --url} and no local instance serves HTTP. */
-    OptionalInt runOverHttp(List<ApiClient> clients) {
-        var first = clients.getFirst();
-        // With --ca-file, the user expects HTTPS, and a fallback would hide a certificate error.
-        if (invocation.urls().isEmpty() && !invocation.has(Options.CA_FILE) && !isInstance(first)) {
-            return OptionalInt.empty();
-        }
+    int runOverHttp(List<ApiClient> clients) {
         if (invocation.command() == Command.STATUS) {
-            return OptionalInt.of(printStatus(collectViews(clients)));
+            return printStatus(collectViews(clients));
         }
+        var first = clients.getFirst();
         if (invocation.command() == Command.INSTANCES) {
-            first.find("/leadership")
-                    .ifPresent(state -> warnIfPaused(state.path("paused").asBoolean()));
+            warnIfPaused(first.leadership().path("paused").asBoolean());
         }
-        return OptionalInt.of(printList(first));
+        return printList(first);
     }
 
     /** Runs the command without an instance to query. */
@@ -76,28 +70,14 @@ record InspectCommands(Invocation invocation) {
         return printList(source);
     }
 
-    /** Next to {@code incumbent run}, the port may be closed, or may belong to the supervised program. */
-    private static boolean isInstance(ApiClient client) {
-        try {
-            var response = client.send("GET", "/leadership", "");
-            return response.json().has("role") || response.isIncumbentProblem();
-        } catch (CommandFailure _) {
-            return false;
-        }
-    }
-
     private List<View> collectViews(List<ApiClient> clients) {
         var views = new ArrayList<View>();
         for (var client : clients) {
-            try {
-                var response = client.send("GET", "/leadership", "");
-                if (response.json().has("role")) {
-                    views.add(new View(response.json(), fetchModel(client)));
-                } else {
-                    invocation.warn(client.explain(response));
-                }
-            } catch (CommandFailure e) {
-                invocation.warn(e.reason());
+            switch (client.listener()) {
+                case Listener.Instance(var leadership) -> views.add(new View(leadership, fetchModel(client)));
+                case Listener.Unusable(var kind, var reason)
+                when kind == Listener.Kind.OTHER_GROUP -> throw new CommandFailure(ExitCode.FAILURE, reason);
+                case Listener.Unusable unusable -> invocation.warn(unusable.reason());
             }
         }
         return views;
@@ -152,10 +132,18 @@ record InspectCommands(Invocation invocation) {
         var table = invocation.urls().size() > 1 || instances.isEmpty()
                 ? ResponseFormatter.views(views.stream().map(View::leadership).toList())
                 : ResponseFormatter.instances(instances);
-        return ResponseFormatter.summary(model) + table;
+        // The summary names the group of the model. Without --group, the other instances may be in other groups.
+        var otherGroups = views.stream()
+                .map(view -> text(view.leadership(), "group"))
+                .distinct()
+                .filter(group -> !group.equals(model.path("group").textValue()))
+                .map(ResponseFormatter::groupLine)
+                .collect(Collectors.joining());
+        return ResponseFormatter.summary(model) + otherGroups + table;
     }
 
     private int printList(ElectionSource source) {
+        invocation.printGroupOfList(source.group());
         if (invocation.command() == Command.INSTANCES) {
             var instances = source.instances(invocation
                     .option(Options.STALE_AFTER, Duration.class)

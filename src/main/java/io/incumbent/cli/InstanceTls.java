@@ -1,5 +1,6 @@
 package io.incumbent.cli;
 
+import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.tls.TlsFiles;
 import io.incumbent.platform.tls.TlsSettingNames;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -30,12 +31,17 @@ final class InstanceTls {
      * @throws ConfigurationException if the file cannot be used
      */
     static Optional<SSLSocketFactory> verifying(List<URI> urls, Optional<Path> ca) {
+        var files = TlsFiles.caOnly(Options.CA_FILE, ca);
+        urls.stream()
+                .filter(url -> !isHttps(url))
+                .flatMap(url ->
+                        files.unusedWarning("the connection to " + LogText.withoutCredentials(url.toString())).stream())
+                .forEach(warning -> System.err.println("Warning: " + warning));
         if (urls.stream().noneMatch(InstanceTls::isHttps)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(
-                    TlsFiles.caOnly(Options.CA_FILE, ca).load().sslContext().getSocketFactory());
+            return Optional.of(files.load().sslContext().getSocketFactory());
         } catch (IOException e) {
             throw new ConfigurationException(e.getMessage(), e);
         }

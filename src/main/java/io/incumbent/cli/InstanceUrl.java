@@ -1,10 +1,16 @@
 package io.incumbent.cli;
 
+import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.network.ServerAddress;
 import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.regex.Pattern;
 
 /** Parses the {@code --url} option and builds request URLs from it. */
 final class InstanceUrl {
+
+    private static final String CREDENTIALS_ADVICE =
+            "Remove the username and password. To authenticate, use --token-file.";
 
     private InstanceUrl() {}
 
@@ -22,7 +28,7 @@ final class InstanceUrl {
         if (!hasScheme && text.matches("(?i)https?(:/|:?//|:[a-z]).*|\\d+")) {
             throw new IllegalArgumentException("Use a full URL, such as http://localhost:8080.");
         }
-        var url = URI.create(hasScheme ? text : defaultScheme + "://" + text);
+        var url = withoutUserInfo(hasScheme ? text : defaultScheme + "://" + text);
         if (url.getHost() == null && ServerAddress.of(url).isEmpty()) {
             throw new IllegalArgumentException("Use a full URL, such as http://localhost:8080.");
         }
@@ -30,6 +36,21 @@ final class InstanceUrl {
             throw new IllegalArgumentException("Remove the query or fragment.");
         }
         return url;
+    }
+
+    /** The user information is never sent. Removing it here keeps it out of every message that shows the URL. */
+    private static URI withoutUserInfo(String text) {
+        try {
+            var userInfo = new URI(text).getRawUserInfo();
+            var url = userInfo == null ? text : text.replaceFirst(Pattern.quote(userInfo + "@"), "");
+            if (LogText.hasCredentials(url)) {
+                throw new IllegalArgumentException(CREDENTIALS_ADVICE);
+            }
+            return new URI(url);
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(
+                    LogText.hasCredentials(text) ? CREDENTIALS_ADVICE : e.getReason() + ".", e);
+        }
     }
 
     /** Appends an API path to the path of the base URL. */

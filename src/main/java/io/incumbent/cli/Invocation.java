@@ -6,8 +6,8 @@ import java.util.Optional;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** A parsed command and the streams for its output. */
-record Invocation(Command command, ParseResult parsed, PrintStream out, PrintStream err) {
+/** A parsed command and the streams for its output. {@code group} is the value of {@code --group}. */
+record Invocation(Command command, ParseResult parsed, Optional<String> group, PrintStream out, PrintStream err) {
 
     boolean has(String option) {
         return parsed.hasMatchedOption(option);
@@ -39,6 +39,16 @@ record Invocation(Command command, ParseResult parsed, PrintStream out, PrintStr
     /** Prints a result in the requested format. The text must end with a line break. */
     void print(Object json, String text) {
         out.print(wantsJson() ? json + System.lineSeparator() : text);
+    }
+
+    /** Names the group on the first line of the text output. */
+    void printGroup(String name) {
+        out.print(wantsJson() ? "" : ResponseFormatter.groupLine(name));
+    }
+
+    /** Names the group on standard error, so that the standard output of a list starts with its column headings. */
+    void printGroupOfList(String name) {
+        err.print(wantsJson() ? "" : ResponseFormatter.groupLine(name));
     }
 
     void warn(String message) {

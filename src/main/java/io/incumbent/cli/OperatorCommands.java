@@ -6,25 +6,26 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.platform.logging.LogText;
-import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Implements the commands that manage the election. */
-record OperatorCommands(Invocation invocation, ApiClient api) {
+record OperatorCommands(Invocation invocation, ElectionSource source) {
 
     int run() {
         var name = invocation.command().commandName();
+        invocation.printGroup(source.group());
         return switch (invocation.command()) {
-            case STEP_DOWN -> post("/leadership/step-down", body(), ResponseFormatter::leaderSummary);
-            case TRANSFER ->
-                post("/leadership/transfer", body().put("to", instance()), ResponseFormatter::leaderSummary);
+            case STEP_DOWN -> execute(Optional.empty(), body(), ResponseFormatter::leaderSummary);
+            case TRANSFER -> execute(Optional.empty(), body().put("to", instance()), ResponseFormatter::leaderSummary);
             case PAUSE, RESUME ->
-                post("/leadership/" + name, body(), result -> "Automatic failover %sd. %s"
+                execute(Optional.empty(), body(), result -> "Automatic failover %sd. %s"
                         .formatted(name, leaderSummary(result)));
             case CORDON, UNCORDON -> {
                 var id = instance();
-                yield post("/instances/%s/%s".formatted(ApiClient.encode(id), name), body(), result -> {
+                yield execute(Optional.of(id), body(), result -> {
                     boolean remainsLeader = invocation.command() == Command.CORDON
                             && result.path("leader").asText().equals(id);
                     var note = remainsLeader ? " It remains the leader until you run 'incumbent step-down'." : "";
@@ -38,9 +39,13 @@ record OperatorCommands(Invocation invocation, ApiClient api) {
     /** Returns the ID of the instance argument. Without permission to list instances, the argument must be an ID. */
     private String instance() {
         var argument = invocation.argument().orElseThrow();
-        return api.find("/instances")
-                .map(instances -> new InstanceNames(instances).resolve(argument))
-                .orElse(argument);
+        JsonNode instances;
+        try {
+            instances = source.instances(Map.of());
+        } catch (CommandFailure _) {
+            return argument;
+        }
+        return new InstanceNames(instances).resolve(argument);
     }
 
     private ObjectNode body() {
@@ -53,13 +58,12 @@ record OperatorCommands(Invocation invocation, ApiClient api) {
         return body;
     }
 
-    private int post(String path, JsonNode body, Function<JsonNode, String> formatter) {
-        var response = api.post(path, body);
-        boolean inProgress = response.status() == HttpURLConnection.HTTP_ACCEPTED;
-        if (inProgress) {
+    private int execute(Optional<String> instance, JsonNode body, Function<JsonNode, String> formatter) {
+        var result = source.execute(invocation.command().commandName(), instance, body);
+        if (result.inProgress()) {
             invocation.warn("handover in progress. The leader will step down when it has finished its work.");
         }
-        invocation.print(response.body(), formatter.apply(response.json()));
-        return inProgress ? ExitCode.IN_PROGRESS : ExitCode.SUCCESS;
+        invocation.print(result.response(), formatter.apply(result.response()));
+        return result.inProgress() ? ExitCode.IN_PROGRESS : ExitCode.SUCCESS;
     }
 }

@@ -1,7 +1,9 @@
 package io.incumbent.cli;
 
+import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
+import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.configuration.DurationConverter;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -73,5 +75,13 @@ final class OptionValues {
 
     private static TypeConversionException invalid(String text, String expected) {
         return new TypeConversionException(LogText.quoted(text) + ". Specify " + expected + ".");
+    }
+
+    static String group(String text) {
+        try {
+            return ConfigRules.requireValidName("the group name", text);
+        } catch (ConfigurationException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
     }
 }

@@ -14,6 +14,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class Options {
 
     static final String CONFIG = "--config";
+    static final String GROUP = "--group";
     static final String PORT = "--port";
     static final String URL = "--url";
     static final String TOKEN_FILE = "--token-file";
@@ -26,6 +27,8 @@ final class Options {
     static final String STOP_TIMEOUT = "--stop-timeout";
     static final String HTTP = "--http";
     static final String ONCE = "--once";
+    static final String WINDOW = "--window";
+    static final String TIMEOUT = "--timeout";
     static final String PASS_SETTINGS = "--pass-settings";
     static final String REASON = "--reason";
     static final String FOR = "--for";
@@ -56,6 +59,7 @@ final class Options {
     static List<ArgSpec> ofInstance() {
         return List.of(
                 config(),
+                group(),
                 integer(PORT, "PORT", 0, MAX_PORT, "Serve the HTTP API on this port. Default: 8080."),
                 help(),
                 OptionSpec.builder("-V", "--version")
@@ -74,6 +78,7 @@ final class Options {
             all.addAll(output());
         }
         all.add(config());
+        all.add(group());
         all.add(help());
         return all;
     }
@@ -85,14 +90,15 @@ final class Options {
             case STATUS -> List.of(flag(QUIET, """
                         Check the health of the local instance and print nothing, for container health checks. Exits \
                         with code 0 if it is healthy, whether leader or standby, and 1 if it is not. Can be combined \
-                        only with --config."""));
+                        only with --config and --group."""));
             case INSTANCES -> List.of(duration(STALE_AFTER, Duration.ofMillis(1), Duration.ofDays(365), """
                         Treat an instance as stale if its last heartbeat is older than this. Default: the instance's \
                         own setting."""));
             case HISTORY -> history();
             case STEP_DOWN -> List.of(reason(), duration(FOR, Duration.ZERO, Duration.ofDays(1), """
                     Keep the former leader ineligible for this long, such as 10m (at most 24h), even if the new leader \
-                    crashes. To end this cooldown early, run 'incumbent uncordon'."""), term());
+                    crashes. The cooldown applies only once a successor has taken over. To end it early, run \
+                    'incumbent uncordon'."""), term());
             case TRANSFER -> List.of(instance(), reason(), term());
             case PAUSE, RESUME -> List.of(reason());
             case CORDON, UNCORDON -> List.of(instance(), reason());
@@ -117,10 +123,21 @@ final class Options {
                         .build(),
                 flag(HTTP, "Also serve the HTTP API (port 8080) and the management endpoints (port 9000)."),
                 flag(ONCE, """
-                        Exit with code 75 if another instance is the leader or the program ran in the last 30 seconds. \
-                        Use this for cron jobs that start on several hosts at once. Exit with code 69 if there is no \
-                        leader for 30 seconds."""),
+                        Run the program as a job that starts at most once per group and window. Use this for cron \
+                        jobs that start on several hosts at once."""),
+                option(WINDOW, "DURATION", Duration.class, Options::jobDuration)
+                        .description("With --once, invocations that begin within this time of each other count as"
+                                + " the same run. Keep it below the time between runs. Default: 30s.")
+                        .build(),
+                option(TIMEOUT, "DURATION", Duration.class, Options::jobDuration)
+                        .description("With --once, stop the job after this time and exit with code 124."
+                                + " Default: no limit.")
+                        .build(),
                 flag(PASS_SETTINGS, "Keep Incumbent's settings, including passwords, in the program's environment."));
+    }
+
+    private static Duration jobDuration(String text) {
+        return OptionValues.duration(text, Duration.ofMillis(100), Duration.ofDays(365));
     }
 
     private static List<ArgSpec> history() {
@@ -187,6 +204,12 @@ final class Options {
 
     private static OptionSpec config() {
         return file(CONFIG, "Read settings from this properties or .env file. Environment variables take precedence.");
+    }
+
+    private static OptionSpec group() {
+        return option(GROUP, "NAME", String.class, OptionValues::group)
+                .description("The election group. Takes precedence over INCUMBENT_ELECTION_GROUP and all files.")
+                .build();
     }
 
     private static OptionSpec help() {

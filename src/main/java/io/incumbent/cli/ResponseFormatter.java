@@ -24,9 +24,38 @@ final class ResponseFormatter {
                 + line("", model.path("reason"))
                 + line("Action: ", model.path("action"))
                 + line("Runbook: ", model.path("runbookUrl"))
+                + line("Group: ", model.path("group"))
                 + termLine(model.path("leader"))
                 + outageLine(model.path("outage"));
-        return lines.isEmpty() ? "" : lines + System.lineSeparator();
+        return lines.isEmpty() ? "" : lines + System.lineSeparator() + runs(model.path("runs"));
+    }
+
+    /** Formats the recent runs of a job, followed by a blank line. Returns nothing if there are none. */
+    private static String runs(JsonNode runs) {
+        var table = new TextTable("HOST", "STARTED", "DURATION", "OUTCOME", "EXIT CODE");
+        for (var run : runs) {
+            table.addRow(
+                    text(run, "hostname"),
+                    time(run, "startedAt"),
+                    runDuration(run),
+                    outcome(run),
+                    text(run, "exitCode"));
+        }
+        return runs.isEmpty() ? "" : "Recent runs:%n%s%n".formatted(table);
+    }
+
+    private static String runDuration(JsonNode run) {
+        return run.hasNonNull("millis")
+                ? DurationText.of(Duration.ofMillis(run.path("millis").asLong()))
+                : NONE;
+    }
+
+    private static String outcome(JsonNode run) {
+        return text(run, "outcome").replace('_', ' ');
+    }
+
+    static String groupLine(String group) {
+        return "Group: " + LogText.oneLine(group) + System.lineSeparator();
     }
 
     private static String termLine(JsonNode leader) {
@@ -84,16 +113,40 @@ final class ResponseFormatter {
     static String history(JsonNode response) {
         var table = new TextTable("TERM", "INSTANCE", "STARTED", "DURATION", "REASON", "DETAIL");
         for (var entry : response.path("history")) {
-            boolean isGap = text(entry, "kind").equals("gap");
-            table.addRow(
-                    text(entry, "term"),
-                    isGap ? "(no leader)" : text(entry, "instance"),
-                    time(entry.path("outage").has("from") ? entry.path("outage") : entry, "from"),
-                    duration(entry),
-                    text(entry, isGap ? "cause" : "whyLost"),
-                    isGap ? text(entry.path("outage"), "description") : text(entry, "lostDetail"));
+            table.addRow(entry.hasNonNull("run") ? runRow(entry, entry.path("run")) : historyRow(entry));
         }
         return table.toString();
+    }
+
+    private static String[] historyRow(JsonNode entry) {
+        boolean isGap = text(entry, "kind").equals("gap");
+        var gapLabel = entry.path("idle").asBoolean() ? "(idle)" : "(no leader)";
+        return new String[] {
+            text(entry, "term"),
+            isGap ? gapLabel : text(entry, "instance"),
+            time(entry.path("outage").has("from") ? entry.path("outage") : entry, "from"),
+            duration(entry),
+            text(entry, isGap ? "cause" : "whyLost"),
+            isGap ? text(entry.path("outage"), "description") : text(entry, "lostDetail")
+        };
+    }
+
+    /** The host comes last, because a terminal may truncate the line. */
+    private static String[] runRow(JsonNode entry, JsonNode run) {
+        var result =
+                switch (text(run, "outcome")) {
+                    case "exited" -> "exit code " + text(run, "exitCode");
+                    case "unknown" -> "unknown outcome";
+                    default -> outcome(run) + (run.hasNonNull("exitCode") ? " (" + text(run, "exitCode") + ")" : "");
+                };
+        return new String[] {
+            text(entry, "term"),
+            text(entry, "instance"),
+            time(run, "startedAt"),
+            runDuration(run),
+            text(entry, "whyLost"),
+            result + " on " + text(run, "hostname")
+        };
     }
 
     private static String duration(JsonNode historyEntry) {
@@ -115,7 +168,7 @@ final class ResponseFormatter {
     }
 
     static String instances(JsonNode response) {
-        var table = new TextTable("INSTANCE", "ROLE", "LAST HEARTBEAT", "CAN TAKE OVER", "VERSION");
+        var table = new TextTable("INSTANCE", "ROLE", "LAST HEARTBEAT", "CAN TAKE OVER", "VERSION", "PRIORITY");
         for (var entry : response) {
             boolean isLeader = entry.path("leader").asBoolean();
             table.addRow(
@@ -123,7 +176,8 @@ final class ResponseFormatter {
                     role(entry),
                     "%d s ago".formatted(entry.path("secondsSinceHeartbeat").asLong()),
                     takeOverStatus(entry, isLeader),
-                    text(entry, "version"));
+                    text(entry, "version"),
+                    String.valueOf(entry.path("priority").asInt(0))); // An older server has no priorities.
         }
         return table.toString();
     }

@@ -25,9 +25,11 @@ record SignalCommands(Invocation invocation, ApiClient api) {
         if (id.isPresent()) {
             invocation.reject("a signal ID", LIST_OPTIONS);
             var signal = api.get(path(id.get()), Map.of());
+            invocation.printGroupOfList(api.group());
             invocation.print(signal, SignalFormatter.details(signal));
         } else {
             var page = api.get("/signals", Page.parameters(invocation, LIST_OPTIONS));
+            invocation.printGroupOfList(api.group());
             Page.print(invocation, page, SignalFormatter.list(page));
         }
         return ExitCode.SUCCESS;
@@ -35,6 +37,7 @@ record SignalCommands(Invocation invocation, ApiClient api) {
 
     int queue() {
         var counts = api.get("/queue", Map.of());
+        invocation.printGroupOfList(api.group());
         invocation.print(counts, SignalFormatter.queue(counts));
         return ExitCode.SUCCESS;
     }
@@ -55,6 +58,7 @@ record SignalCommands(Invocation invocation, ApiClient api) {
 
     private void retryOne(String id) {
         var path = path(id);
+        invocation.printGroup(api.group());
         boolean wasCompleted = api.find(path)
                 .filter(signal -> signal.path("status").asText().equals("COMPLETED"))
                 .isPresent();
@@ -70,6 +74,7 @@ record SignalCommands(Invocation invocation, ApiClient api) {
     }
 
     private void retryMatching() {
+        invocation.printGroup(api.group());
         var filter = newObject();
         RETRY_FILTERS.forEach((option, field) ->
                 invocation.option(option, Object.class).ifPresent(value -> filter.put(field, value.toString())));

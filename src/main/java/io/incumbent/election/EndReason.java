@@ -8,12 +8,16 @@ public enum EndReason {
     STEPPED_DOWN,
     /** The leader's application was unhealthy and a standby was available. */
     UNHEALTHY,
+    /** The leader handed over to an instance of higher priority. */
+    FAILBACK,
     /** The leader shut down gracefully. */
     SHUTDOWN,
     /** The leader's process died. The next process to use the same runtime directory records this reason. */
     CRASHED,
     /** The supervised program exited on its own. */
     EXITED,
+    /** The application session that the term belonged to ended, or no session was ready to take the term. */
+    DETACHED,
     /** The term expired because it was not renewed. The next leader records this reason. */
     EXPIRED,
     /** Another instance holds a higher term. */

@@ -1,6 +1,7 @@
 package io.incumbent.election;
 
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -11,11 +12,11 @@ import java.util.function.Function;
  * Fenced work that consists of a single query, which lets the fence send its own check, the query, and the commit in
  * one round trip. The query can also run without the fence, in which case the term is empty.
  *
- * @param parameters returns the query parameters for a term
+ * @param statement returns the bound query for a term
  * @param rowMapper returns the row mapper for a term
  */
 public record FencedStatement<T>(
-        String sql, Function<Optional<Term>, List<?>> parameters, Function<Optional<Term>, Sql.RowMapper<T>> rowMapper)
+        Function<Optional<Term>, SqlStatement> statement, Function<Optional<Term>, Sql.RowMapper<T>> rowMapper)
         implements FencedWork<List<T>> {
     @Override
     public List<T> run(Connection connection, Term term) throws SQLException {
@@ -23,6 +24,6 @@ public record FencedStatement<T>(
     }
 
     public List<T> run(Connection connection, Optional<Term> term) throws SQLException {
-        return Sql.query(connection, sql, rowMapper.apply(term), parameters.apply(term));
+        return statement.apply(term).query(connection, rowMapper.apply(term));
     }
 }

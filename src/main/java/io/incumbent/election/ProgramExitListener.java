@@ -1,9 +1,14 @@
 package io.incumbent.election;
 
-/** Receives a callback when the supervised program exits on its own. */
-@FunctionalInterface
+/** Receives callbacks when {@code incumbent run} is about to end. */
 public interface ProgramExitListener {
 
-    /** Steps down without waiting for a standby, and blocks until this instance is no longer the leader. */
-    void onProgramExit() throws InterruptedException;
+    /**
+     * Ends the term in which the program exited on its own, without waiting for a standby. This method blocks until
+     * this instance no longer holds that term.
+     */
+    void onProgramExit(Term term) throws InterruptedException;
+
+    /** Cancels the step-down delay and the search for a standby, for the current handover and all future ones. */
+    void cancelWaits();
 }

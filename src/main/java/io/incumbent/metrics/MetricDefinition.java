@@ -166,6 +166,7 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
                     "1 if the leader has updated Kubernetes routing to point to itself, 0 if the update failed."
                             + " NaN on standbys and with readiness routing"),
             metric("incumbent.routing.failures", "Failed Kubernetes API requests, by error code"),
+            metric("incumbent.schedules.skipped", "Scheduled runs that were skipped to prevent overlap, by schedule"),
             metric("incumbent.signals.body", "Size of incoming webhook bodies")
                     .withUnit(BYTES)
                     .withBuckets(1000, 10_000, 100_000, 1_000_000),

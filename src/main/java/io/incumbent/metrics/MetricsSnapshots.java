@@ -1,12 +1,12 @@
 package io.incumbent.metrics;
 
 import io.incumbent.election.Leadership;
-import io.incumbent.election.health.InstanceHealth;
-import io.incumbent.election.metrics.SplitBrainLog;
-import io.incumbent.election.metrics.SplitBrainLog.Comparison;
-import io.incumbent.election.metrics.SyncMeters;
-import io.incumbent.election.metrics.SyncMeters.Store;
+import io.incumbent.election.loop.SplitBrainLog;
+import io.incumbent.election.loop.SplitBrainLog.Comparison;
 import io.incumbent.election.postgres.InstanceHeartbeatConfig;
+import io.incumbent.election.routing.InstanceHealth;
+import io.incumbent.election.store.SyncMeters;
+import io.incumbent.election.store.SyncMeters.Store;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
 import io.incumbent.webhook.dispatch.queue.DeadSignals;
 import io.incumbent.webhook.intake.SignalsConfig;

@@ -3,6 +3,7 @@ package io.incumbent.metrics;
 import io.incumbent.election.history.GroupSnapshotQuery;
 import io.incumbent.election.status.Roles;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.connection.TransactionLimits;
 import io.incumbent.webhook.query.QueueCounts;
 import java.sql.Connection;
@@ -30,25 +31,7 @@ record QueueSample(
 
     private static final TransactionLimits LIMITS = new TransactionLimits(Duration.ofSeconds(1));
 
-    private static final String SQL = """
-            WITH members AS MATERIALIZED (
-                SELECT started_at, last_heartbeat_at, stale AND candidacy <> 'draining' AS lost
-                  FROM instances WHERE group_name = ? LIMIT 10000),
-            missing AS (
-                SELECT sum(change) OVER (ORDER BY at DESC, change ROWS UNBOUNDED PRECEDING) AS instances
-                  FROM (SELECT started_at AS at, -1 AS change FROM members
-                         UNION ALL SELECT last_heartbeat_at, 1 FROM members WHERE lost) AS changes)
-            SELECT (SELECT count(*) FROM members) AS instances,
-                   (SELECT coalesce(greatest(0, max(instances)), 0) FROM missing) AS stale,
-                          (SELECT least(coalesce(sum(connections_max), 0), 1000000)
-                           FROM instances WHERE NOT stale) AS connections_demanded,
-                          (SELECT least(nullif(r.rolconnlimit, -1), nullif(d.datconnlimit, -1),
-                                        current_setting('max_connections')::int
-                               - current_setting('superuser_reserved_connections')::int
-                               - coalesce(current_setting('reserved_connections', true)::int, 0))
-                      FROM pg_roles r, pg_database d
-                     WHERE r.rolname = session_user AND d.datname = current_database()) AS connections_available
-            """;
+    private static final SqlStatement SAMPLE_INSTANCES = SqlStatement.load("webhook/queries.sql", "sample_instances");
 
     /**
      * Queries the current sample.
@@ -66,6 +49,6 @@ record QueueSample(
                 roles.standbys(),
                 row.getInt("connections_demanded"),
                 row.getInt("connections_available"));
-        return Sql.queryOne(connection, SQL, mapper, group);
+        return SAMPLE_INSTANCES.with("group_name", group).queryOne(connection, mapper);
     }
 }

@@ -2,38 +2,74 @@ package io.incumbent.run;
 
 import static java.util.stream.Collectors.joining;
 
+import io.incumbent.election.HistoryCleanup;
 import io.incumbent.election.Leadership;
-import io.incumbent.election.LeadershipState;
-import io.incumbent.election.LeadershipState.WaitingFor;
 import io.incumbent.election.ProgramExitListener;
-import io.incumbent.platform.logging.DurationText;
+import io.incumbent.election.Term;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.run.lifecycle.JobEnding;
+import io.incumbent.run.lifecycle.RecordedRun;
+import io.incumbent.run.lifecycle.RunResult;
 import io.quarkus.runtime.Quarkus;
 import java.time.Duration;
 import java.util.logging.LogManager;
 
 /** Logs why {@code incumbent run} ends, and exits with the matching code. */
-record ApplicationExit(Leadership leadership, ExitHistory history, ProgramExitListener exitListener)
+record ApplicationExit(
+        Leadership leadership,
+        ExitHistory history,
+        ProgramExitListener exitListener,
+        HistoryCleanup cleanup,
+        Notices notices)
         implements ProgramExit {
 
     private static final Log LOG = Log.of(ApplicationExit.class);
 
-    // Exit codes from sysexits.h. An outage has its own code, because monitoring usually treats a skip as a success.
-    private static final int EX_UNAVAILABLE = 69;
+    /** The exit code for an internal error, from sysexits.h. */
     private static final int EX_SOFTWARE = 70;
-    private static final int EX_TEMPFAIL = 75;
 
     /** How long the shutdown may take after giving up. It calls the stores, which are probably not responding. */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public void programExited(int exitCode) {
+    public void programExited(Term term, int exitCode) {
         LOG.warn(LogMessage.of("program exited; stepping down").with("status", exitCode));
+        stepDownAndExit(term, exitCode, () -> {});
+    }
+
+    @Override
+    public void reportUnknownOutcome(RecordedRun run) {
+        notices.print(JobReport.unknownOutcome(leadership.state().group(), run));
+    }
+
+    @Override
+    public void jobEnded(JobEnding ending) {
+        var report = JobReport.of(ending, leadership.state());
+        if (report.routine()) {
+            LOG.info(report.message());
+        } else {
+            notices.print(report.message());
+        }
+        switch (ending) {
+            // Earlier releases count a term that ends as "exited" as a run, so only these two cases end it that way.
+            // The leader of a job rarely lives long enough for the periodic cleanup, so it deletes old runs now.
+            case JobEnding.Ran(var term, var result)
+            when result instanceof RunResult.Exited || result instanceof RunResult.TimedOut ->
+                stepDownAndExit(term, report.exitCode(), cleanup::deleteOneBatch);
+            // If an OS signal has begun the shutdown, its exit code takes precedence.
+            case JobEnding.Ran(var _, RunResult.Stopped _) -> Quarkus.asyncExit(report.exitCode());
+            case JobEnding.Ran _, JobEnding.Skipped _, JobEnding.LeaderWithoutRun _ -> exitPromptly(report.exitCode());
+            case JobEnding.NoLeader _, JobEnding.Unconfirmed _ -> exitPromptly(report.exitCode());
+        }
+    }
+
+    private void stepDownAndExit(Term term, int exitCode, Runnable lastWork) {
         Thread.ofVirtual().name("program-exit").start(() -> {
             try {
-                history.recordExit(exitCode);
-                exitListener.onProgramExit();
+                history.recordExit(term, exitCode);
+                lastWork.run();
+                exitListener.onProgramExit(term);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -42,36 +78,19 @@ record ApplicationExit(Leadership leadership, ExitHistory history, ProgramExitLi
         });
     }
 
-    @Override
-    public void skipped() {
-        LOG.warn("not starting the program: it is running on another instance, or already ran in the last 30 s");
-        Quarkus.asyncExit(EX_TEMPFAIL);
-    }
-
-    @Override
-    public void noLeader(Duration waited) {
+    /** Shuts down without waiting for a standby, and within a time limit. */
+    private void exitPromptly(int exitCode) {
         Thread.ofVirtual().name("program-exit").start(() -> {
             try {
                 Thread.sleep(SHUTDOWN_TIMEOUT);
                 LOG.warn("exiting without waiting any longer for the shutdown to finish");
-                halt(EX_UNAVAILABLE);
+                halt(exitCode);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         });
-        LOG.error(noLeaderMessage(leadership.state(), waited));
-        Quarkus.asyncExit(EX_UNAVAILABLE);
-    }
-
-    static LogMessage noLeaderMessage(LeadershipState state, Duration waited) {
-        var cause = state.waitingFor();
-        return LogMessage.of("giving up on the job because group \"%s\" has had no leader for %s: %s"
-                        .formatted(
-                                state.group(),
-                                DurationText.of(waited),
-                                cause.map(WaitingFor::detail).orElse("this instance could not acquire leadership")))
-                .with("waitingFor", cause.map(WaitingFor::code).orElse("election"))
-                .with("status", EX_UNAVAILABLE);
+        exitListener.cancelWaits();
+        Quarkus.asyncExit(exitCode);
     }
 
     @Override

@@ -3,7 +3,9 @@ package io.incumbent.run;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.FencedWork;
 import io.incumbent.election.Leadership;
+import io.incumbent.election.Term;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import java.util.Optional;
 
@@ -25,44 +27,31 @@ record ExitHistory(Leadership leadership, String group) {
      * restart backoff plus one minute of run time. Terms that ended more than 30 minutes ago do not count, which is
      * longer than ten such terms can take.
      */
-    private static final String COUNT_RECENT_FAILURES = """
+    private static final SqlStatement COUNT_RECENT_FAILURES = SqlStatement.of("""
             SELECT count(*) FILTER (WHERE failed)
-              FROM (SELECT bool_and(lost_reason = ? AND lost_detail <> ? AND lost_at - gained_at < interval '2 minutes')
-                               OVER (ORDER BY term DESC) AS failed
-                      FROM leadership_history WHERE group_name = ? AND lost_reason <> ?
+              FROM (SELECT bool_and(lost_reason = :exited AND lost_detail <> :success
+                                    AND lost_at - gained_at < interval '2 minutes') OVER (ORDER BY term DESC) AS failed
+                      FROM leadership_history WHERE group_name = :group_name AND lost_reason <> :unverified
                        AND lost_at > statement_timestamp() - interval '30 minutes'
                       ORDER BY term DESC LIMIT 10) latest
-            """;
-
-    /**
-     * Counts runs that started in the last 30 seconds. That window allows for clock skew and startup delays between
-     * hosts, but excludes the previous run of a cron job, which is at least a minute earlier.
-     */
-    private static final String COUNT_RECENT_RUNS = """
-            SELECT count(*) FROM leadership_history
-             WHERE group_name = ? AND lost_reason = ? AND gained_at > statement_timestamp() - interval '30 seconds'
-            """;
+            """);
 
     /** Returns the number of consecutive recent terms in which the program failed shortly after it started. */
     int consecutiveFailures() {
         // Unverified terms are skipped, because the program never ran in them.
-        return count(COUNT_RECENT_FAILURES, EndReason.EXITED.key(), exitDetail(0), group, EndReason.UNVERIFIED.key());
-    }
-
-    /** Returns whether the program already ran and exited in a term that began within the last 30 seconds. */
-    boolean hasRunRecently() {
-        return count(COUNT_RECENT_RUNS, group, EndReason.EXITED.key()) > 0;
-    }
-
-    private int count(String sql, Object... parameters) {
-        return runFenced((connection, _) -> Sql.queryOne(connection, sql, row -> row.getInt(1), parameters))
+        var query = COUNT_RECENT_FAILURES
+                .with("success", exitDetail(0))
+                .with("unverified", EndReason.UNVERIFIED.key())
+                .with("group_name", group)
+                .with("exited", EndReason.EXITED.key());
+        return runFenced((connection, _) -> query.queryOne(connection, row -> row.getInt(1)))
                 .orElse(0);
     }
 
-    /** Records the exit code on the current term, which is about to end because the program exited. */
-    void recordExit(int status) {
+    /** Records the exit code on the term, which is about to end because the program exited. */
+    void recordExit(Term term, int status) {
         var _ = runFenced(
-                (connection, term) -> Sql.execute(connection, RECORD_EXIT, exitDetail(status), group, term.number()));
+                (connection, _) -> Sql.execute(connection, RECORD_EXIT, exitDetail(status), group, term.number()));
     }
 
     private static String exitDetail(int status) {

@@ -38,13 +38,14 @@ final class ProgramFile {
         if (hasCrlfShebang(candidates.getFirst())) {
             throw new CommandLineException(
                     NOT_EXECUTABLE,
-                    name + " has Windows line endings (CRLF). To fix it, run: sed -i 's/\\r$//' " + name);
+                    candidates.getFirst()
+                            + " has Windows line endings (CRLF). Convert them to LF, for example with dos2unix.");
         }
         return candidates.stream()
                 .filter(Descriptors::isExecutable)
                 .findFirst()
-                .orElseThrow(() ->
-                        new CommandLineException(NOT_EXECUTABLE, name + " is not executable. Use chmod +x to fix it."));
+                .orElseThrow(() -> new CommandLineException(
+                        NOT_EXECUTABLE, candidates.getFirst() + " is not executable. Use chmod +x to fix it."));
     }
 
     /** Returns the path of a file in a PATH directory. An empty PATH entry means the working directory. */
@@ -52,14 +53,21 @@ final class ProgramFile {
         return (directory.isEmpty() ? "." : directory) + "/" + name;
     }
 
-    /** Explains why a command was not found, with hints for syntax that only a shell would understand. */
+    /**
+     * Explains why a command was not found, with hints for syntax that only a shell would understand. A hint is never a
+     * complete command line, which would repeat any secret in the command and lack the user's options.
+     */
     private static String notFoundMessage(String name) {
-        if (name.matches("\\w+=(?s:.*)")) {
-            return "the command starts with a variable assignment. Use env to set variables: incumbent run -- env "
-                    + name.replaceFirst("=(?s:.*)", "=... COMMAND");
+        if (name.matches("(?s).*\\s.*")) {
+            return "'" + name.strip().split("[\\s=]", 2)[0]
+                    + "...' was passed as a single argument, and no program has that name."
+                    + " If it is a shell command, pass all of it, with its arguments, in one pair of quotes to sh -c."
+                    + " Keep your options, and after them write: -- sh -c 'COMMAND'";
         }
-        if (name.contains(" ")) {
-            return "'" + name + "' was passed as a single argument. Remove the quotes: incumbent run -- " + name;
+        if (name.matches("\\w+=.*")) {
+            return "the command starts with a variable assignment. Keep your options, and put env before the"
+                    + " command: -- env "
+                    + name.replaceFirst("=.*", "=... COMMAND");
         }
         return name + " was not found" + (name.contains("/") ? "" : " in PATH. Specify its full path.");
     }

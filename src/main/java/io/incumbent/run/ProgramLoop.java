@@ -8,6 +8,8 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.Loop;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.run.lifecycle.JobLifecycle;
+import io.incumbent.run.lifecycle.Lifecycle;
 import io.incumbent.run.lifecycle.ProgramCommand;
 import io.incumbent.run.lifecycle.ProgramEvent;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
@@ -27,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs the program while this instance is the leader. A single thread passes events to {@link ProgramLifecycle}, which
+ * Runs the program while this instance is the leader. A single thread passes events to a {@link Lifecycle}, which
  * makes all decisions, and executes the resulting commands. That thread never calls a store.
  */
 public final class ProgramLoop {
@@ -42,11 +44,11 @@ public final class ProgramLoop {
     private final ProgramOptions options;
     private final Leadership leadership;
     private final LeadershipEvents notifier;
-    private final ExitHistory exitHistory;
+    private final ProgramRecords records;
     private final Ticker ticker;
     private final Loop loop;
     private final ProgramExit exit;
-    private final ProgramLifecycle lifecycle;
+    private final Lifecycle lifecycle;
     private final Duration stopLimit;
     private final Thread thread = Thread.ofPlatform().name("program").daemon().unstarted(this::run);
 
@@ -76,18 +78,20 @@ public final class ProgramLoop {
             ProgramPolicy policy,
             Leadership leadership,
             LeadershipEvents notifier,
-            ExitHistory exitHistory,
+            ProgramRecords records,
             Ticker ticker,
             Loop loop,
             ProgramExit exit) {
         this.options = options;
         this.leadership = leadership;
         this.notifier = notifier;
-        this.exitHistory = exitHistory;
+        this.records = records;
         this.ticker = ticker;
         this.loop = loop;
         this.exit = exit;
-        this.lifecycle = new ProgramLifecycle(policy);
+        this.lifecycle = options.job()
+                .<Lifecycle>map(job -> new JobLifecycle(policy, job.timeout()))
+                .orElseGet(() -> new ProgramLifecycle(policy));
         this.stopLimit = policy.maxStopTime().plus(STOP_ALLOWANCE);
         this.state = lifecycle.initialState(ticker.nanos());
     }
@@ -161,14 +165,14 @@ public final class ProgramLoop {
 
     private void iterate() throws IOException, InterruptedException {
         // Check for an exit first, so that a simultaneous request to stop does not hide the program's exit code.
-        if (state.phase() instanceof ProgramState.Active) {
+        if (state.isActive()) {
             detectExit();
         }
         for (var task = inbox.poll(); task != null; task = inbox.poll()) {
             task.run();
         }
         apply(observe());
-        if (state.phase() instanceof ProgramState.Idle) {
+        if (state.isWaiting()) {
             prepareProcess();
         }
         if (!state.isFinal()) {
@@ -221,9 +225,12 @@ public final class ProgramLoop {
     private void execute(ProgramCommand command) {
         switch (command) {
             case ProgramCommand.CountFailures(var term) ->
-                query(() -> new ProgramEvent.FailuresCounted(term, exitHistory.consecutiveFailures()));
-            case ProgramCommand.CheckRecentRun(var term) ->
-                query(() -> new ProgramEvent.RecentRunChecked(term, exitHistory.hasRunRecently()));
+                query(() ->
+                        new ProgramEvent.FailuresCounted(term, records.exits().consecutiveFailures()));
+            case ProgramCommand.RecordRun _ -> query(records.runs()::recordRun);
+            case ProgramCommand.ReadRuns _ -> query(records.runs()::readRuns);
+            case ProgramCommand.RecordResult(var term, var result) ->
+                query(() -> records.runs().recordResult(term, result));
             case ProgramCommand.BlockRelease _ -> currentRun = new CompletableFuture<>();
             case ProgramCommand.UnblockRelease _ -> currentRun.complete(null);
             case ProgramCommand.Start(var trust) -> startProgram(trust);
@@ -246,9 +253,9 @@ public final class ProgramLoop {
             case ProgramCommand.ReportHistoryTimeout(var waited) ->
                 LOG.warn("PostgreSQL did not return the program's exit history within " + DurationText.of(waited)
                         + "; starting the program anyway");
-            case ProgramCommand.StepDownAndExit(int exitCode) -> exit.programExited(exitCode);
-            case ProgramCommand.Skip _ -> exit.skipped();
-            case ProgramCommand.GiveUp(var waited) -> exit.noLeader(waited);
+            case ProgramCommand.StepDownAndExit(var term, int exitCode) -> exit.programExited(term, exitCode);
+            case ProgramCommand.ReportUnknownOutcome(var run) -> exit.reportUnknownOutcome(run);
+            case ProgramCommand.EndJob(var ending) -> exit.jobEnded(ending);
             case ProgramCommand.Abandon _ -> exit.abandon("the program's supervisor is still running after SIGKILL");
         }
     }

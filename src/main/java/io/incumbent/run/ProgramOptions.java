@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -15,40 +16,56 @@ import java.util.stream.Stream;
  * @param stopTimeout how long the program has to exit after SIGTERM
  * @param restart whether to restart the program on this instance when it exits on its own
  * @param http whether this instance serves HTTP
- * @param once whether to exit if another instance is the leader
+ * @param job the options of {@code --once}, or empty if the program is a daemon
  * @param passSettings whether to keep Incumbent's settings in the program's environment
  */
 public record ProgramOptions(
-        List<String> command, Duration stopTimeout, boolean restart, boolean http, boolean once, boolean passSettings) {
+        List<String> command,
+        Duration stopTimeout,
+        boolean restart,
+        boolean http,
+        Optional<JobOptions> job,
+        boolean passSettings) {
 
     public static final Duration DEFAULT_STOP_TIMEOUT = Duration.ofSeconds(10);
 
     /** Returns the default options for a command. */
     public static ProgramOptions of(List<String> command) {
-        return new ProgramOptions(command, DEFAULT_STOP_TIMEOUT, false, false, false, false);
+        return new ProgramOptions(command, DEFAULT_STOP_TIMEOUT, false, false, Optional.empty(), false);
+    }
+
+    public boolean once() {
+        return job.isPresent();
     }
 
     /** Replaces the decoded command with its bytes, which are the last elements of {@link #rawArguments}. */
     public ProgramOptions withRawCommand(List<String> rawArguments) {
         var rawCommand = rawArguments.subList(rawArguments.size() - command.size(), rawArguments.size());
-        return new ProgramOptions(rawCommand, stopTimeout, restart, http, once, passSettings);
+        return new ProgramOptions(rawCommand, stopTimeout, restart, http, job, passSettings);
     }
 
     /** Encodes the options as strings, which is the only form in which Quarkus passes arguments to beans. */
     public List<String> encode() {
-        var options = Stream.of(stopTimeout, restart, http, once, passSettings).map(Object::toString);
+        var window = job.map(JobOptions::window).map(Duration::toString).orElse("");
+        var timeout = job.flatMap(JobOptions::timeout).map(Duration::toString).orElse("");
+        var options = Stream.of(stopTimeout, restart, http, passSettings, window, timeout)
+                .map(Object::toString);
         return Stream.concat(options, command.stream()).toList();
     }
 
     /** Reverses {@link #encode}. */
     static ProgramOptions decode(List<String> values) {
         return new ProgramOptions(
-                values.subList(5, values.size()),
+                values.subList(6, values.size()),
                 Duration.parse(values.get(0)),
                 Boolean.parseBoolean(values.get(1)),
                 Boolean.parseBoolean(values.get(2)),
-                Boolean.parseBoolean(values.get(3)),
-                Boolean.parseBoolean(values.get(4)));
+                decodeDuration(values.get(4)).map(window -> new JobOptions(window, decodeDuration(values.get(5)))),
+                Boolean.parseBoolean(values.get(3)));
+    }
+
+    private static Optional<Duration> decodeDuration(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(Duration.parse(text));
     }
 
     /**

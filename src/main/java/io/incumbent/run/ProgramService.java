@@ -1,12 +1,15 @@
 package io.incumbent.run;
 
 import io.incumbent.election.ElectionProperties;
+import io.incumbent.election.HistoryCleanup;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.ProgramExitListener;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
@@ -15,7 +18,9 @@ import io.incumbent.run.lifecycle.ProgramPolicy;
 import io.quarkus.runtime.annotations.CommandLineArguments;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
+import java.time.Duration;
 import java.util.Optional;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Sets up {@code incumbent run} and logs each change of leader. */
 @Singleton
@@ -35,11 +40,20 @@ public class ProgramService {
             InstanceIdentity identity,
             ElectionProperties election,
             Ticker ticker,
-            Loops loops) {
+            Loops loops,
+            ConnectionPool connections,
+            HistoryCleanup cleanup,
+            Notices notices,
+            @ConfigProperty(name = "incumbent.application.socket") Optional<String> socket,
+            @ConfigProperty(name = "incumbent.history.retention") Duration retention) {
         if (runMode == RunMode.RUN && election.checksApplicationHealth()) {
             throw new ConfigurationException(
                     "incumbent.application.health-url cannot be used with incumbent run, because"
                             + " the program runs only on the leader. Remove the setting.");
+        }
+        if (runMode == RunMode.RUN && socket.isPresent()) {
+            throw new ConfigurationException("incumbent.application.socket cannot be used with incumbent run, which"
+                    + " starts and stops the program itself. Remove the setting.");
         }
         if (runMode != RunMode.RUN) {
             this.loop = Optional.empty();
@@ -47,21 +61,26 @@ public class ProgramService {
         }
         var options = ProgramOptions.decode(RunMode.parameters(arguments));
         var history = new ExitHistory(leadership, identity.group());
+        var window = options.job().map(JobOptions::window).orElse(Duration.ZERO);
+        if (window.compareTo(retention) > 0) {
+            throw new ConfigurationException(
+                    ("--window (%s) is longer than incumbent.history.retention (%s), so a run could be deleted"
+                                    + " within its window. Shorten the window, or keep the history for longer.")
+                            .formatted(DurationText.of(window), DurationText.of(retention)));
+        }
+        var runs = options.job()
+                .map(_ -> new RunLog(leadership, connections, identity, window, options.command(), ProcessAge::get));
         var policy = new ProgramPolicy(
-                options.once(),
-                options.restart(),
-                options.stopTimeout(),
-                election.trustPeriod(),
-                election.worstCaseFailover());
+                options.restart(), options.stopTimeout(), election.trustPeriod(), election.worstCaseFailover());
         this.loop = Optional.of(new ProgramLoop(
                 options,
                 policy,
                 leadership,
                 notifier,
-                history,
+                new ProgramRecords(history, runs),
                 ticker,
                 loops.create("program", Work.CALLS_STORES),
-                new ApplicationExit(leadership, history, exitListener)));
+                new ApplicationExit(leadership, history, exitListener, cleanup, notices)));
         notifier.subscribe(() -> describeLeader(leadership.state())
                 .filter(message -> !message.equals(lastMessage))
                 .ifPresent(message -> {

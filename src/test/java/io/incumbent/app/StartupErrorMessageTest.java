@@ -3,9 +3,9 @@ package io.incumbent.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.incumbent.election.coordinator.ElectionConfig;
 import io.incumbent.election.redis.RedisConfig;
 import io.incumbent.election.routing.RoutingConfig;
+import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.platform.database.connection.DatabaseConfig;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.quarkus.runtime.QuarkusBindException;
@@ -49,11 +49,20 @@ class StartupErrorMessageTest {
 
     @Test
     void redactsPasswordThatMakesDatabaseUrlMalformed() {
-        for (var password : new String[] {"hunter2 x/hunter3", "123/hunter2", "hunter2@x/hunter3", "hunter2?hunter3"}) {
+        for (var password :
+                new String[] {"hunter2 x/hunter3", "123/hunter2", "hunter2@x/hunter3", "hunter2?/hunter3"}) {
             assertThat(errorMessage("incumbent.database.url", "postgres://user:" + password + "@host/db"))
                     .contains("incumbent.database.url", "Percent-encode")
                     .doesNotContain("hunter");
         }
+    }
+
+    /** As in libpq, a question mark does not end the password, so only the port is wrong. */
+    @Test
+    void redactsPasswordWithQuestionMark() {
+        assertThat(errorMessage("incumbent.database.url", "postgres://user:hunter2?hunter3@host:99999/db"))
+                .contains("incumbent.database.url", "the port must be between")
+                .doesNotContain("hunter");
     }
 
     @Test

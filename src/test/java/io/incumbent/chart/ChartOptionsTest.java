@@ -51,6 +51,20 @@ class ChartOptionsTest {
     }
 
     @Test
+    void releasesInOneGroupCanHaveDifferentPriorities() throws Exception {
+        assertThat(renderEnvironment(
+                        "incumbent.election.group=trading",
+                        "incumbent.election.failback-delay=5m",
+                        "incumbent.instance.priority=-10"))
+                .containsEntry("INCUMBENT_ELECTION_GROUP", "trading")
+                .containsEntry("INCUMBENT_ELECTION_FAILBACK_DELAY", "5m")
+                .containsEntry("INCUMBENT_INSTANCE_PRIORITY", "-10");
+        // An earlier image rejects variables that it does not know.
+        assertThat(renderEnvironment())
+                .doesNotContainKeys("INCUMBENT_ELECTION_FAILBACK_DELAY", "INCUMBENT_INSTANCE_PRIORITY");
+    }
+
+    @Test
     void standbyPolicyDefaultsToRetry() throws Exception {
         assertThat(renderEnvironment()).containsEntry("INCUMBENT_SIGNALS_FOLLOWER_POLICY", "retry");
     }
@@ -304,6 +318,19 @@ class ChartOptionsTest {
         assertThat(migrate.spec().path("volumes").findValuesAsText("secretName"))
                 .contains("postgresql-owner");
         assertThat(migrate.spec().path("volumes").findValuesAsText("path")).containsOnlyOnce("tls.key");
+    }
+
+    @Test
+    void loadsSecretOfSourceWithHyphenInItsName() throws Exception {
+        var variable = """
+                {"name": "incumbent.sources.my-shop.secret",
+                 "valueFrom": {"secretKeyRef": {"name": "shop", "key": "secret"}}}""";
+
+        var pod = HelmChart.render(
+                        List.of("--set", "bundled.enabled=true", "--set-json", "extraEnv=[" + variable + "]"))
+                .instance();
+
+        assertThat(environment(pod.container())).containsEntry("incumbent.sources.my-shop.secret", "shop/secret");
     }
 
     @Test

@@ -41,7 +41,12 @@ final class HelmChart {
     }
 
     private static Outcome template(Path chart, List<String> arguments) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of("template", "demo", chart.toString(), "--namespace", "web"));
+        return template(chart, "demo", "web", arguments);
+    }
+
+    private static Outcome template(Path chart, String release, String namespace, List<String> arguments)
+            throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of("template", release, chart.toString(), "--namespace", namespace));
         command.addAll(KUBE_VERSION);
         command.addAll(arguments);
         return run(command.stream());
@@ -59,6 +64,16 @@ final class HelmChart {
 
     static Manifests renderUncached(List<String> arguments) throws IOException, InterruptedException {
         return new Manifests(parseObjects(template(arguments)));
+    }
+
+    /** Renders another chart directory or a packaged chart. */
+    static Manifests render(Path chart, List<String> arguments) throws IOException, InterruptedException {
+        return new Manifests(parseObjects(template(chart, arguments)));
+    }
+
+    /** Renders the chart with the given name for both the release and its namespace. */
+    static Manifests renderRelease(String name, List<String> arguments) throws IOException, InterruptedException {
+        return new Manifests(parseObjects(template(ChartValues.CHART, name, name, arguments)));
     }
 
     static Manifests render(Path values) throws IOException, InterruptedException {

@@ -7,8 +7,8 @@ import static io.incumbent.check.ResultAssertions.assertResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.api.access.AccessConfig;
-import io.incumbent.election.application.ApplicationProbe;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.election.eligibility.ApplicationProbe;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.stores.Ports;
 import io.incumbent.webhook.dispatch.delivery.DeliveryConfig;

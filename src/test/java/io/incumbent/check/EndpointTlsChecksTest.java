@@ -3,13 +3,16 @@ package io.incumbent.check;
 import static io.incumbent.check.Result.Status.FAILED;
 import static io.incumbent.check.Result.Status.OK;
 import static io.incumbent.check.ResultAssertions.assertResult;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.api.access.AccessConfig;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.tls.NeedsOpenssl;
 import io.incumbent.platform.tls.TestCa;
 import io.incumbent.webhook.dispatch.delivery.DeliveryConfig;
 import io.incumbent.webhook.dispatch.delivery.TargetProbe;
+import io.incumbent.webhook.dispatch.delivery.http.TargetClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -55,6 +58,18 @@ class EndpointTlsChecksTest {
         var trusted = check(url, Map.of("incumbent.delivery.ca", file, "incumbent.access.ca", file));
         assertResult(trusted, "target", OK, "verified its certificate");
         assertResult(trusted, "access.keys", FAILED, "no usable keys", "jwks_uri");
+    }
+
+    @Test
+    void warnsIfCaDoesNotApplyToTarget(@TempDir Path directory) throws Exception {
+        var ca = TestCa.create(directory, "ca").certificate().toString();
+        var delivery = TestConfig.of(DeliveryConfig.class, Map.of("incumbent.delivery.ca", ca));
+
+        try (var log = new LogCapture(TargetClient.class)) {
+            var _ = new TargetProbe(URI.create("http://127.0.0.1:1"), delivery, Map.of(), vertx, System::nanoTime);
+
+            assertThat(log.lines()).singleElement().asString().contains("http://127.0.0.1:1", "incumbent.delivery.ca");
+        }
     }
 
     private List<Result> check(String url, Map<String, String> caSettings) {

@@ -6,21 +6,26 @@ import static io.incumbent.check.Result.Status.SKIPPED;
 import static io.incumbent.check.Result.Status.WARNING;
 import static io.incumbent.check.ResultAssertions.assertNoFailure;
 import static io.incumbent.check.ResultAssertions.assertResult;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.incumbent.election.coordinator.ElectionConfig;
-import io.incumbent.election.coordinator.ElectionSettings;
-import io.incumbent.election.coordinator.TestConfig;
-import io.incumbent.election.stores.LeaseStoreType;
+import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.election.wiring.ElectionConfig;
+import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.DatabaseConfig;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.LoginDriver;
 import io.incumbent.platform.database.connection.SearchPath;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.TlsPostgres;
 import io.incumbent.platform.database.schema.SchemaConfig;
 import io.incumbent.platform.database.schema.SchemaInspection;
+import io.incumbent.stores.CancelKeyProxy;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.Pgpool;
@@ -29,6 +34,7 @@ import io.incumbent.stores.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +44,8 @@ import java.util.UUID;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.Driver;
@@ -74,7 +82,7 @@ class PostgresChecksTest {
         var results = check(url);
 
         assertNoFailure(results);
-        assertResult(results, "postgresql.schema", WARNING, "pending", "incumbent migrate");
+        assertResult(results, "postgresql.schema", OK, "pending");
         assertNoFailure(check(url, PostgresServer.USER, Map.of("incumbent.schema.name", "own")));
         assertResult(
                 check(url, PostgresServer.USER, Map.of("incumbent.schema.mode", "external")),
@@ -170,7 +178,7 @@ class PostgresChecksTest {
     void comparesGroupAndSettingsWithRunningInstances() {
         var url = installed(server);
         PostgresServer.execute(url, INSERT_INSTANCE.formatted("billing-1", "billing", "0.1.0", "9s"));
-        assertResult(check(url), "group.instances", WARNING, "billing", "incumbent.election.group");
+        assertResult(check(url), "group.instances", OK, "billing");
 
         PostgresServer.execute(url, INSERT_INSTANCE.formatted("orders-1", "orders", "0.1.0", "9s"));
         assertResult(check(url), "group.settings", OK, "");
@@ -179,7 +187,22 @@ class PostgresChecksTest {
         var results = check(url);
         assertResult(results, "group.instances", OK, "orders-1, orders-2");
         assertResult(results, "group.settings", WARNING, "9s here, but orders-2 has 30s", "incumbent.election.ttl");
-        assertResult(results, "group.settings", WARNING, "orders-2 has 0.2.0", "same version");
+        assertResult(results, "group.settings", OK, "orders-2 has 0.2.0");
+    }
+
+    @Test
+    void doesNotCountStoppedInstances() {
+        var url = installed(server);
+        PostgresServer.execute(
+                url,
+                INSERT_INSTANCE.formatted("orders-1", "orders", "0.1.0", "9s"),
+                INSERT_INSTANCE.formatted("orders-2", "orders", "0.1.0", "9s"),
+                "UPDATE instance_metadata SET candidacy = 'draining' WHERE instance = 'orders-1'");
+        var user = newRole(url, "CONNECTION LIMIT 50");
+        PostgresServer.execute(url, "GRANT SELECT ON ALL TABLES IN SCHEMA public TO " + user);
+        var results = check(url, user, Map.of());
+        assertResult(results, "group.instances", OK, "orders: orders-2.");
+        assertResult(results, "postgresql.connections", OK, "running instances: 24,");
     }
 
     @Test
@@ -224,15 +247,15 @@ class PostgresChecksTest {
 
     @Test
     @Tag("programs")
-    void detectsPoolerModeAndNamedStatements() {
+    void detectsPoolerThatSharesSessions() {
         var url = installed(server);
         try (var pooler = PgBouncer.start(server, Map.of("pool_mode", "transaction"))) {
             var pooled = pooler.url(url).replaceFirst("\\?.*", "");
-            assertResult(check(pooled), "postgresql.pooler", FAILED, "prepared statements", "prepareThreshold=0");
 
-            var results = check(pooled + "?prepareThreshold=0");
+            var results = check(pooled, PostgresServer.USER, Map.of("incumbent.schema.direct-url", pooled));
             assertNoFailure(results);
-            assertResult(results, "postgresql.pooler", OK, "transaction mode");
+            assertResult(results, "postgresql.pooler", OK, "Notifications do not get through");
+            assertResult(results, "postgresql.direct-url", WARNING, "Notifications");
             assertResult(results, "postgresql.routing", OK, "");
         }
     }
@@ -259,23 +282,100 @@ class PostgresChecksTest {
 
     @Test
     void warnsIfLeaseDependsOnCommitsThatCanBeLost() {
-        assertThat(ServerChecks.lease(true, false).status()).isEqualTo(Result.Status.OK);
-        assertThat(ServerChecks.lease(false, false).fix().orElseThrow()).contains("fsync");
-        assertThat(ServerChecks.lease(true, true).fix().orElseThrow()).contains("synchronous_standby_names");
+        assertThat(ReplicationChecks.lease(true, false).status()).isEqualTo(Result.Status.OK);
+        assertThat(ReplicationChecks.lease(false, false).fix().orElseThrow()).contains("fsync");
+        assertThat(ReplicationChecks.lease(true, true).fix().orElseThrow()).contains("synchronous_standby_names");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "'', on, 0, OK, No standby",
-        "'', on, 1, WARNING, asynchronous",
-        "*, on, 0, WARNING, may block",
-        "*, local, 1, WARNING, synchronous_commit is local",
-        "*, on, 1, OK, is synchronous"
-    })
-    void evaluatesReplication(String names, String commitMode, int standbys, Result.Status status, String message) {
-        var result = ServerChecks.replication(names, commitMode, standbys);
+    /** The test standby has the default application name, walreceiver. */
+    @Test
+    @Tag("programs")
+    void countsOnlyListedSynchronousStandbys() {
+        var name = "postgresql.replication";
+        try (var primary = PostgresServer.start()) {
+            var url = installed(primary);
+            var user = newRole(url, "");
+            assertResult(check(url), name, OK, "No standby");
+            try (var _ = primary.standby()) {
+                awaitResult(url, name, WARNING, "asynchronous");
 
-        assertResult(List.of(result), "postgresql.replication", status, message);
+                for (var names : List.of("other", "ANY 2 (walreceiver, other)", "2 (*)", "\"a,walreceiver\"")) {
+                    setSynchronousStandbys(url, names);
+                    assertResult(check(url), name, FAILED, "Commits block", "application_name");
+                    assertResult(check(url, user, Map.of()), name, FAILED, "Commits block");
+                }
+                for (var names : List.of("other, WalReceiver", "any 1 (other, \"walreceiver\")", "FIRST 1 (*)")) {
+                    setSynchronousStandbys(url, names);
+                    awaitResult(url, name, OK, "is synchronous");
+                    assertResult(check(url, user, Map.of()), name, SKIPPED, "pg_read_all_stats");
+                }
+                var local = url + "?options=-c%20synchronous_commit=local";
+                assertResult(check(local), name, WARNING, "synchronous_commit is local");
+            }
+        }
+    }
+
+    private static void setSynchronousStandbys(String url, String names) {
+        PostgresServer.execute(
+                url, "ALTER SYSTEM SET synchronous_standby_names = '" + names + "'", "SELECT pg_reload_conf()");
+        await().atMost(1, MINUTES)
+                .until(
+                        () -> LeadershipStoreFixture.rows(url, "SHOW synchronous_standby_names"),
+                        List.of(names)::equals);
+    }
+
+    private static void awaitResult(String url, String name, Result.Status status, String message) {
+        await().atMost(1, MINUTES).untilAsserted(() -> assertResult(check(url), name, status, message));
+    }
+
+    @Test
+    void acceptsProxyThatReplacesCancellationKey() throws IOException {
+        try (var proxy = new CancelKeyProxy(server)) {
+            var url = proxy.url(installed(server));
+
+            var results = check(url, PostgresServer.USER, Map.of("incumbent.schema.direct-url", url));
+
+            assertNoFailure(results);
+            assertResult(results, "postgresql.pooler", OK, "Notifications get through");
+            assertResult(results, "postgresql.direct-url", OK, "");
+        }
+    }
+
+    @Test
+    void checksLoginAndDatabaseOfDirectUrl() {
+        var url = server.newDatabase();
+        var user = newRole(url, "");
+        var asOwner = "?user=" + PostgresServer.USER;
+
+        assertResult(
+                check(url, user, Map.of("incumbent.schema.direct-url", url + asOwner)),
+                "postgresql.privileges",
+                OK,
+                "can apply");
+        assertResult(
+                check(url, user, Map.of("incumbent.schema.direct-url", server.newDatabase() + asOwner)),
+                "postgresql.direct-url",
+                FAILED,
+                "different database");
+    }
+
+    @Test
+    @EnabledIf("io.incumbent.platform.tls.TestCa#isOpensslInstalled")
+    void reportsTlsThatDriverPropertiesConfigure(@TempDir Path directory) throws Exception {
+        try (var postgres = TlsPostgres.start(directory)) {
+            var login = new Properties();
+            login.putAll(Map.of(
+                    "user",
+                    PostgresServer.USER,
+                    "sslmode",
+                    "verify-full",
+                    "sslrootcert",
+                    postgres.expand("DIR/ca.crt")));
+
+            var results = check(postgres.expand("postgres://HOST/postgres"), login, Map.of());
+
+            assertResult(results, "postgresql.tls", OK, "are verified");
+        }
     }
 
     private static String installed(PostgresServer postgres) {
@@ -297,6 +397,11 @@ class PostgresChecksTest {
     private static List<Result> check(String url, String user, Map<String, String> settings) {
         var login = new Properties();
         login.setProperty("user", user);
+        return check(url, login, settings);
+    }
+
+    private static List<Result> check(String url, Properties login, Map<String, String> settings) {
+        var user = login.getProperty("user");
         FreshConnections connections = () -> new LoginDriver().connect(url, login);
         var schema = TestConfig.of(SchemaConfig.class, settings);
         var errors = new DatabaseErrorMessage(
@@ -313,7 +418,7 @@ class PostgresChecksTest {
                         "2s")));
         return CheckRunner.run(List.of(new PostgresChecks(
                 connections,
-                schema.directUrl().map(_ -> connections),
+                schema.directUrl().map(direct -> () -> new LoginDriver().connect(direct, login)),
                 new SearchPath(schema.name()),
                 new SchemaInspection(schema, Flyway.configure(), errors, identity),
                 new GroupChecks(identity, timing),

@@ -8,11 +8,12 @@ import static io.incumbent.check.ResultAssertions.assertNoFailure;
 import static io.incumbent.check.ResultAssertions.assertResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.election.redis.RedisClients;
 import io.incumbent.election.redis.RedisConfig;
 import io.incumbent.election.redis.RedisKeys;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.RedisServer;
@@ -74,6 +75,32 @@ class RedisChecksTest {
     }
 
     @Test
+    void findsPrimaryThatRejectsWrites() {
+        server.withClient(redis -> redis.configSet("min-replicas-to-write", "1"));
+        assertResult(check(server.url()), "redis.writes", FAILED, "too few replicas", "Restore the replicas");
+
+        server.withClient(redis -> redis.configSet("min-replicas-to-write", "0"));
+        server.withClient(redis -> redis.configSet("maxmemory", "1"));
+        assertResult(check(server.url()), "redis.writes", FAILED, "out of memory");
+    }
+
+    @Test
+    void failsOnlyForRenamedCommandsThatElectionNeeds() {
+        boolean canListCommands =
+                !server.<String>withClient(redis -> redis.info("server")).contains("redis_version:6.");
+        try (var withoutInfo = RedisServer.start("--rename-command", "INFO", "")) {
+            var results = check(withoutInfo.url());
+
+            assertNoFailure(results);
+            assertResult(results, "redis.server", SKIPPED, "INFO");
+        }
+        assumeTrue(canListCommands);
+        try (var withoutHset = RedisServer.start("--rename-command", "HSET", "")) {
+            assertResult(check(withoutHset.url()), "redis.permissions", FAILED, "hset", "rename-command");
+        }
+    }
+
+    @Test
     void listsMissingPermissions() {
         assumeFalse(server.<String>withClient(redis -> redis.info("server")).contains("redis_version:6."));
 
@@ -105,8 +132,8 @@ class RedisChecksTest {
     }
 
     @Test
-    void rejectsOldVersion() {
-        assertResult(RedisChecks.server("redis_version:6.0.16"), "redis.version", FAILED, "6.0.16", "6.2");
+    void warnsAboutOldVersion() {
+        assertResult(RedisChecks.server("redis_version:6.0.16"), "redis.version", WARNING, "6.0.16", "6.2");
         assertResult(RedisChecks.server("redis_version:10.0.0"), "redis.version", OK, "10.0.0");
     }
 

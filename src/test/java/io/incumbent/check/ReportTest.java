@@ -36,7 +36,7 @@ class ReportTest {
             incumbent.database.url                | postgres://a:hun ter2@db/x      | postgres://***@db/x
             incumbent.database.url                | jdbc:postgresql:x?password=a b  | jdbc:postgresql:x?password=***
             incumbent.database.url                | postgres://db?sslmode=require   | postgres://db?sslmode=require
-            incumbent.redis.hosts                 | a:hunter2@redis                 | ***@redis
+            incumbent.redis.hosts                 | a:hunter2@redis                 | ***
             incumbent.redis.hosts                 | redis://:x@a,redis://:y@b       | redis://***@a,redis://***@b
             incumbent.dispatch.url                | https://a/b?code=hunter2&hunter2 | https://a/b?code=***&***
             incumbent.dispatch.url                | https://a/b?aHVudGVyMg==        | https://a/b?***
@@ -95,13 +95,15 @@ class ReportTest {
         var agent = "-javaagent:/opt/opentelemetry-javaagent.jar";
 
         assertResult(
-                ConfigChecks.environment(Map.of("JAVA_TOOL_OPTIONS", agent), Optional.empty()),
+                ConfigChecks.environment(Map.of("JAVA_TOOL_OPTIONS", agent), Optional.empty(), List.of()),
                 "config.tracing",
                 WARNING,
                 "",
                 "OTEL_JAVAAGENT_ENABLED");
         assertThat(ConfigChecks.environment(
-                        Map.of("JAVA_TOOL_OPTIONS", agent, "OTEL_JAVAAGENT_ENABLED", "false"), Optional.empty()))
+                        Map.of("JAVA_TOOL_OPTIONS", agent, "OTEL_JAVAAGENT_ENABLED", "false"),
+                        Optional.empty(),
+                        List.of()))
                 .hasSize(1);
     }
 
@@ -125,7 +127,7 @@ class ReportTest {
             }
         };
 
-        var results = CheckRunner.run(List.of(hanging, EndpointChecks.skipped("other", "")));
+        var results = CheckRunner.run(List.of(hanging, SingleCheck.skipped("other", "")));
         released.countDown();
 
         assertResult(results, "hanging", FAILED, "did not finish");

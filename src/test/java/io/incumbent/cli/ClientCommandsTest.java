@@ -17,11 +17,12 @@ class ClientCommandsTest {
              {"instance":"web-1-1000000c","name":"web-1","role":"standby","roleLabel":"Standby","mayTakeOver":true},
              {"instance":"web-10-000000d0","name":"web-10","role":"leader","roleLabel":"Leader","leader":true}]""";
     private static final String LEADERSHIP = """
-            {"instance":"web-1-1000000c","role":"follower","leader":{"instance":"web-10-000000d0","term":7}}""";
+            {"instance":"web-1-1000000c","group":"shop","role":"follower","trustedForMillis":0,
+             "leader":{"instance":"web-10-000000d0","term":7}}""";
     private static final String OUTAGE = """
             {"from":"2026-01-02T03:04:05.6Z","millis":9049,"ongoing":false,"description":"web-1 crashed"}""";
     private static final String MODEL = """
-            {"state":"no_standby","title":"Leader: web-10","reason":"No standby.","action":"Start one.",
+            {"group":"shop","state":"no_standby","title":"Leader: web-10","reason":"No standby.","action":"Start one.",
              "runbookUrl":"docs/runbooks.md#a",
              "leader":{"instance":"web-10-000000d0","term":7,"since":"2026-01-02T03:04:14Z"},
              "outage":%s,"instances":%s}""";
@@ -62,7 +63,7 @@ class ClientCommandsTest {
 
         assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err()).contains(message, "one of: web-1-1000000c (standby), web-10-000000d0 (leader)");
-        assertThat(api.requests()).containsExactly("GET /instances");
+        assertThat(api.requests()).containsExactly("GET /leadership", "GET /instances");
     }
 
     @Test
@@ -71,7 +72,7 @@ class ClientCommandsTest {
                 .respond("/instances/web-10-000000d0/cordon", "{\"leader\":\"web-10-000000d0\"}");
 
         assertThat(api.run("cordon web-10").out())
-                .startsWith("Instance web-10-000000d0 cordoned. It remains the leader");
+                .startsWith("Group: shop\nInstance web-10-000000d0 cordoned. It remains the leader");
     }
 
     @Test
@@ -80,6 +81,19 @@ class ClientCommandsTest {
                 [{"instance":"a","leader":true,"roleLabel":"Leader","candidacy":"cordoned"}]""");
 
         assertThat(api.run("instances").out()).contains("leader, cordoned");
+    }
+
+    @Test
+    void instancesShowsPriorityAfterReleasedColumnsAndDefaultsToZero() {
+        api.respond("/instances", """
+                [{"instance":"a","roleLabel":"Backoff after failed health checks","version":"2","priority":-5},
+                 {"instance":"b","candidacy":"standing","mayTakeOver":true,"version":"1"}]""");
+
+        assertThat(api.run("instances").out().lines().map(line -> line.replaceAll(" {2,}", "|")))
+                .containsExactly(
+                        "INSTANCE|ROLE|LAST HEARTBEAT|CAN TAKE OVER|VERSION|PRIORITY",
+                        "a|backoff after failed health checks|0 s ago|no|2|-5",
+                        "b|standby|0 s ago|yes|1|0");
     }
 
     @Test
@@ -95,6 +109,7 @@ class ClientCommandsTest {
                         "No standby.",
                         "Action: Start one.",
                         "Runbook: docs/runbooks.md#a",
+                        "Group: shop",
                         "Term: 7, since 2026-01-02T03:04:14Z",
                         "Last outage: 9.0 s, from 2026-01-02T03:04:05Z (web-1 crashed)");
         assertThat(result.out()).containsPattern("web-1-0000000a +no heartbeat +0 s ago +no");
@@ -126,7 +141,9 @@ class ClientCommandsTest {
                 .run("status");
 
         assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).containsPattern("web-1-1000000c +standby +web-10-000000d0 +7");
+        assertThat(result.out())
+                .startsWith("Group: shop\n")
+                .containsPattern("web-1-1000000c +standby +web-10-000000d0 +7");
     }
 
     @Test
@@ -134,6 +151,14 @@ class ClientCommandsTest {
         var result = api.respond("/leadership", 401, UNAUTHENTICATED).run("status");
 
         assertThat(result.exitCode()).isEqualTo(3);
+        assertThat(result.err()).contains("did not report its group (HTTP 401)");
+    }
+
+    @Test
+    void explainsMissingToken() {
+        var result = api.respond("/queue", 401, UNAUTHENTICATED).run("queue");
+
+        assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err()).contains("requires a token (HTTP 401)", "--token-file");
     }
 
@@ -160,7 +185,7 @@ class ClientCommandsTest {
     void retrySaysWhetherSignalIsDeliveredAgain(String status, String message) {
         api.respond("/signals/1", "{\"status\":\"" + status + "\"}").respond("/signals/1/retry", "{}");
 
-        assertThat(api.run("retry 1").out()).startsWith("Signal 1 " + message);
+        assertThat(api.run("retry 1").out()).startsWith("Group: shop\nSignal 1 " + message);
     }
 
     @Test
@@ -171,7 +196,7 @@ class ClientCommandsTest {
 
         var result = api.run("retry --status dead --source a --error 503 --received-after 2h");
 
-        assertThat(result.out()).startsWith("1002 signals queued");
+        assertThat(result.out()).startsWith("Group: shop\n1002 signals queued");
         assertThat(api.requests().getLast())
                 .contains("\"status\":\"DEAD\"", "\"source\":\"a\"", "\"error\":\"503\"", "\"receivedAfter\":\"2")
                 .contains("\"attemptedBefore\":\"2026-01-02T03:04:05Z\"");

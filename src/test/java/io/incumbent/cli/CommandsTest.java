@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -92,7 +93,10 @@ class CommandsTest {
         server.createContext("/", exchange -> {
             requests.add(exchange.getRequestURI() + " "
                     + exchange.getRequestHeaders().getFirst("Authorization"));
-            exchange.sendResponseHeaders(404, -1);
+            var body = StubApi.LEADERSHIP.getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().set("Connection", "close");
+            exchange.sendResponseHeaders(exchange.getRequestMethod().equals("GET") ? 200 : 404, body.length);
+            exchange.getResponseBody().write(body);
             exchange.close();
         });
         server.start();
@@ -103,7 +107,9 @@ class CommandsTest {
         } finally {
             server.stop(0);
         }
-        assertThat(requests).containsExactly(expectedPath + " Bearer token-0123456789abcdef");
+        assertThat(requests)
+                .containsExactly(
+                        expectedPath.replace("/pause", " null"), expectedPath + " Bearer token-0123456789abcdef");
     }
 
     @Test
@@ -116,6 +122,20 @@ class CommandsTest {
     @Test
     void quietOptionTakesNoValue() {
         assertThat(run(Map.of(), "status", "--quiet=true")).hasValue(64);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://admin:Tiger Zebra@127.0.0.1:1, 64",
+        "http://127.0.0.1:1/Tiger/Zebra@127.0.0.1:1, 64",
+        "http://127.0.0.1:1?token=TigerZebra, 64",
+        "admin:TigerZebra@127.0.0.1:1, 3",
+        "http://admin:TigerZebra@127.0.0.1:1, 3"
+    })
+    void doesNotPrintPasswordInUrl(String url, int exitCode) {
+        var result = TestCli.capture("status", "--url", url);
+        assertThat(result.err()).contains("127.0.0.1:1").doesNotContain("Tiger", "Zebra");
+        assertThat(result.exitCode()).isEqualTo(exitCode);
     }
 
     @Test

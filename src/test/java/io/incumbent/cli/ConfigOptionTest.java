@@ -20,11 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Isolated("--config and --port set system properties")
+@Isolated("--config, --group and --port set system properties")
 class ConfigOptionTest {
 
     private static final List<String> PROPERTIES =
-            List.of(ConfigOption.PROPERTY, "quarkus.http.port", "quarkus.http.host");
+            List.of(ConfigOption.PROPERTY, "quarkus.http.port", "quarkus.http.host", LocalInstance.GROUP_KEY);
 
     private final Properties original = (Properties) System.getProperties().clone();
     private final Path directory;
@@ -96,23 +96,32 @@ class ConfigOptionTest {
                 .isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"--group a", "run --group a true", "check --group=a", "migrate --group a", "--group a migrate"})
+    void groupOptionOverridesEnvironmentAndFiles(String line) throws IOException {
+        Files.writeString(directory.resolve(".env"), "_PROD_INCUMBENT_ELECTION_GROUP=dotenv");
+
+        assertThat(TestCli.capture(line.split(" ")).action()).isNotInstanceOf(Action.Exit.class);
+
+        assertThat(new ConfigFiles(directory, Map.of("INCUMBENT_ELECTION_GROUP", "variable"))
+                        .setting(LocalInstance.GROUP_KEY))
+                .hasValue("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a b", "${other}"})
+    void rejectsInvalidGroup(String name) {
+        var result = TestCli.capture("pause", "--group", name);
+
+        assertThat(result.exitCode()).isEqualTo(64);
+        assertThat(result.err()).contains("--group", "the group name");
+    }
+
     @Test
     void portOptionSetsHttpPort() {
         assertThat(TestCli.capture("--port", "8081").action()).isEqualTo(new Action.Serve());
         assertThat(System.getProperty("quarkus.http.port")).isEqualTo("8081");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"status", "instances", "history"})
-    void queriesDatabaseIfConfiguredPortBelongsToAnotherProgram(String command) throws IOException {
-        try (var program = new StubApi()) {
-            var file = write("a.conf", "quarkus.http.host=127.0.0.1\nquarkus.http.port=" + program.port());
-            var arguments = List.of(command, "--json", "--config", file);
-
-            assertThat(TestCli.capture(arguments.toArray(String[]::new)).action())
-                    .isEqualTo(new Action.QueryDatabase(arguments));
-            assertThat(program.requests()).containsExactly("GET /leadership");
-        }
     }
 
     private String write(String name, String content) throws IOException {

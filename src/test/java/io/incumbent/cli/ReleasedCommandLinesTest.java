@@ -2,9 +2,11 @@ package io.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +44,8 @@ class ReleasedCommandLinesTest {
                         stopTimeout,
                         flags.contains("restart"),
                         flags.contains("http"),
-                        flags.contains("once"),
+                        Optional.of(new JobOptions(Duration.ofSeconds(30), Optional.empty()))
+                                .filter(_ -> flags.contains("once")),
                         flags.contains("pass")));
     }
 
@@ -67,7 +70,8 @@ class ReleasedCommandLinesTest {
             """)
     void sendsSameRequest(String line, String request) {
         try (var api = new StubApi()) {
-            api.respond("/leadership", "{\"role\":\"leader\",\"leader\":{\"instance\":\"a-0123abcd\"}}")
+            api.respond("/leadership", """
+                    {"group":"a","role":"leader","trustedForMillis":1,"leader":{"instance":"a-0123abcd"}}""")
                     .respond("/instances", "[{\"instance\":\"a-0123abcd\"}]")
                     .respond(request.split("[ ?]", -1)[1], "{}");
 

@@ -14,10 +14,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** An HTTP server that records requests and returns prepared responses. Other paths return 404. */
+/**
+ * An HTTP server that records requests and returns prepared responses. By default, it identifies itself as
+ * an instance of the group shop, and other paths return 404.
+ */
 final class StubApi implements AutoCloseable {
 
+    static final String LEADERSHIP = "{\"group\":\"shop\",\"role\":\"follower\",\"trustedForMillis\":0}";
+
     private final HttpServer server;
+    private final List<String> authorized = new CopyOnWriteArrayList<>();
     private final Map<String, List<HttpResult>> responses = new ConcurrentHashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
@@ -50,6 +56,11 @@ final class StubApi implements AutoCloseable {
         return requests;
     }
 
+    /** Returns the paths of the requests that contained a token. */
+    List<String> authorizedPaths() {
+        return authorized;
+    }
+
     /** Runs a command line against this server. The URL deliberately has no scheme. */
     TestCli.Result run(String line) {
         var arguments = new ArrayList<>(List.of(line.split(" ")));
@@ -61,8 +72,14 @@ final class StubApi implements AutoCloseable {
         try (exchange) {
             var requestBody = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             requests.add((exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + requestBody).strip());
-            var prepared = responses.getOrDefault(
-                    exchange.getRequestURI().getPath(), List.of(new HttpResult(404, "Not Found")));
+            var path = exchange.getRequestURI().getPath();
+            if (exchange.getRequestHeaders().containsKey("Authorization")) {
+                authorized.add(path);
+            }
+            var fallback =
+                    path.equals("/leadership") ? new HttpResult(200, LEADERSHIP) : new HttpResult(404, "Not Found");
+            var prepared = responses.getOrDefault(path, List.of(fallback));
+            exchange.getResponseHeaders().set("Location", "/redirected"); // Applies only to a 3xx status.
             var response = prepared.size() > 1 ? prepared.removeFirst() : prepared.getFirst();
             var body = response.body().getBytes(UTF_8);
             // Like a real server, announce that the connection closes. Otherwise the client tries to reuse it.

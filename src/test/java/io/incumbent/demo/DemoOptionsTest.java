@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.platform.config.TestConfig;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;

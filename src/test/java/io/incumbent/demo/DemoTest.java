@@ -35,7 +35,7 @@ class DemoTest {
     @Test
     void demoRunsEndToEnd() throws Exception {
         var ports = DemoPorts.consecutive(Ports.free(DemoPorts.COUNT));
-        var demo = start(Map.of("TTL", "3s", "INSTANCES", "2", "FIRST_PORT", Integer.toString(ports.postgres())));
+        var demo = start(Map.of("TTL", "8s", "INSTANCES", "2", "FIRST_PORT", Integer.toString(ports.postgres())));
         var reader = Thread.ofVirtual().start(() -> demo.inputReader().lines().forEach(lines::add));
         try {
             var directory =
@@ -49,7 +49,8 @@ class DemoTest {
             ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
 
             awaitLine(reader, "instance " + leader + "  was killed \\(SIGKILL\\)");
-            // On a busy machine, the demo can notice a failed request before it notices the exit.
+            // Both messages are correct. The demo reports the loss of the leader only once: when it sees the exit, or
+            // earlier if the instance has not responded for a second, which a stalled machine can cause at any time.
             awaitLine(reader, "instance " + leader + "  (was killed|stopped responding).* while it was the leader");
             awaitLine(reader, "Signals now go to port " + ports.http(3 - leader) + "\\.");
             awaitLine(reader, "instance " + leader + "  is restarting with a new ID");

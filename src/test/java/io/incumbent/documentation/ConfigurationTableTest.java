@@ -2,11 +2,11 @@ package io.incumbent.documentation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.ElectionConfig;
-import io.incumbent.election.coordinator.ElectionSettings;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.election.wiring.ElectionConfig;
+import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.config.RenamedKeys;
+import io.incumbent.platform.config.TestConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static io.incumbent.api.http.Requests.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.election.coordinator.LeaderProfile;
+import io.incumbent.election.wiring.LeaderProfile;
 import io.incumbent.monitoring.Dashboard;
 import io.incumbent.monitoring.Dashboard.Query;
 import io.incumbent.monitoring.Selectors;

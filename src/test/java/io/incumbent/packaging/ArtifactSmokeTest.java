@@ -36,11 +36,6 @@ class ArtifactSmokeTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    // The example from GitHub's documentation on validating webhook deliveries.
-    private static final String SECRET = "It's a Secret to Everybody";
-    private static final String PAYLOAD = "Hello, World!";
-    private static final String SIGNATURE = "sha256=757107ea0eb2509fc211221cce984b8a37570b6d7586c22c46f4379c8b043e17";
-
     private final int httpPort = Ports.free();
     private final int managementPort = Ports.free();
     private ProcessGroup processes;
@@ -111,7 +106,8 @@ class ArtifactSmokeTest {
         var settings = new HashMap<>(stores);
         settings.put("INCUMBENT_SCHEMA_MODE", "external");
         settings.put("INCUMBENT_SOURCES_GITHUB_SCHEME", "github");
-        settings.put("INCUMBENT_SOURCES_GITHUB_SECRET", SECRET);
+        // A launcher or entry point that loses variables with dots in their names makes the startup fail.
+        settings.put("incumbent.sources.github.secret", GitHubExample.SECRET);
         settings.put("INCUMBENT_SOURCES_GITHUB_BODY", "any");
         settings.put("INCUMBENT_DISPATCH_URL", target.url().toString());
         settings.put("QUARKUS_HTTP_HOST", "127.0.0.1");
@@ -122,17 +118,17 @@ class ArtifactSmokeTest {
     }
 
     private void assertWebhookIsDelivered() {
-        given().header("X-Hub-Signature-256", SIGNATURE)
+        given().header("X-Hub-Signature-256", GitHubExample.SIGNATURE)
                 .header("X-GitHub-Delivery", "smoke-test")
                 .contentType("text/plain")
-                .body(PAYLOAD)
+                .body(GitHubExample.PAYLOAD)
                 .post(url(httpPort, "/signals/github"))
                 .then()
                 .statusCode(200);
 
         await("the delivery").atMost(TIMEOUT).until(() -> !target.requests().isEmpty());
         var delivery = target.requests().getFirst();
-        assertThat(delivery.body().bytes()).asString(UTF_8).isEqualTo(PAYLOAD);
+        assertThat(delivery.body().bytes()).asString(UTF_8).isEqualTo(GitHubExample.PAYLOAD);
         assertThat(delivery.header("incumbent-term")).isPresent();
     }
 

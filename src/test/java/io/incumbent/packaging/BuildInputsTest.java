@@ -6,20 +6,28 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that every resource declared in the POM is available to the Docker image build. */
+/** Verifies the inputs of the image builds: the resources declared in the POM, and the base images. */
 class BuildInputsTest {
 
     private static final Path POM = Path.of("pom.xml");
 
     @Test
     void pomListsEveryResourceAsRequired() throws IOException {
-        assertThat(requiredFiles())
+        var required = requiredFiles();
+        // A listed directory stands for all of its files.
+        var resources = resources().stream().map(resource -> required.stream()
+                .filter(resource::startsWith)
+                .findFirst()
+                .orElse(resource));
+
+        assertThat(required)
                 .as("the files that requireFilesExist lists in pom.xml")
-                .containsExactlyInAnyOrderElementsOf(resources());
+                .containsExactlyInAnyOrderElementsOf(resources.distinct().toList());
     }
 
     @Test
@@ -32,6 +40,21 @@ class BuildInputsTest {
     @Test
     void dockerignoreAllowsAllCopiedPaths() throws IOException {
         assertThat(extractPaths(Path.of(".dockerignore"), "(?m)^!(.+)$")).containsAll(copiedByDockerfile());
+    }
+
+    @Test
+    void baseImagesMatchThoseThatDependabotUpdates() throws IOException {
+        var directory = Path.of("src/main/docker");
+        var defaults = new HashSet<String>();
+        try (var dockerfiles = Files.newDirectoryStream(directory, "Dockerfile.*")) {
+            for (var dockerfile : dockerfiles) {
+                defaults.addAll(extract(dockerfile, "(?m)^ARG \\w+_IMAGE=(.+:.+)$"));
+            }
+        }
+
+        assertThat(defaults)
+                .as("the defaults of the ARG instructions")
+                .hasSameElementsAs(extract(directory.resolve("Dockerfile.dependabot"), "(?m)^FROM (.+)$"));
     }
 
     private static List<Path> requiredFiles() throws IOException {
@@ -57,10 +80,14 @@ class BuildInputsTest {
     }
 
     private static List<Path> extractPaths(Path file, String regex) throws IOException {
+        return extract(file, regex).stream().map(Path::of).toList();
+    }
+
+    private static List<String> extract(Path file, String regex) throws IOException {
         return Pattern.compile(regex)
                 .matcher(Files.readString(file))
                 .results()
-                .map(match -> Path.of(match.group(1)))
+                .map(match -> match.group(1))
                 .toList();
     }
 }

@@ -1,9 +1,13 @@
 package io.incumbent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.tls.TestCa;
 import io.incumbent.stores.NeedsProcesses;
+import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.vertx.core.json.JsonObject;
@@ -15,6 +19,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code incumbent check} as a process. */
@@ -41,6 +46,8 @@ class CheckCommandTest {
                     directory.toString(),
                     "INCUMBENT_SCHEMA_LOCK_TIMEOUT",
                     "1h",
+                    "PGSSLMODE",
+                    "verify-full",
                     "INCUMBENT_SCHEMA_MODE",
                     "self",
                     "QUARKUS_LOG_FILE_ENABLED",
@@ -54,6 +61,7 @@ class CheckCommandTest {
                     .contains(
                             "incumbent.delivery.authorization=*** (environment)", "Migrations are pending", "failed: 0")
                     .containsPattern("warning +config.settings +the migration lock timeout")
+                    .containsPattern("warning +config.settings +PGSSLMODE has no effect")
                     .containsPattern("ok +target")
                     .doesNotContain("incumbent.schema.mode", "incumbent.election.ttl=");
             assertThat(query(database, "SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace"))
@@ -76,6 +84,7 @@ class CheckCommandTest {
             assertThat(fields(report, "checks", "name", "status"))
                     .contains(
                             "config.environment failed", "postgresql.schema ok", "group.settings ok", "redis.lease ok")
+                    .contains("port.http ok", "port.management ok")
                     .filteredOn(check -> check.endsWith("failed"))
                     .hasSize(1);
             assertThat(fields(report, "settings", "key", "value", "origin"))
@@ -92,6 +101,84 @@ class CheckCommandTest {
             var missingFile = directory.resolve("missing.properties").toString();
             var unread = new JsonObject(run(cluster, settings, 1, "check", "--json", "--config", missingFile));
             assertThat(fields(unread, "checks", "name", "status")).contains("config.files failed", "redis skipped");
+        }
+    }
+
+    /** The stores are down, which does not affect these checks. */
+    @Test
+    void reportsWhatWouldStopOrWeakenInstance(@TempDir Path directory) throws Exception {
+        try (var application = HttpReceiver.start();
+                var cluster = InstanceCluster.of(Map.of(
+                        "INCUMBENT_DATABASE_URL",
+                        "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/incumbent",
+                        "INCUMBENT_ELECTION_LEASE_STORE",
+                        "postgresql"))) {
+            var settings = Map.of(
+                    "INCUMBENT_GROUP", "orders",
+                    "QUARKUS_HTTP_PORT", Integer.toString(application.port()),
+                    "QUARKUS_MANAGEMENT_HOST_ENABLED", "false",
+                    "INCUMBENT_SOURCES_SHOP_SCHEME", "github",
+                    "INCUMBENT_SOURCES_SHOP_SECRET", SECRET.repeat(3),
+                    "INCUMBENT_INSTANCE_RUNTIME_DIRECTORY",
+                            directory.resolve("missing").toString(),
+                    "QUARKUS_HTTP_INSECURE_REQUESTS", "redirect",
+                    "INCUMBENT_ROUTING", "label",
+                    "INCUMBENT_KUBERNETES_CREDENTIALS", directory.toString());
+
+            var report = new JsonObject(run(cluster, settings, 1, "check", "--json"));
+
+            assertThat(fields(report, "checks", "name", "status"))
+                    .contains("config.environment warning", "port.http warning", "target warning", "routing failed")
+                    .contains("runtime-directory warning", "port.https failed")
+                    .noneMatch(check -> check.startsWith("port.management"));
+        }
+    }
+
+    @Test
+    @Extended
+    void namesDataSourceWhoseUrlDoesNotWork() throws Exception {
+        var postgres = PostgresServer.shared();
+        var database = postgres.newDatabase();
+        var timeouts = "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS;
+        try (var cluster = InstanceCluster.of(Map.of(
+                "INCUMBENT_DATABASE_URL",
+                database + timeouts,
+                "INCUMBENT_DATABASE_USERNAME",
+                PostgresServer.USER,
+                "INCUMBENT_ELECTION_LEASE_STORE",
+                "postgresql",
+                "QUARKUS_DATASOURCE_COORDINATION_JDBC_URL",
+                database + "x" + timeouts))) {
+            var blamed = "key=quarkus.datasource.coordination.jdbc.url value=" + database + "x ";
+            var instance = cluster.start();
+            await().atMost(InstanceCluster.START_TIMEOUT)
+                    .until(() -> cluster.log(instance).contains("The database does not exist"));
+            assertThat(cluster.log(instance)).contains(blamed);
+
+            var otherDatabase = Map.of("QUARKUS_DATASOURCE_VERIFY_JDBC_URL", postgres.newDatabase() + timeouts);
+            assertThat(run(cluster, otherDatabase, 1, "check"))
+                    .contains(blamed, "quarkus.datasource.verify.jdbc.url connects to a different database");
+        }
+    }
+
+    @Test
+    @Extended
+    @EnabledIf("io.incumbent.platform.tls.TestCa#isOpensslInstalled")
+    void warnsAboutCaThatRedisDoesNotUse(@TempDir Path directory) throws Exception {
+        var ca = TestCa.create(directory, "ca").certificate().toString();
+        try (var cluster = InstanceCluster.of(Map.of(
+                "INCUMBENT_DATABASE_URL",
+                "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/incumbent",
+                "INCUMBENT_REDIS_HOSTS",
+                "rediss://127.0.0.1:" + Ports.free(),
+                "QUARKUS_TLS_TRUST_STORE_PEM_CERTS",
+                ca,
+                "QUARKUS_TLS_REDIS_TRUST_STORE_PEM_CERTS",
+                ca))) {
+            assertThat(run(cluster, Map.of("QUARKUS_REDIS_TLS_TRUST_ALL", "true"), 1, "check"))
+                    .contains("does not use the CA in quarkus.tls.redis.trust-store or quarkus.tls.trust-store");
+            assertThat(run(cluster, Map.of("QUARKUS_REDIS_TLS_CONFIGURATION_NAME", "redis"), 1, "check"))
+                    .doesNotContain("does not use the CA");
         }
     }
 

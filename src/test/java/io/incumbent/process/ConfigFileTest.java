@@ -41,4 +41,26 @@ class ConfigFileTest {
             assertThat(cluster.log(rejected)).hasLineCount(1).contains(file + ", line 1: ", "Save it as UTF-8");
         }
     }
+
+    @Test
+    void readsDotEnvFileLikeDockerCompose(@TempDir Path directory) throws Exception {
+        Files.writeString(directory.resolve(".env"), """
+                FOLDER=C:\\users\r
+                export INCUMBENT_ELECTION_GROUP="${NAME:-orders}" # production\r
+                INCUMBENT_SIGNALS_MAX_BODY='1 MB'\r
+                """);
+        var environment = Map.of(
+                "INCUMBENT_DATABASE_URL", "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/incumbent",
+                "INCUMBENT_REDIS_HOSTS", "redis://127.0.0.1:" + Ports.free(),
+                "INCUMBENT_GROUP", "other");
+        var launcher = List.of("env", "--unset=INCUMBENT_ELECTION_GROUP", "--unset=NAME", "--chdir=" + directory);
+        try (var cluster = InstanceCluster.of(environment, launcher)) {
+            var instance = cluster.run(Map.of());
+
+            await().atMost(InstanceCluster.START_TIMEOUT)
+                    .until(() -> !instance.isAlive() || cluster.log(instance).contains("instance starting"));
+            assertThat(cluster.log(instance))
+                    .contains("instance starting group=orders", "warning: INCUMBENT_GROUP is ignored");
+        }
+    }
 }

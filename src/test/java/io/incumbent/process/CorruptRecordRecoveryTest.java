@@ -14,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that the election recovers automatically from corrupt or manually edited data in Redis and PostgreSQL. */
@@ -31,7 +30,8 @@ class CorruptRecordRecoveryTest {
     private static InstanceCluster cluster;
     private static RedisKeys keys;
 
-    private InstanceProcess leader;
+    /** A separate group for the tests in which leadership must not be interrupted. */
+    private static InstanceCluster stableCluster;
 
     @BeforeAll
     static void startStores() throws IOException {
@@ -41,21 +41,19 @@ class CorruptRecordRecoveryTest {
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                 InstanceCluster.FAST_TIMINGS, InstanceCluster.storeEnvironment(postgres, database, redis)));
         keys = RedisKeys.of(cluster.group());
-    }
-
-    @BeforeEach
-    void startInstances() throws IOException {
-        leader = cluster.scaleAndAwaitLeader(2);
+        stableCluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis));
     }
 
     @AfterAll
     static void stop() throws IOException {
         cluster.close();
+        stableCluster.close();
         redis.close();
     }
 
     @Test
-    void takesOverNonExpiringLeaseOfCrashedLeader() {
+    void takesOverNonExpiringLeaseOfCrashedLeader() throws IOException {
+        var leader = cluster.scaleAndAwaitLeader(2);
         var standby = cluster.others(leader).getFirst();
         cluster.kill(leader);
         redis.withClient(client -> client.persist(keys.lease()));
@@ -64,7 +62,8 @@ class CorruptRecordRecoveryTest {
     }
 
     @Test
-    void takesOverTermWithFarFutureExpiry() {
+    void takesOverTermWithFarFutureExpiry() throws IOException {
+        var leader = cluster.scaleAndAwaitLeader(2);
         var standby = cluster.others(leader).getFirst();
         cluster.kill(leader);
         PostgresServer.execute(database, "UPDATE leadership SET expires_at = clock_timestamp() + interval '1 h'");
@@ -75,7 +74,8 @@ class CorruptRecordRecoveryTest {
     }
 
     @Test
-    void leaderRecoversFromManuallyOverwrittenLease() {
+    void leaderRecoversFromManuallyOverwrittenLease() throws IOException {
+        var leader = cluster.scaleAndAwaitLeader(2);
         redis.withClient(client -> client.set(keys.lease(), "by hand"));
 
         await(
@@ -89,34 +89,37 @@ class CorruptRecordRecoveryTest {
     }
 
     @Test
-    void repairsInvalidCachedTerm() {
-        var term = cluster.view(leader).orElseThrow().term().orElseThrow();
+    void repairsInvalidCachedTerm() throws IOException {
+        var leader = stableCluster.scaleAndAwaitLeader(1);
+        long term = stableCluster.leaderTerm(leader);
+        var termKey = RedisKeys.of(stableCluster.group()).term();
+
         for (var invalidTerm : new String[] {"9223372036854775807", "99999999999999999999", "seven"}) {
-            redis.withClient(client -> client.hset(keys.term(), "term", invalidTerm));
-            await("the next renewal overwrites it", () -> redis.withClient(client -> client.hget(keys.term(), "term"))
+            redis.withClient(client -> client.hset(termKey, "term", invalidTerm));
+            await("the next renewal overwrites it", () -> redis.withClient(client -> client.hget(termKey, "term"))
                     .equals(Long.toString(term)));
         }
 
-        assertThat(cluster.awaitTerm(leader)).isEqualTo(term);
+        assertThat(stableCluster.leaderTerm(leader)).isEqualTo(term);
     }
 
     @Test
     void instanceWithWrongDatabaseStaysStandby() throws IOException {
-        long term = cluster.awaitTerm(leader);
-        var leaderId = cluster.view(leader).orElseThrow().instance();
-        var misconfiguredInstance = cluster.start(Map.of("INCUMBENT_DATABASE_URL", postgres.newDatabase()));
+        var leader = stableCluster.scaleAndAwaitLeader(1);
+        long term = stableCluster.leaderTerm(leader);
+        var leaderId = stableCluster.awaitView(leader).instance();
+        var misconfiguredInstance = stableCluster.start(Map.of("INCUMBENT_DATABASE_URL", postgres.newDatabase()));
 
-        await("the conflict is logged", () -> cluster.log(misconfiguredInstance)
-                .contains("also used with another database"));
+        misconfiguredInstance.awaitLog("also used with another database");
 
-        assertThat(cluster.log(misconfiguredInstance))
+        assertThat(stableCluster.log(misconfiguredInstance))
                 .contains(
-                        "value=" + cluster.group(),
+                        "value=" + stableCluster.group(),
                         "otherInstance=" + leaderId,
                         "configure a different group or Redis server for one of them");
-        assertThat(cluster.isLeader(misconfiguredInstance)).isFalse();
-        assertThat(cluster.awaitTerm(leader)).isEqualTo(term);
-        cluster.kill(misconfiguredInstance);
+        assertThat(stableCluster.awaitView(misconfiguredInstance).isLeader()).isFalse();
+        assertThat(stableCluster.leaderTerm(leader)).isEqualTo(term);
+        stableCluster.kill(misconfiguredInstance);
     }
 
     private static void await(String alias, BooleanSupplier condition) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
 import io.incumbent.JvmOnly;
-import io.incumbent.election.coordinator.TcpProxy;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
+import io.incumbent.stores.TcpProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,8 +55,7 @@ class DeliveringLeaderTest {
                 "INCUMBENT_DELIVERY_MAX_BACKOFF", "200ms",
                 "INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR", "0s");
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.withOverrides(
-                        InstanceCluster.FAST_TIMINGS, InstanceCluster.storeEnvironment(postgres, database, redis)),
+                InstanceCluster.stableEnvironment(postgres, database, redis),
                 InstanceCluster.withOverrides(settings, Map.of("INCUMBENT_SCHEDULES_REPORT_CRON", "0 0 1 1 *"))));
     }
 
@@ -139,7 +139,8 @@ class DeliveringLeaderTest {
                 .filteredOn(request ->
                         request.header("idempotency-key").orElseThrow().equals(signal))
                 .extracting(DeliveringLeaderTest::termOf)
-                .containsExactly(term, term + 6);
+                .containsExactly(term, cluster.leaderTerm(leader));
+        assertThat(cluster.leaderTerm(leader)).isGreaterThan(term + 5);
         assertThat(cluster.log(leader)).contains("leadership lost term=" + term);
     }
 
@@ -158,7 +159,7 @@ class DeliveringLeaderTest {
                 .matches("FAILED ([3-9]|\\d\\d+)"));
         assertThat(cluster.log(leader))
                 .containsOnlyOnce("delivery target rejected the current term as stale")
-                .doesNotContainPattern("leadership lost term=" + term + " .*reason=(?!trust_over)");
+                .doesNotContain("leadership lost term=" + term + " ");
         target.respondWith(_ -> Reply.status(200));
         await("delivered").atMost(TIMEOUT).until(() -> deliveryState(signal).startsWith("COMPLETED"));
     }
@@ -190,13 +191,9 @@ class DeliveringLeaderTest {
                 .containsExactly("1");
     }
 
-    /** Sends a signal and returns its ID. The body is unique so that the signal is not treated as a duplicate. */
+    /** Sends a new signal and returns its ID. */
     private String send() {
-        return given(at(leader.httpPort()))
-                .body("{\"at\": " + System.nanoTime() + "}")
-                .post("/signals")
-                .then()
-                .statusCode(200)
+        return Webhooks.send(leader, UUID.randomUUID().toString(), "{}")
                 .extract()
                 .path("id");
     }

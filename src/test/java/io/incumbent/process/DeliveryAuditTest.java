@@ -104,12 +104,12 @@ class DeliveryAuditTest {
         target.receive(1, "a", 7, 1, 10 * NANOS_PER_SECOND + NANOS_PER_SECOND / 10);
         assertThat(violations()).singleElement().asString().startsWith("the term shrank");
 
-        resumptions.add(new Resumption(6, 10 * NANOS_PER_SECOND));
+        resumptions.add(new Resumption(6, 10 * NANOS_PER_SECOND, 10 * NANOS_PER_SECOND));
         assertThat(violations()).as("a different leader resumed").hasSize(1);
-        resumptions.add(new Resumption(7, 9 * NANOS_PER_SECOND));
+        resumptions.add(new Resumption(7, 9 * NANOS_PER_SECOND, 9 * NANOS_PER_SECOND));
         assertThat(violations()).as("the sender resumed too long ago").hasSize(1);
-        resumptions.add(new Resumption(7, 10 * NANOS_PER_SECOND));
-        assertThat(violations()).isEmpty();
+        resumptions.add(new Resumption(7, 9 * NANOS_PER_SECOND, 10 * NANOS_PER_SECOND));
+        assertThat(violations()).as("the sender was slow to resume").isEmpty();
     }
 
     @Test

@@ -90,11 +90,11 @@ class ExamplesTest {
     void leaderExampleActsOnlyWhileItsInstanceIsLeader(Language language) throws IOException {
         var instance = pullCluster.awaitLeader();
         var output = run(language, "Leader", instance.httpPort());
-        awaitLine(output, 1, "running as leader \\(term \\d+\\)");
+        LogTail.awaitMatch(output, 1, "(?m)^running as leader \\(term \\d+\\)$");
 
         instance.pause();
         try {
-            awaitLine(output, 1, "standing by");
+            LogTail.awaitMatch(output, 1, "(?m)^standing by$");
         } finally {
             instance.resume();
         }
@@ -103,15 +103,19 @@ class ExamplesTest {
     @Test
     void botExampleRunsOnLeaderAndStopsGracefully() throws IOException {
         var bot = pullCluster.run(
-                Map.of("INCUMBENT_ELECTION_GROUP", "bots"), "run", "--", "python3", EXAMPLES + "/bot.py");
-
-        await("the bot is running").atMost(TIMEOUT).untilAsserted(() -> assertThat(pullCluster.log(bot))
-                .contains("running as leader (term 1)"));
+                InstanceCluster.withOverrides(
+                        InstanceCluster.STABLE_TIMINGS, Map.of("INCUMBENT_ELECTION_GROUP", "bots")),
+                "run",
+                "--",
+                "python3",
+                EXAMPLES + "/bot.py");
+        bot.awaitLog("running as leader \\(term \\d+\\)");
 
         bot.stop();
 
         await("the bot exits").atMost(TIMEOUT).until(() -> !bot.isAlive());
-        assertThat(pullCluster.log(bot)).contains("stopped gracefully (term 1)");
+        assertThat(pullCluster.log(bot))
+                .containsPattern("(?s)running as leader \\(term (\\d+)\\).*stopped gracefully \\(term \\1\\)");
     }
 
     @ParameterizedTest
@@ -121,7 +125,7 @@ class ExamplesTest {
 
         var output = run(language, "Webhooks", targetPort);
 
-        awaitLine(output, 100, "received .*" + language + ".* \\(term \\d+\\)");
+        LogTail.awaitMatch(output, 100, "(?m)^received .*" + language + ".* \\(term \\d+\\)$");
         awaitCompleted(pushCluster, signal);
     }
 
@@ -132,7 +136,7 @@ class ExamplesTest {
 
         var output = run(language, "Worker", pullCluster.awaitLeader().httpPort());
 
-        awaitLine(output, 100, "processing .*" + language + ".* \\(term \\d+\\)");
+        LogTail.awaitMatch(output, 100, "(?m)^processing .*" + language + ".* \\(term \\d+\\)$");
         awaitCompleted(pullCluster, signal);
     }
 
@@ -184,11 +188,5 @@ class ExamplesTest {
                 yield List.of(binary);
             }
         };
-    }
-
-    /** Waits until one of the last {@code tailLines} lines of the output matches the pattern. */
-    private static void awaitLine(Path output, int tailLines, String pattern) {
-        await(pattern).atMost(TIMEOUT).untilAsserted(() -> assertThat(LogTail.of(output, tailLines))
-                .containsPattern("(?m)^" + pattern + "$"));
     }
 }

@@ -5,37 +5,41 @@ import static io.incumbent.api.http.Requests.problem;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hamcrest.Matchers.containsString;
+import static org.hamcrest.Matchers.oneOf;
 
-import io.incumbent.election.coordinator.TcpProxy;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
+import io.incumbent.stores.TcpProxy;
 import io.restassured.response.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests leadership, readiness and failover when the leader is killed, frozen or partitioned.
  *
- * <p>Three instances reach real stores through separate proxies. All instances have the same configured name, as they
- * would with a shared ConfigMap.
+ * <p>The faults hit one instance, the victim, which has a short TTL and reaches the stores through proxies. The other
+ * two have a long TTL, so a stalled machine cannot interrupt a successor's leadership. All three have the same
+ * configured name, as they would with a shared ConfigMap.
  */
 @NeedsProcesses
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FailoverTest {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -48,70 +52,64 @@ class FailoverTest {
      */
     private static final int MIN_REQUESTS_AFTER_RESUME = 100;
 
+    private static final String OPERATOR_TOKEN = "token-of-an-operator";
+
     private static final Map<String, String> SHARED_NAME_SETTINGS = Map.of(
             "INCUMBENT_INSTANCE_NAME", "web",
             "INCUMBENT_ELECTION_HOSTNAME", "web-0",
             "HOSTNAME", "web-0",
             "INCUMBENT_DISPATCH_AUTHENTICATION", "none");
 
-    private record Proxies(TcpProxy postgres, TcpProxy redis) {}
-
-    private static final Map<InstanceProcess, Proxies> PROXIES = new HashMap<>();
-
-    private static PostgresServer postgres;
     private static RedisServer redis;
+    private static TcpProxy postgresProxy;
+    private static TcpProxy redisProxy;
     private static InstanceCluster cluster;
-
-    private InstanceProcess leader;
-    private LeadershipView initialView;
+    private static InstanceProcess victim;
 
     @BeforeAll
-    static void startInstances() throws IOException {
-        postgres = PostgresServer.shared();
-        redis = RedisServer.start();
+    static void startInstances(@TempDir Path directory) throws IOException {
+        var postgres = PostgresServer.shared();
         var database = postgres.newDatabase();
+        var tokens = Files.writeString(directory.resolve("operators"), OPERATOR_TOKEN);
+        redis = RedisServer.start();
+        postgresProxy = new TcpProxy(postgres.port());
+        redisProxy = new TcpProxy(redis.port());
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, SHARED_NAME_SETTINGS),
-                InstanceCluster.storeEnvironment(postgres, database, redis)));
-        for (int i = 0; i < 3; i++) {
-            var proxies = new Proxies(new TcpProxy(postgres.port()), new TcpProxy(redis.port()));
-            var proxiedUrl = database.replace(
-                    ":" + postgres.port() + "/", ":" + proxies.postgres().port() + "/");
-            var instance = cluster.start(Map.of(
-                    "INCUMBENT_DATABASE_URL",
-                    proxiedUrl,
-                    "INCUMBENT_REDIS_HOSTS",
-                    "redis://127.0.0.1:" + proxies.redis().port()));
-            PROXIES.put(instance, proxies);
-        }
-    }
-
-    @BeforeEach
-    void awaitLeader() {
-        leader = cluster.awaitLeader();
-        initialView = cluster.view(leader).orElseThrow();
+                InstanceCluster.withOverrides(
+                        InstanceCluster.stableEnvironment(postgres, database, redis), SHARED_NAME_SETTINGS),
+                Map.of("INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString())));
+        cluster.scaleAndAwaitLeader(2);
+        victim = cluster.start(InstanceCluster.withOverrides(
+                InstanceCluster.FAST_TIMINGS,
+                Map.of(
+                        "INCUMBENT_FENCE_LIMIT",
+                        "2s",
+                        "INCUMBENT_DATABASE_URL",
+                        database.replace(":" + postgres.port() + "/", ":" + postgresProxy.port() + "/"),
+                        "INCUMBENT_REDIS_HOSTS",
+                        "redis://127.0.0.1:" + redisProxy.port())));
     }
 
     @AfterAll
     static void stop() throws IOException {
         cluster.close();
-        PROXIES.values().forEach(proxies -> {
-            proxies.postgres().close();
-            proxies.redis().close();
-        });
+        postgresProxy.close();
+        redisProxy.close();
         redis.close();
     }
 
     @Test
     void onlyLeaderIsReadyAndInstanceIdsAreUnique() {
-        var ids = new ArrayList<>(List.of(initialView.instance()));
+        var leader = cluster.awaitLeader();
+        var leaderId = cluster.awaitView(leader).instance();
+        var ids = new ArrayList<>(List.of(leaderId));
         assertThat(probeStatuses(leader)).containsExactly(200, 200, 200, 200, 503, 200, 200, 200);
         for (var standby : cluster.others(leader)) {
             assertThat(probeStatuses(standby)).containsExactly(503, 503, 503, 503, 200, 200, 200, 200);
             Awaitility.await("the standby knows the leader").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            cluster.view(standby).orElseThrow().leader())
-                    .contains(initialView.instance()));
-            ids.add(cluster.view(standby).orElseThrow().instance());
+                            cluster.awaitView(standby).leader())
+                    .contains(leaderId));
+            ids.add(cluster.awaitView(standby).instance());
         }
         assertThat(ids).doesNotHaveDuplicates().allMatch(id -> id.matches("web-[0-9a-f]{8}"));
     }
@@ -133,7 +131,7 @@ class FailoverTest {
 
     @Test
     void rejectsSignalsUntilAuthenticationIsConfigured() {
-        given(at(leader.httpPort()))
+        given(at(cluster.awaitLeader().httpPort()))
                 .body("{}")
                 .post("/signals")
                 .then()
@@ -144,7 +142,7 @@ class FailoverTest {
     /** Every Quarkus extension costs memory and startup time, so each one needs a documented reason. */
     @Test
     void everyInstalledExtensionIsDocumented() throws IOException {
-        var installed = Pattern.compile("Installed features: \\[(.*)]").matcher(cluster.log(leader));
+        var installed = Pattern.compile("Installed features: \\[(.*)]").matcher(cluster.log(cluster.awaitLeader()));
         assertThat(installed.find()).isTrue();
         var documented = Pattern.compile("^\\| (`[^|]*`) \\|", Pattern.MULTILINE)
                 .matcher(Files.readString(Path.of("docs/architecture.md"))
@@ -157,13 +155,15 @@ class FailoverTest {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE) // The victim is not restarted.
     void standbyTakesOverAfterLeaderCrash() {
+        var initialView = makeVictimLeader();
         assertThat(initialView.worstCaseFailover()).isEqualTo(InstanceCluster.TTL.plusMillis(500));
 
-        cluster.kill(leader);
+        cluster.kill(victim);
         var successor = awaitSuccessor();
 
-        var view = cluster.view(successor).orElseThrow();
+        var view = cluster.awaitView(successor);
         assertThat(view.term().orElseThrow()).isGreaterThan(initialView.term().orElseThrow());
         var history = cluster.awaitHistory(successor, 2);
         assertThat(history.getFirst().instance()).isEqualTo(view.instance());
@@ -182,27 +182,28 @@ class FailoverTest {
      */
     @Test
     void resumedLeaderDoesNotReportStaleLeadership() throws IOException {
-        leader.pause();
+        makeVictimLeader();
+        victim.pause();
         var successor = awaitSuccessor();
-        long successorTerm = cluster.awaitTerm(successor);
+        long successorTerm = cluster.leaderTerm(successor);
         var pending = new ArrayList<CompletableFuture<Integer>>();
         for (int i = 0; i < 20; i++) {
-            pending.add(requestAsync(leader.httpPort(), "/leader"));
-            pending.add(requestAsync(leader.managementPort(), "/q/health/ready"));
+            pending.add(requestAsync(victim.httpPort(), "/leader"));
+            pending.add(requestAsync(victim.managementPort(), "/q/health/ready"));
         }
 
-        leader.resume();
+        victim.resume();
         var statuses = new ArrayList<Integer>();
         long deadline = System.nanoTime() + Duration.ofSeconds(1).toNanos();
         while (System.nanoTime() < deadline || statuses.size() < MIN_REQUESTS_AFTER_RESUME) {
-            statuses.add(cluster.client().status(leader.httpPort(), "/leader"));
-            statuses.add(cluster.client().status(leader.managementPort(), "/q/health/ready"));
+            statuses.add(cluster.client().status(victim.httpPort(), "/leader"));
+            statuses.add(cluster.client().status(victim.managementPort(), "/q/health/ready"));
         }
         pending.stream().map(CompletableFuture::join).forEach(statuses::add);
 
         // On a busy machine, some requests time out.
         assertThat(statuses).contains(503).allMatch(status -> status == 503 || status == LeadershipClient.NO_RESPONSE);
-        assertThat(cluster.awaitTerm(successor)).isEqualTo(successorTerm);
+        assertThat(cluster.leaderTerm(successor)).isEqualTo(successorTerm);
         awaitFormerLeaderDemotion();
     }
 
@@ -214,37 +215,54 @@ class FailoverTest {
     /** The partition drops traffic silently instead of refusing connections. */
     @Test
     void partitionedLeaderStepsDownBeforeStandbyTakesOver() {
-        var proxies = leaderProxies();
-        proxies.postgres().setBlackhole(true);
-        proxies.redis().setBlackhole(true);
+        makeVictimLeader();
+        postgresProxy.setBlackhole(true);
+        redisProxy.setBlackhole(true);
 
         var successor = awaitSuccessor();
-        assertThat(cluster.isLeader(leader)).isFalse();
-        long successorTerm = cluster.awaitTerm(successor);
+        assertThat(cluster.isLeader(victim)).isFalse();
+        long successorTerm = cluster.leaderTerm(successor);
 
-        proxies.postgres().setBlackhole(false);
-        proxies.redis().setBlackhole(false);
+        postgresProxy.setBlackhole(false);
+        redisProxy.setBlackhole(false);
         awaitFormerLeaderDemotion();
-        assertThat(cluster.awaitTerm(successor)).isEqualTo(successorTerm);
+        assertThat(cluster.leaderTerm(successor)).isEqualTo(successorTerm);
     }
 
     @Test
     void failsOverWhenLeaderHasSlowRedisConnection() {
-        leaderProxies().redis().delayResponses(Duration.ofMillis(950));
+        makeVictimLeader();
+        redisProxy.delayResponses(Duration.ofMillis(950));
 
         awaitSuccessor();
 
-        assertThat(cluster.isLeader(leader)).isFalse();
-        leaderProxies().redis().delayResponses(Duration.ZERO);
+        assertThat(cluster.isLeader(victim)).isFalse();
+        redisProxy.delayResponses(Duration.ZERO);
     }
 
-    private Proxies leaderProxies() {
-        return Objects.requireNonNull(PROXIES.get(leader));
+    /** Transfers leadership to the victim. Its short timeouts can make an attempt fail, so the transfer is repeated. */
+    private static LeadershipView makeVictimLeader() {
+        var id = cluster.awaitView(victim).instance();
+        var standby = cluster.others(victim).getFirst();
+        return Awaitility.await("the victim is the leader")
+                .atMost(TIMEOUT)
+                .pollInSameThread()
+                .until(
+                        () -> {
+                            given(at(standby.httpPort()))
+                                    .header("Authorization", "Bearer " + OPERATOR_TOKEN)
+                                    .body(Map.of("to", id))
+                                    .post("/leadership/transfer")
+                                    .then()
+                                    .statusCode(oneOf(200, 202, 409, 503));
+                            return cluster.awaitView(victim);
+                        },
+                        LeadershipView::isLeader);
     }
 
     private void awaitFormerLeaderDemotion() {
         Awaitility.await("the former leader is a standby").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.client().status(leader.httpPort(), "/follower"))
+                        cluster.client().status(victim.httpPort(), "/follower"))
                 .isEqualTo(200));
     }
 
@@ -255,7 +273,7 @@ class FailoverTest {
                 .pollInSameThread()
                 .atMost(TIMEOUT)
                 .until(
-                        () -> cluster.others(leader).stream()
+                        () -> cluster.others(victim).stream()
                                 .filter(cluster::isLeader)
                                 .findFirst(),
                         found -> found.isPresent())

@@ -1,8 +1,6 @@
 package io.incumbent.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -18,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -40,7 +37,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 class FencedExamplesTest {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Path EXAMPLES = Path.of("examples").toAbsolutePath();
     private static final Path NODE_MODULES = Path.of("target/node/node_modules").toAbsolutePath();
 
@@ -94,13 +90,14 @@ class FencedExamplesTest {
     @ParameterizedTest
     @EnumSource
     void exampleWritesOnlyUnderCurrentTerm(Example example) throws IOException {
-        awaitLine(run(example, cluster.awaitLeader().httpPort()), example.successPattern);
+        LogTail.awaitMatch(run(example, cluster.awaitLeader().httpPort()), 100, "(?m)^" + example.successPattern);
 
         var fakeLeader = startFakeLeader(999);
         try {
-            awaitLine(
+            LogTail.awaitMatch(
                     run(example, fakeLeader.getAddress().getPort()),
-                    example.failurePrefix
+                    100,
+                    "(?m)^" + example.failurePrefix
                             + "term 999 of group \"default\" is not current: .* is the leader in term \\d+");
         } finally {
             fakeLeader.stop(0);
@@ -144,10 +141,5 @@ class FencedExamplesTest {
         var output = processes.directory().resolve("output-" + port);
         processes.start(command, Map.of("NODE_PATH", NODE_MODULES.toString()), output);
         return output;
-    }
-
-    private static void awaitLine(Path output, String pattern) {
-        await(pattern).atMost(TIMEOUT).untilAsserted(() -> assertThat(LogTail.of(output, 100))
-                .containsPattern("(?m)^" + pattern));
     }
 }

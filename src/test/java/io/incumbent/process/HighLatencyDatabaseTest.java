@@ -3,10 +3,10 @@ package io.incumbent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
-import io.incumbent.election.coordinator.TcpProxy;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
+import io.incumbent.stores.TcpProxy;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.Map;

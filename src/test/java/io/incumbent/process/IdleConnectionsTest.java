@@ -21,7 +21,11 @@ import org.junit.jupiter.api.Test;
 @MostlyWaits
 class IdleConnectionsTest {
 
-    /** Longer than the leader's sampling interval, so that a connection that is opened periodically is noticed. */
+    /**
+     * Longer than the leader's sampling interval, so that a connection that is opened periodically is noticed. The test
+     * observes a period because it must also catch periodic work that it knows nothing about. A stall cannot fail it,
+     * since the period starts over whenever a count is too high.
+     */
     private static final Duration STABLE_PERIOD = Duration.ofSeconds(6);
 
     /** Ignores logins that last only for one query, such as that of the consistency check. */

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,9 @@ class IdleCostTest {
 
     private static final int RENEWALS_TO_MEASURE = 8;
     private static final Duration RENEW_INTERVAL = Duration.ofSeconds(3);
+
+    /** Jitter shortens each renew interval by up to 10%. */
+    private static final Duration MIN_RENEW_INTERVAL = RENEW_INTERVAL.minus(RENEW_INTERVAL.dividedBy(10));
 
     /** Each renewal runs one statement to renew or read the term, and one to poll for operator commands. */
     private static final int STATEMENTS_PER_RENEWAL = 2;
@@ -118,56 +122,53 @@ class IdleCostTest {
                 .pollDelay(WARM_UP)
                 .until(() -> cluster.isLeader(leader) && cluster.isLeader(dispatcher));
 
+        // Every count is taken within the measured time, so that a stall can only increase the budgets.
+        var leaderCpu = new ProcessCpuTime(leader.pid());
         redisLog.reset();
         var leaderSql = new StatementCounter(statements, nameOf(leaderId));
         var standbySql = new StatementCounter(statements, nameOf(standbyId));
-        var leaderCpu = new ProcessCpuTime(leader.pid());
         var dispatcherSql = new StatementCounter(statements, "three");
         var standbyCpu = new ProcessCpuTime(standby.pid());
         var dispatcherCpu = new ProcessCpuTime(dispatcher.pid());
         Awaitility.await("lease renewals")
                 .atMost(RENEW_INTERVAL.multipliedBy(RENEWALS_TO_MEASURE * 10L))
                 .until(() -> redisLog.scriptCallCount(leaderId) >= RENEWALS_TO_MEASURE);
+        long leaderCommands = redisLog.scriptCallCount(leaderId);
+        long standbyCommands = redisLog.scriptCallCount(standbyId);
+        long leaseReads = redisLog.leaseReadCount();
+        long leaderStatements = leaderSql.of(RENEWAL);
+        long leaderSamples = leaderSql.of(SAMPLE);
+        long standbyStatements = standbySql.of(RENEWAL);
+        long dispatcherStatements = dispatcherSql.all();
         var elapsed = leaderCpu.elapsed();
-        var leaderPercent = leaderCpu.percent();
-        var standbyPercent = standbyCpu.percent();
-        var dispatcherPercent = dispatcherCpu.percent();
+        var cpuPercentages = List.of(leaderCpu.percent(), standbyCpu.percent(), dispatcherCpu.percent());
 
-        long renewals = elapsed.dividedBy(RENEW_INTERVAL);
-        System.out.printf("cost over %.1f s, %d renewals%n", elapsed.toMillis() / 1000.0, renewals);
-        System.out.printf(
-                "  leader:   %d commands, %s, %.2f %% of a core%n",
-                redisLog.scriptCallCount(leaderId), leaderSql, leaderPercent);
-        System.out.printf(
-                "  standby:  %d commands, %s, %.2f %% of a core%n",
-                redisLog.scriptCallCount(standbyId), standbySql, standbyPercent);
-        System.out.printf(
-                "  leader polling an empty queue: %d statements, %.2f %% of a core%n",
-                dispatcherSql.all(), dispatcherPercent);
+        System.out.printf("cost over %.1f s%n", elapsed.toMillis() / 1000.0);
+        System.out.printf("  leader:   %d commands, %s%n", leaderCommands, leaderSql);
+        System.out.printf("  standby:  %d commands, %s%n", standbyCommands, standbySql);
+        System.out.printf("  leader polling an empty queue: %d statements%n", dispatcherStatements);
+        System.out.printf("  percent of a core, in that order: %s%n", cpuPercentages);
         System.out.printf(
                 "  split-brain checks (all instances): %d commands; other commands: %s%n",
-                redisLog.leaseReadCount(), redisLog.nonScriptCommands());
+                leaseReads, redisLog.nonScriptCommands());
 
-        assertThat(redisLog.scriptCallCount(leaderId)).isBetween(renewals - 1, renewals + 2);
-        assertThat(leaderSql.of(RENEWAL))
-                .isBetween(
-                        renewals - 1,
-                        STATEMENTS_PER_RENEWAL * (renewals + 2) + 2 * (elapsed.dividedBy(HEARTBEAT_INTERVAL) + 1));
-        assertThat(leaderSql.of(SAMPLE)).isBetween(1L, 2 * (elapsed.dividedBy(SAMPLE_INTERVAL) + 2));
+        // A period contains one more event than whole intervals, and a late event can fall into it from before.
+        long renewals = elapsed.dividedBy(MIN_RENEW_INTERVAL);
+        long maxRenewals = renewals + 2;
+        long maxStatements = STATEMENTS_PER_RENEWAL * maxRenewals + 2 * (elapsed.dividedBy(HEARTBEAT_INTERVAL) + 1);
+        assertThat(leaderCommands).isLessThanOrEqualTo(maxRenewals);
+        assertThat(leaderStatements).isBetween(RENEWALS_TO_MEASURE - 1L, maxStatements);
+        assertThat(leaderSamples).isBetween(1L, 2 * (elapsed.dividedBy(SAMPLE_INTERVAL) + 2));
         assertThat(standbySql.of(SAMPLE)).isZero();
-        assertThat(redisLog.scriptCallCount(standbyId)).isBetween(1L, renewals + 2);
+        assertThat(standbyCommands).isBetween(1L, maxRenewals);
         // The standby reads the term after each rejected bid.
-        assertThat(standbySql.of(RENEWAL))
-                .isBetween(
-                        1L, STATEMENTS_PER_RENEWAL * (renewals + 2) + 2 * (elapsed.dividedBy(HEARTBEAT_INTERVAL) + 1));
-        assertThat(redisLog.leaseReadCount()).isLessThanOrEqualTo(3 * (renewals / 10 + 1));
+        assertThat(standbyStatements).isBetween(1L, maxStatements);
+        assertThat(leaseReads).isLessThanOrEqualTo(3 * (renewals / 10 + 1));
         // Two concurrent calls can cause one additional connection to be opened.
         assertThat(redisLog.nonScriptCommands()).hasSizeLessThanOrEqualTo(2).allSatisfy(command -> assertThat(command)
                 .contains("\"hello\""));
-        assertThat(leaderPercent).isLessThan(MAX_CPU_PERCENT);
-        assertThat(standbyPercent).isLessThan(MAX_CPU_PERCENT);
-        assertThat(dispatcherPercent).isLessThan(MAX_CPU_PERCENT);
-        assertThat(dispatcherSql.all())
+        assertThat(cpuPercentages).allMatch(percent -> percent < MAX_CPU_PERCENT);
+        assertThat(dispatcherStatements)
                 .isLessThan(STATEMENTS_PER_RENEWAL * renewals
                         + (elapsed.dividedBy(POLL_INTERVAL) + 2)
                                 * (MAX_STATEMENTS_PER_POLL + MAX_STATEMENTS_PER_SAMPLE));

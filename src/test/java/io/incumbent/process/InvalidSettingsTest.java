@@ -41,7 +41,7 @@ class InvalidSettingsTest {
 
     /**
      * The cases exercise different validation paths: two checks in bean constructors, a check in a background task, a
-     * deprecated key, and an unknown key.
+     * deprecated key, a check at the startup event, and an unknown key.
      */
     @ParameterizedTest(name = "{0}={1}")
     @CsvSource({
@@ -50,6 +50,7 @@ class InvalidSettingsTest {
         "INCUMBENT_SCHEDULES_REPORT_CRON, 0 25 * * *,"
                 + " 'incumbent.schedules.report.cron is ''0 25 * * *'', which is not a valid cron expression'",
         "INCUMBENT_LEDGER_FORGET_AFTER, 1s, must not exceed incumbent.history.instance-retention (1s)",
+        "QUARKUS_HTTP_SSL_CERTIFICATE_FILES, tls.crt, cannot use the certificate in quarkus.http.ssl.certificate",
         "INCUMBENT_ELECTION_TLL, 5s, Did you mean INCUMBENT_ELECTION_TTL?"
     })
     void exitsWithOneLineError(String variable, String value, String expectedMessage) throws Exception {
@@ -79,6 +80,15 @@ class InvalidSettingsTest {
                     .singleElement(as(STRING))
                     .contains("port " + port + " is already in use", "quarkus.http.port", "quarkus.management.port");
         }
+    }
+
+    @Test
+    @Extended
+    void lastLineNamesCauseOfOtherFailure() throws Exception {
+        assertThat(failedStartupOutput(Map.of("QUARKUS_TLS_TRUST_STORE_PEM_CERTS", "/missing/ca.crt")))
+                .last(as(STRING))
+                .startsWith("incumbent cannot start: ")
+                .contains("/missing/ca.crt");
     }
 
     /** Starts an instance with the given environment, asserts that it exits with code 1, and returns its output. */

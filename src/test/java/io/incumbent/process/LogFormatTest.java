@@ -1,7 +1,5 @@
 package io.incumbent.process;
 
-import static io.incumbent.api.http.Requests.at;
-import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,28 +55,29 @@ class LogFormatTest {
 
     @Test
     void everyLineMatchesConfiguredTextOrJsonFormat() throws Exception {
-        var stores = InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis);
+        var stores = InstanceCluster.storeEnvironment(
+                postgres, postgres.newDatabase() + "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS, redis);
         try (var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, stores),
+                stores,
                 Map.of(
                         "INCUMBENT_INSTANCE_NAME", "log",
                         "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                         "INCUMBENT_DISPATCH_URL", target.url().toString(),
                         "QUARKUS_LOG_CATEGORY__IO_INCUMBENT_INTAKE__LEVEL", "DEBUG",
                         "QUARKUS_LOG_CATEGORY__IO_INCUMBENT_DISPATCH__LEVEL", "DEBUG")))) {
-            var first = cluster.start();
+            var first = cluster.start(InstanceCluster.STALL_TOLERANT_TIMINGS);
             cluster.awaitLeader();
-            var second = cluster.start(Map.of("INCUMBENT_LOG_JSON", "true"));
+            var second = cluster.start(InstanceCluster.withOverrides(
+                    InstanceCluster.STABLE_TIMINGS, Map.of("INCUMBENT_LOG_JSON", "true")));
             cluster.awaitLeader();
             target.respondWith(_ -> Reply.status(503));
-            send(first.httpPort());
+            Webhooks.send(first, "order 17", "{}", Map.of("traceparent", TRACEPARENT, "tracestate", TRACESTATE));
             await("the first leader's attempt").atMost(TIMEOUT).until(() -> !target.requests()
                     .isEmpty());
             first.kill();
             await("a takeover").atMost(TIMEOUT).until(() -> cluster.isLeader(second));
             target.respondWith(_ -> Reply.status(200));
-            await("a successful delivery").atMost(TIMEOUT).until(() -> cluster.log(second)
-                    .contains("signal delivered"));
+            second.awaitLog("signal delivered");
             second.stop();
             second.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
@@ -111,8 +110,7 @@ class LogFormatTest {
         assertThat(delivered.getString("key")).isEqualTo("order 17");
         assertThat(delivered.getString("trace")).isEqualTo(TRACE_ID);
         assertThat(delivered.getString("term")).isEqualTo(gained.getString("term"));
-        assertThat(fieldsOfEvent(log.reversed(), "FATAL", "<<<<< leadership lost")
-                        .getString("reason"))
+        assertThat(fieldsOfEvent(log, "FATAL", "<<<<< leadership lost").getString("reason"))
                 .isEqualTo("shutdown");
     }
 
@@ -135,17 +133,6 @@ class LogFormatTest {
                 && line.getString("message").startsWith(event);
         assertThat(log).anyMatch(matchesEvent);
         return log.stream().filter(matchesEvent).findFirst().orElseThrow().getJsonObject("fields");
-    }
-
-    private static void send(int port) {
-        given(at(port))
-                .header("Idempotency-Key", "order 17")
-                .header("traceparent", TRACEPARENT)
-                .header("tracestate", TRACESTATE)
-                .body("{}")
-                .post("/signals")
-                .then()
-                .statusCode(200);
     }
 
     /** Splits the log into lines and drops an incomplete last line, which a killed process may leave behind. */

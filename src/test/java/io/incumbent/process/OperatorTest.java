@@ -44,10 +44,13 @@ class OperatorTest {
             cluster.scaleAndAwaitLeader(3);
             var first = cluster.awaitLeader();
             var firstId = id(first);
+            // A candidate that times out while it verifies its term uses that term up. This is likely only while the
+            // instances are starting, so the first leader's term can be greater than 1.
+            long term = cluster.leaderTerm(first);
             var instance = cluster.others(first).getFirst();
 
             assertThat(runCommand(instance, tokens, "step-down", "--for", "600", "--reason", "new kernel"))
-                    .isEqualTo(new CommandResult(0, id(cluster.awaitLeader()) + " is the leader (term 2)."));
+                    .isEqualTo(new CommandResult(0, id(cluster.awaitLeader()) + isLeaderIn(term + 1)));
             assertThat(id(cluster.awaitLeader())).isNotEqualTo(firstId);
             assertThat(runCommand(instance, tokens, "transfer", firstId).text())
                     .contains("Cannot transfer leadership to " + firstId + ": it is ineligible");
@@ -57,10 +60,10 @@ class OperatorTest {
                     .until(() ->
                             runCommand(instance, tokens, "instances").text().contains(firstId + "  standby"));
             assertThat(runCommand(instance, tokens, "transfer", firstId))
-                    .isEqualTo(new CommandResult(0, firstId + " is the leader (term 3)."));
+                    .isEqualTo(new CommandResult(0, firstId + isLeaderIn(term + 2)));
             assertThat(runCommand(instance, tokens, "transfer", firstId).text())
                     .as("the instance is already the leader")
-                    .isEqualTo(firstId + " is the leader (term 3).");
+                    .isEqualTo(firstId + isLeaderIn(term + 2));
             assertThat(runCommand(instance, tokens, "cordon", id(instance)).status())
                     .isZero();
             assertThat(runCommand(instance, tokens, "transfer", id(instance)))
@@ -79,7 +82,7 @@ class OperatorTest {
             assertThat(runCommand(instance, tokens, "status").status()).isEqualTo(2);
             assertThat(runCommand(instance, tokens, "status").text())
                     .contains("No leader", "Automatic failover is paused (reason: network).");
-            assertThat(runCommand(instance, tokens, "resume").text()).endsWith(" is the leader (term 4).");
+            assertThat(runCommand(instance, tokens, "resume").text()).endsWith(isLeaderIn(term + 3));
 
             assertThat(runCommand(instance, tokens, "history").text())
                     .contains(
@@ -93,6 +96,10 @@ class OperatorTest {
         }
     }
 
+    private static String isLeaderIn(long term) {
+        return " is the leader (term " + term + ").";
+    }
+
     private static String id(InstanceProcess instance) {
         return given(at(instance.httpPort())).get("/leadership").path("instance");
     }
@@ -104,6 +111,7 @@ class OperatorTest {
         var output = new ByteArrayOutputStream();
         var stream = new PrintStream(output, true, UTF_8);
         int status = TestCli.run(arguments, Map.of(), stream, stream).orElseThrow();
-        return new CommandResult(status, output.toString(UTF_8).strip());
+        return new CommandResult(
+                status, output.toString(UTF_8).replaceFirst("Group: \\S+\n", "").strip());
     }
 }

@@ -48,7 +48,7 @@ class PooledClusterTest {
                 InstanceCluster.FAST_TIMINGS,
                 Map.of(
                         "INCUMBENT_DATABASE_URL",
-                        bouncer.url(setup.url()) + "?prepareThreshold=0",
+                        bouncer.url(setup.url()),
                         "INCUMBENT_DATABASE_USERNAME",
                         AdministratorSetup.APPLICATION,
                         "INCUMBENT_SCHEMA_MODE",
@@ -167,11 +167,8 @@ class PooledClusterTest {
     void rejectsPoolerIncompatibleSettingsAndSuggestsFix() throws IOException {
         try (var misconfigured = InstanceCluster.of(environment)) {
             var withOtherSchema = misconfigured.start(Map.of("INCUMBENT_SCHEMA_NAME", "other"));
-            var withPreparedStatements =
-                    misconfigured.start(Map.of("INCUMBENT_DATABASE_URL", bouncer.url(setup.url())));
 
             awaitRejected(misconfigured, withOtherSchema, "incumbent.schema.name", "SET search_path = other");
-            awaitRejected(misconfigured, withPreparedStatements, "prepareThreshold=0");
             assertThat(misconfigured.leaders()).isEmpty();
         }
     }

@@ -79,24 +79,19 @@ class PostgresOnlyTest {
                     .ignoreExceptions()
                     .until(() -> knowsLeader(standby));
 
-            assertThat(operate(standby, tokens, "step-down", "--for", "0")).startsWith(id(standby) + " is the leader");
-            // The transfer is rejected until the former leader has reported that it is eligible again.
-            var transferOutput = await("the transfer")
-                    .atMost(TIMEOUT)
-                    .until(
-                            () -> operate(standby, tokens, "transfer", id(leader)),
-                            output -> !output.contains("it is ineligible"));
-            assertThat(transferOutput).startsWith(id(leader) + " is the leader");
+            assertThat(operate(standby, tokens, "step-down", "--for", "0")).contains(id(standby) + " is the leader");
+            // The command returns once the new term is claimed. The former leader reports its eligibility separately.
+            var eligible = "SELECT 1 FROM instances WHERE may_take_over AND instance = '" + id(leader) + "'";
+            await("the former leader is eligible again").atMost(TIMEOUT).until(() -> !LeadershipStoreFixture.rows(
+                            database, eligible)
+                    .isEmpty());
+            assertThat(operate(standby, tokens, "transfer", id(leader))).startsWith(id(leader) + " is the leader");
             assertThat(LeadershipStoreFixture.rows(
                             database, "SELECT lost_reason FROM leadership_history ORDER BY term"))
                     .containsSubsequence("expired", "stepped_down", "stepped_down");
 
-            await("the signal is accepted").atMost(TIMEOUT).untilAsserted(() -> given(at(leader.httpPort()))
-                    .header("Idempotency-Key", "order-1")
-                    .body("{\"order\": 1}")
-                    .post("/signals")
-                    .then()
-                    .statusCode(200));
+            await("the new leader has verified its term").atMost(TIMEOUT).until(() -> cluster.isLeader(leader));
+            Webhooks.send(leader, "order-1", "{\"order\": 1}");
             await("the delivery").atMost(TIMEOUT).until(() -> !target.requests().isEmpty());
 
             var stores = given(at(leader.httpPort())).get("/leadership").jsonPath();

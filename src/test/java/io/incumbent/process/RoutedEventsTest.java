@@ -35,15 +35,14 @@ class RoutedEventsTest {
     void streamsEventsAndCommentsUntilInstanceStops() throws Exception {
         var postgres = PostgresServer.shared();
         try (var redis = RedisServer.start();
-                var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                        InstanceCluster.STALL_TOLERANT_TIMINGS,
-                        InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis)));
+                var cluster =
+                        InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis));
                 var client = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .build()) {
             cluster.start();
             var leader = cluster.awaitLeader();
-            try (var haproxy = ReverseProxy.forInstances(ReverseProxy.Kind.HAPROXY, List.of(leader.httpPort()));
+            try (var haproxy = ReverseProxy.forStableLeader(leader.httpPort());
                     var nginx = ReverseProxy.forInstances(ReverseProxy.Kind.NGINX, List.of(leader.httpPort()));
                     var haproxyEvents = openEventStream(client, haproxy);
                     var nginxEvents = openEventStream(client, nginx)) {
@@ -59,8 +58,7 @@ class RoutedEventsTest {
                 leader.stop();
 
                 assertThat(remainingRoles(nginxLines)).containsExactly("stopped");
-                // HAProxy closes its connections to a former leader, possibly before the last event arrives.
-                assertThat(remainingRoles(haproxyLines)).isSubsetOf("stopped");
+                assertThat(remainingRoles(haproxyLines)).containsExactly("stopped");
             }
         }
     }

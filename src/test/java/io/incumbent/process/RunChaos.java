@@ -1,9 +1,9 @@
 package io.incumbent.process;
 
-import io.incumbent.election.coordinator.TcpProxy;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.incumbent.stores.RunningExecutables;
+import io.incumbent.stores.TcpProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

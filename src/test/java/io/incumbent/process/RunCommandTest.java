@@ -12,6 +12,7 @@ import io.incumbent.stores.RedisServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,8 +77,8 @@ class RunCommandTest {
                 database + "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS);
         try (var cluster = InstanceCluster.of(
                 InstanceCluster.withOverrides(InstanceCluster.storeEnvironment(postgres, database, redis), settings))) {
-            awaitLine(cluster, cluster.run(Map.of(), "run", "sh", "-c", PROGRAM), "began");
-            awaitLine(cluster, cluster.run(Map.of(), "run", "sh", "-c", PROGRAM), "standing by");
+            cluster.run(Map.of(), "run", "sh", "-c", PROGRAM).awaitLog("began");
+            cluster.run(Map.of(), "run", "sh", "-c", PROGRAM).awaitLog("standing by");
 
             var status = cluster.run(Map.of(), "status");
             assertThat(awaitExitCode(status))
@@ -101,17 +102,17 @@ class RunCommandTest {
     void runsProgramOnlyOnCurrentLeader() throws Exception {
         try (var cluster = cluster()) {
             var first = cluster.run(Map.of(), "run", "--", "sh", "-c", PROGRAM);
-            awaitLine(cluster, first, "began term=\\d+ group=" + cluster.group());
+            first.awaitLog("began term=\\d+ group=" + cluster.group());
             var second = cluster.run(Map.of(), "run", "sh", "-c", PROGRAM);
             var third = cluster.run(Map.of(), "run", "sh", "-c", PROGRAM);
-            awaitLine(
-                    cluster, second, "incumbent: standing by: \\S+ is the leader of group \"" + cluster.group() + "\"");
+            second.awaitLog("incumbent: standing by: \\S+ is the leader of group \"" + cluster.group() + "\"");
             assertThat(cluster.log(first))
-                    .contains("incumbent: elected leader (term 1) of group \"" + cluster.group() + "\"")
+                    .containsPattern("(?s)incumbent: elected leader \\(term (\\d+)\\) of group \"" + cluster.group()
+                            + "\".*began term=\\1 ")
                     .doesNotContain("leadership gained", "runtime profile");
 
             new ProcessBuilder("sh", "-c", "kill -s USR1 " + first.pid()).start();
-            awaitLine(cluster, first, "told to read again");
+            first.awaitLog("told to read again");
             first.stop();
             assertThat(awaitExitCode(first))
                     .as("the conventional exit code after SIGTERM")
@@ -123,7 +124,7 @@ class RunCommandTest {
             var killed = cluster.log(second).contains("began") ? second : third;
             var last = killed == second ? third : second;
             killed.kill();
-            awaitLine(cluster, last, "began");
+            last.awaitLog("began");
             assertThat(isProgramAlive(cluster.log(first))).isFalse();
             assertThat(isProgramAlive(cluster.log(killed))).isFalse();
 
@@ -132,7 +133,7 @@ class RunCommandTest {
                     .atMost(TIMEOUT)
                     .until(() -> !isProgramAlive(cluster.log(last)));
             last.resume();
-            awaitLine(cluster, last, "(?s)began.*began");
+            last.awaitLog("(?s)began.*began");
         }
     }
 
@@ -145,9 +146,11 @@ class RunCommandTest {
     void stepDownStopsProgramBeforeHandover(@TempDir Path directory) throws Exception {
         var tokens = Files.writeString(directory.resolve("operators"), "token-of-an-operator\n");
         var settings = Map.of("INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString());
-        try (var cluster = cluster()) {
+        try (var cluster =
+                InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis))) {
             var first = cluster.run(settings, "run", "--http", "--", "sh", "-c", PROGRAM);
-            awaitLine(cluster, first, "began term=1");
+            first.awaitLog("began");
+            long firstTerm = cluster.leaderTerm(first);
             var second = cluster.run(settings, "run", "--http", "--", "sh", "-c", PROGRAM);
             await("the second instance is a standby")
                     .atMost(TIMEOUT)
@@ -165,16 +168,13 @@ class RunCommandTest {
                     System.err);
 
             assertThat(exitCode).hasValue(0);
-            awaitLine(cluster, second, "began term=2");
-            assertThat(cluster.log(first)).contains("told to end");
+            second.awaitLog("began");
+            long secondTerm = cluster.leaderTerm(second);
+            assertThat(secondTerm).isGreaterThan(firstTerm);
+            assertThat(cluster.log(second)).contains("began term=" + secondTerm + " ");
+            assertThat(cluster.log(first)).contains("began term=" + firstTerm + " ", "told to end");
             assertThat(isProgramAlive(cluster.log(first))).isFalse();
         }
-    }
-
-    private static void awaitLine(InstanceCluster cluster, InstanceProcess process, String pattern) {
-        var line = Pattern.compile(pattern);
-        await(pattern).atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.log(process))
-                .containsPattern(line));
     }
 
     /** Returns whether the last program mentioned in the log, or its child, is still running. */
@@ -203,8 +203,8 @@ class RunCommandTest {
 
             var next = cluster.run(
                     Map.of(), "run", "--http", "--restart", "sh", "-c", "echo under $INCUMBENT_TERM; exit 4");
-            awaitLine(cluster, next, "delaying its start terms=1 pauseMs=1000");
-            awaitLine(cluster, next, "(?s)under (\\d+).*restarting it after a delay status=4 pauseMs=2000.*under \\1");
+            next.awaitLog("delaying its start terms=1 pauseMs=1000");
+            next.awaitLog("(?s)under (\\d+).*restarting it after a delay status=4 pauseMs=2000.*under \\1");
             await("history").atMost(TIMEOUT).untilAsserted(() -> assertThat(
                             cluster.client().history(next.httpPort(), 2))
                     .extracting(entry -> entry.whyLost().orElse("leads"))
@@ -216,7 +216,7 @@ class RunCommandTest {
     @Test
     @Extended
     void runsOneOffJobExactlyOnce(@TempDir Path directory) throws Exception {
-        Files.writeString(directory.resolve(".env"), "FOLDER=C:\\users\n");
+        Files.writeString(directory.resolve(".env"), "INCUMBENT_ELECTION_GROUP=other\n", StandardCharsets.UTF_16);
         Files.createDirectory(directory.resolve("config"));
         Files.writeString(directory.resolve("config/application.properties"), "incumbent.no.such.key=1\n");
         var settings = InstanceCluster.withOverrides(
@@ -261,7 +261,7 @@ class RunCommandTest {
         try (var cluster = InstanceCluster.of(environment, wrapper)) {
             var instance = cluster.run(Map.of(), "run", "sh", "-c", "echo \"files=$(ulimit -S -n).\"; exec sleep 600");
 
-            awaitLine(cluster, instance, "files=\\d+\\.");
+            instance.awaitLog("files=\\d+\\.");
             assertThat(cluster.log(instance)).contains("files=500.");
             assertThat(Path.of("/proc/" + instance.pid() + "/limits"))
                     .content()

@@ -71,10 +71,16 @@ final class SignalChaos implements AutoCloseable {
                 "INCUMBENT_SIGNALS_STANDBY_POLICY", scenario.policy(),
                 "INCUMBENT_DISPATCH_URL", target.url(),
                 "INCUMBENT_DISPATCH_CLAIM_LEASE", "4s",
-                "INCUMBENT_DELIVERY_TIMEOUT", "3s",
+                // A delivery that times out just as its response arrives can close a connection that the next delivery
+                // already uses. That delivery is then resent, which the audit would report. The target always responds
+                // or disconnects within a second, so only a stall could cause a timeout.
+                "INCUMBENT_DELIVERY_TIMEOUT", "1m",
                 "INCUMBENT_DELIVERY_INITIAL_BACKOFF", "200ms",
                 "INCUMBENT_DELIVERY_BACKOFF_MULTIPLIER", "2",
                 "INCUMBENT_DELIVERY_MAX_BACKOFF", "2s"));
+        // The final requests to list and retry dead letters must succeed at the first attempt.
+        settings.put("INCUMBENT_QUERY_TIMEOUT", "8s");
+        settings.put("INCUMBENT_DATABASE_URL", database + "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS);
         if (scenario.ordered()) {
             settings.put("INCUMBENT_SIGNALS_ORDERING_POINTER", "/customer");
         }

@@ -4,7 +4,6 @@ import static io.incumbent.api.http.Requests.at;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hamcrest.Matchers.nullValue;
-import static org.hamcrest.Matchers.oneOf;
 
 import io.incumbent.Extended;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
@@ -92,7 +91,7 @@ class SuccessorTest {
 
         second.stop();
 
-        awaitLine(second, "keeping leadership until a standby is available");
+        second.awaitLog("keeping leadership until a standby is available");
         assertThat(cluster.isLeader(second)).isTrue();
         given(at(second.managementPort())).get("/q/health/ready").then().statusCode(200);
         var third = cluster.start(settings);
@@ -102,7 +101,7 @@ class SuccessorTest {
 
         third.stop();
 
-        awaitLine(third, "Send SIGTERM or SIGINT again to stop waiting");
+        third.awaitLog("Send SIGTERM or SIGINT again to stop waiting");
         third.stop();
         assertThat(awaitExitCode(third)).isIn(0, 143);
         assertThat(cluster.log(third)).contains("stepping down successor=none", "reason=shutdown");
@@ -131,17 +130,13 @@ class SuccessorTest {
                     .until(() -> cluster.client().status(successor.managementPort(), "/q/health/group/serving") == 200
                             && cluster.isLeader(successor));
 
-            // Retry, because the first write of a new process can time out on a busy machine.
-            Awaitility.await("the former leader stores the signal")
-                    .atMost(TIMEOUT)
-                    .untilAsserted(() -> given(at(formerLeader.httpPort()))
-                            .header("Idempotency-Key", "k")
-                            .body("2")
-                            .post("/signals")
-                            .then()
-                            .statusCode(200)
-                            .header("Connection", "close")
-                            .body("status", oneOf("accepted", "duplicate"), "term", nullValue()));
+            Webhooks.send(formerLeader, "k", "2").header("Connection", "close").body("term", nullValue());
+            // The response to a retry never has a term, so only the stored row is conclusive.
+            assertThat(LeadershipStoreFixture.rows(
+                            database,
+                            "SELECT received_term IS NULL FROM signals WHERE group_name = '" + cluster.group() + "'"))
+                    .as("the signal is stored without a term")
+                    .containsExactly("t");
             assertThat(cluster.client().status(formerLeader.managementPort(), "/q/health/ready"))
                     .isEqualTo(503);
             assertThat(cluster.client().status(formerLeader.httpPort(), "/leader"))
@@ -254,10 +249,6 @@ class SuccessorTest {
 
     private void awaitLeadership(InstanceProcess instance) {
         Awaitility.await("the instance becomes the leader").atMost(TIMEOUT).until(() -> cluster.isLeader(instance));
-    }
-
-    private void awaitLine(InstanceProcess instance, String line) {
-        Awaitility.await(line).atMost(TIMEOUT).until(() -> cluster.log(instance).contains(line));
     }
 
     private static String idOf(InstanceProcess instance) {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
+import io.incumbent.api.http.Requests;
 import io.incumbent.load.AcceptedSignals;
 import io.incumbent.load.Load;
 import io.incumbent.stores.NeedsProcesses;
@@ -46,10 +47,13 @@ class UnauthenticatedClientsTest {
     private static InstanceCluster cluster;
     private static InstanceProcess leader;
 
+    /** The leader of another group. Its header timeout is long, so only eviction can make room for a connection. */
+    private static InstanceProcess evictingLeader;
+
     @BeforeAll
     static void startLeader() throws IOException {
         database = POSTGRES.newDatabase();
-        var environment = new HashMap<>(InstanceCluster.storeEnvironment(POSTGRES, database, REDIS));
+        var environment = new HashMap<>(InstanceCluster.stableEnvironment(POSTGRES, database, REDIS));
         environment.putAll(Map.of(
                 "INCUMBENT_SIGNALS_AUTHENTICATION", "bearer",
                 "INCUMBENT_SIGNALS_BEARER_TOKENS", "a-token-of-this-test",
@@ -58,7 +62,10 @@ class UnauthenticatedClientsTest {
                 "INCUMBENT_HTTP_MAX_CONNECTIONS", Integer.toString(MAX_CONNECTIONS)));
         cluster = InstanceCluster.of(environment);
         leader = cluster.start();
+        evictingLeader =
+                cluster.run(Map.of("INCUMBENT_ELECTION_GROUP", "evicting", "INCUMBENT_HTTP_HEADER_TIMEOUT", "20s"));
         cluster.awaitLeader();
+        Awaitility.await("the other group has a leader").atMost(TIMEOUT).until(() -> cluster.isLeader(evictingLeader));
     }
 
     @AfterAll
@@ -73,7 +80,7 @@ class UnauthenticatedClientsTest {
         load.run(leader.httpPort(), Duration.ofSeconds(1));
 
         assertThat(leader.isAlive()).as(() -> cluster.log(leader)).isTrue();
-        awaitAccepted();
+        awaitAccepted(leader);
         assertThat(cluster.log(leader)).doesNotContain("OutOfMemoryError").doesNotContain("\tat ");
     }
 
@@ -127,18 +134,18 @@ class UnauthenticatedClientsTest {
         var idleSockets = new ArrayList<Socket>();
         try {
             for (int i = 0; i < 2 * MAX_CONNECTIONS; i++) {
-                idleSockets.add(connect(leader.httpPort()));
+                idleSockets.add(connect(evictingLeader.httpPort()));
             }
 
-            assertThat(cluster.client().status(leader.managementPort(), "/q/health/live"))
-                    .isEqualTo(200);
-            awaitAccepted();
+            evictingLeader.awaitLog("connection limit reached; .* port=main");
+            assertLive(evictingLeader);
+            awaitAccepted(evictingLeader);
+            assertThat(evictionCount("main")).isPositive();
         } finally {
             for (var socket : idleSockets) {
                 socket.close();
             }
         }
-        assertThat(cluster.log(leader)).containsPattern("connection limit reached; .* port=main");
     }
 
     @Test
@@ -146,13 +153,13 @@ class UnauthenticatedClientsTest {
         var idleSockets = new ArrayList<Socket>();
         try {
             for (int i = 0; i < 1_000; i++) {
-                idleSockets.add(connect(leader.managementPort()));
+                idleSockets.add(connect(evictingLeader.managementPort()));
             }
 
             for (int i = 0; i < 5; i++) {
-                assertThat(cluster.client().status(leader.managementPort(), "/q/health/live"))
-                        .isEqualTo(200);
+                assertLive(evictingLeader);
             }
+            assertThat(evictionCount("management")).isPositive();
         } finally {
             for (var socket : idleSockets) {
                 socket.close();
@@ -160,19 +167,32 @@ class UnauthenticatedClientsTest {
         }
     }
 
-    private static void awaitAccepted() {
+    private static void assertLive(InstanceProcess instance) {
+        given(at(instance.managementPort())).get("/q/health/live").then().statusCode(200);
+    }
+
+    private static double evictionCount(String port) {
+        return Requests.metrics(at(evictingLeader.managementPort()))
+                .lines()
+                .filter(line -> line.startsWith("incumbent_http_connections_refused_total"))
+                .filter(line -> line.contains("port=\"" + port + "\""))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
+    }
+
+    private static void awaitAccepted(InstanceProcess instance) {
         Awaitility.await("a signal is accepted")
                 .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> send() == 200);
+                .until(() -> send(instance) == 200);
     }
 
     private static String headers() {
         return "Authorization: Bearer a-token-of-this-test\r\nIdempotency-Key: " + UUID.randomUUID() + "\r\n";
     }
 
-    private static int send() {
-        return given(at(leader.httpPort()))
+    private static int send(InstanceProcess instance) {
+        return given(at(instance.httpPort()))
                 .header("Authorization", "Bearer a-token-of-this-test")
                 .body("{}")
                 .post("/signals")

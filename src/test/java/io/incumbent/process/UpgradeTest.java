@@ -38,16 +38,19 @@ class UpgradeTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String FIRST_RELEASE = "a50987a";
     private static final String SECOND_RELEASE = "f42a9e5";
-    private static final String LATEST_RELEASE = "efdb89f3";
+    private static final String LATEST_RELEASE = "123238c0";
     private static final String CURRENT_BUILD = "today";
 
     private record Scenario(String release, boolean rolling, int roles) {}
 
     static List<Scenario> scenarios() {
         var all = new ArrayList<Scenario>();
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < 16; i++) {
             all.add(new Scenario(
-                    List.of(FIRST_RELEASE, SECOND_RELEASE, "ea962784").get(i % 3), i % 2 == 0, 1 + i / 6));
+                    List.of(FIRST_RELEASE, SECOND_RELEASE, "ea962784", "efdb89f3")
+                            .get(i % 4),
+                    i / 4 % 2 == 0,
+                    1 + i / 8));
         }
         // Most installations upgrade from the latest release, so every run tests a rolling upgrade from it.
         var latest = List.of(new Scenario(LATEST_RELEASE, true, 1), new Scenario(LATEST_RELEASE, true, 2));

@@ -2,11 +2,11 @@ package io.incumbent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.TcpProxy;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
+import io.incumbent.stores.TcpProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,11 +82,17 @@ class WebUiBrowserTest {
                     postgres.url().replace(":" + postgres.port(), ":" + postgresProxy.port()),
                     "INCUMBENT_REDIS_HOSTS",
                     "redis://127.0.0.1:" + redisProxy.port());
+            // The script's own requests go to web-2, and must succeed even if a login or a query is slow.
+            var longTimeouts = Map.of(
+                    "INCUMBENT_DATABASE_URL", postgres.url() + "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS,
+                    "INCUMBENT_QUERY_TIMEOUT", "8s",
+                    "INCUMBENT_FENCE_LIMIT", "6s");
+            var overrides = Map.of("web-2", longTimeouts, "web-3", proxiedStores);
             var command = new ArrayList<>(List.of(
                     "node", "src/test/web/page.mjs", partitionControl.url().toString()));
             for (var name : List.of("web-1", "web-2", "web-3", "<b>host</b>")) {
                 var instance = cluster.start(InstanceCluster.withOverrides(
-                        Map.of("INCUMBENT_ELECTION_HOSTNAME", name), name.equals("web-3") ? proxiedStores : Map.of()));
+                        Map.of("INCUMBENT_ELECTION_HOSTNAME", name), overrides.getOrDefault(name, Map.of())));
                 cluster.awaitLeader();
                 command.add("http://127.0.0.1:%d/ %d".formatted(instance.httpPort(), instance.pid()));
             }

@@ -2,7 +2,7 @@ package io.incumbent.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.FencedTestLeadership;
+import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;

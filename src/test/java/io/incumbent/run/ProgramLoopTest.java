@@ -5,15 +5,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.cli.TestCli;
 import io.incumbent.election.LeadershipState;
-import io.incumbent.election.coordinator.LeadershipNotifier;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.Term;
+import io.incumbent.election.TestLeadership;
+import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.run.lifecycle.JobEnding;
 import io.incumbent.run.lifecycle.ProgramPolicy;
+import io.incumbent.run.lifecycle.RecordedRun;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,27 +43,22 @@ class ProgramLoopTest {
     private ProgramLoop createLoop(TestLeadership leadership, String... arguments) {
         var options = TestCli.programOptions(arguments);
         var policy = new ProgramPolicy(
-                options.once(),
-                options.restart(),
-                options.stopTimeout(),
-                Duration.ofSeconds(8),
-                Duration.ofSeconds(10));
+                options.restart(), options.stopTimeout(), Duration.ofSeconds(8), Duration.ofSeconds(10));
         Ticker ticker = now::get;
         var exit = new ProgramExit() {
             @Override
-            public void programExited(int exitCode) {
+            public void programExited(Term term, int exitCode) {
                 exits.add("exited with " + exitCode);
             }
 
             @Override
-            public void skipped() {
-                exits.add("skipped");
+            public void reportUnknownOutcome(RecordedRun run) {
+                exits.add("unknown outcome");
             }
 
             @Override
-            public void noLeader(Duration waited) {
-                exits.add(ApplicationExit.noLeaderMessage(leadership.state(), waited)
-                        .toString());
+            public void jobEnded(JobEnding ending) {
+                exits.add(JobReport.of(ending, leadership.state()).message());
             }
 
             @Override
@@ -72,7 +71,7 @@ class ProgramLoopTest {
                 policy,
                 leadership,
                 notifier,
-                new ExitHistory(leadership, "default"),
+                new ProgramRecords(new ExitHistory(leadership, "default"), Optional.empty()),
                 ticker,
                 new Loops(ticker, new SimpleMeterRegistry()).create("program", Work.CALLS_STORES),
                 exit);

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -28,10 +29,23 @@ class ProgramOptionsTest {
     void parsesCommandAfterOptions() {
         assertThat(options("--restart --stop-timeout=1m --http -- sleep --http"))
                 .isEqualTo(new ProgramOptions(
-                        List.of("sleep", "--http"), Duration.ofMinutes(1), true, true, false, false));
+                        List.of("sleep", "--http"), Duration.ofMinutes(1), true, true, Optional.empty(), false));
         assertThat(options("--once --pass-settings sleep -- 1"))
                 .isEqualTo(new ProgramOptions(
-                        List.of("sleep", "--", "1"), Duration.ofSeconds(10), false, false, true, true));
+                        List.of("sleep", "--", "1"),
+                        Duration.ofSeconds(10),
+                        false,
+                        false,
+                        Optional.of(new JobOptions(Duration.ofSeconds(30), Optional.empty())),
+                        true));
+    }
+
+    @Test
+    void parsesAndEncodesJobOptions() {
+        var options = options("--once --window 2s --timeout=1h sleep --timeout");
+
+        assertThat(options.job()).contains(new JobOptions(Duration.ofSeconds(2), Optional.of(Duration.ofHours(1))));
+        assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
     }
 
     @ParameterizedTest
@@ -54,6 +68,8 @@ class ProgramOptionsTest {
             run                         | No command specified. Example: incumbent run -- python3 bot.py
             run --                      | No command specified. Example: incumbent run -- python3 bot.py
             run --restart --            | No command specified. Example: incumbent run -- python3 bot.py
+            run --timeout 1h a          | --timeout applies only to a job. Add --once.
+            run --once --window 0s a    | '--window': '0s'. Specify a duration from 100
             run --restrat sleep 1       | Unknown option: '--restrat'. Did you mean --restart?
             run --stop-timeout=ten a    | '--stop-timeout': 'ten'. Specify a number and a unit, such as 500ms, 10s
             run --stop-timeout=-1s a    | '--stop-timeout': '-1s'. Specify a number and a unit, such as 500ms, 10s
@@ -85,20 +101,29 @@ class ProgramOptionsTest {
     void reportsCommonShellMistakesAtStartup(@TempDir Path directory) throws IOException {
         var script = Files.writeString(directory.resolve("bot.py"), "#!/usr/bin/env python3\r\nprint()\r\n");
 
-        assertThatThrownBy(() -> ProgramOptions.of(List.of("python3 bot.py")).validate())
-                .hasMessage("'python3 bot.py' was passed as a single argument."
-                        + " Remove the quotes: incumbent run -- python3 bot.py");
         assertThatThrownBy(() -> options("PASSWORD=secret python3 bot.py").validate())
-                .hasMessage("the command starts with a variable assignment."
-                        + " Use env to set variables: incumbent run -- env PASSWORD=... COMMAND");
+                .hasMessageContaining("env PASSWORD=... COMMAND")
+                .hasMessageNotContaining("secret")
+                .as("a complete command line would lack the user's options")
+                .hasMessageNotContaining("incumbent run --");
         assertThatThrownBy(() -> options(script.toString()).validate())
                 .isInstanceOf(CommandLineException.class)
-                .hasMessageContaining("has Windows line endings (CRLF). To fix it, run: sed -i");
+                .hasMessageContaining("has Windows line endings (CRLF)");
 
         Files.writeString(script, "#!/usr/bin/env python3\nprint()\r\n");
         assertThat(validationExitCode(script.toString()))
                 .as("the script is valid but not executable")
                 .isEqualTo(126);
+    }
+
+    /** Without its quotes, the user's shell would run parts of such a command, even on a standby. */
+    @ParameterizedTest
+    @ValueSource(strings = {"cat secret > report.csv; rm uploads", "PASSWORD=secret python3 bot.py", "cd\nrm secret"})
+    @EnabledOnOs(OS.LINUX)
+    void suggestsShellForQuotedCommandLine(String command) {
+        assertThatThrownBy(() -> ProgramOptions.of(List.of(command)).validate())
+                .hasMessageContainingAll("sh -c 'COMMAND'", "Keep your options")
+                .hasMessageNotContaining("secret");
     }
 
     private static int validationExitCode(String command) throws IOException {

@@ -29,6 +29,10 @@ class ProgramProcessTest {
 
     private static final int SIGTERM = 15;
     private static final int SIGUSR1 = 10;
+    private static final int SIGUSR2 = 12;
+
+    /** How long after the exit of the initial process the supervisor looks for a daemon. */
+    private static final Duration DAEMONIZE_GRACE = Duration.ofSeconds(1);
 
     /** A script with several processes, all of which ignore SIGTERM. */
     private static final String IGNORES_SIGTERM = """
@@ -80,21 +84,33 @@ class ProgramProcessTest {
      * starts the server and exits.
      */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "setsid \"$SH\" -c 'trap \"echo ends; exit 5\" TERM; echo began; while :; do sleep 0.1; done' & exit 0",
-                "(setsid \"$SH\" -c 'trap \"echo ends; exit 5\" TERM; echo began; while :; do sleep 0.1; done' &)"
-            })
+    @ValueSource(strings = {"setsid \"$SH\" -c '%s' & exit 0", "(setsid \"$SH\" -c '%s' &)"})
     @Extended
-    void supervisesDaemonizedServer(String script) throws Exception {
-        try (var program = start(script).awaitOutput("began")) {
+    void supervisesDaemonizedServer(String launcher) throws Exception {
+        var server = """
+                trap "echo ends; exit 5" TERM
+                trap "echo reached" USR1
+                reply() { n=$((n + 1)); echo "reply $n"; }; trap reply USR2
+                echo began; while :; do sleep 0.1; done
+                """;
+        try (var program = start(launcher.formatted(server)).awaitOutput("began")) {
             await("the initial process has exited")
                     .atMost(TIMEOUT)
                     .until(() -> program.runningPids().size() == 1);
-            await("Incumbent keeps running after the server has daemonized")
-                    .during(Duration.ofSeconds(2))
+            // OS signals reach the server once the supervisor has seen the exit, which starts its grace period.
+            await("the grace period has started").atMost(TIMEOUT).until(() -> {
+                program.sendCommand(SIGUSR1);
+                return program.output().contains("reached");
+            });
+            await("Incumbent keeps running for the entire grace period")
+                    .during(DAEMONIZE_GRACE)
                     .atMost(TIMEOUT)
                     .until(() -> program.incumbent().isAlive());
+            // The first OS signal makes the supervisor look for a daemon, if it has not yet done so. The second one is
+            // forwarded only after that check has finished.
+            program.sendCommand(SIGUSR2);
+            program.awaitOutput("reply 1").sendCommand(SIGUSR2);
+            program.awaitOutput("reply 2");
 
             program.sendCommand(SIGTERM);
 

@@ -5,20 +5,24 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.ElectionConfig;
-import io.incumbent.election.coordinator.ElectionSettings;
-import io.incumbent.election.coordinator.InstanceConfig;
-import io.incumbent.election.coordinator.TestConfig;
-import io.incumbent.election.metrics.SyncMeters;
+import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.Ineligibility;
+import io.incumbent.election.history.HistoryConfig;
+import io.incumbent.election.history.HistoryRetention;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
-import io.incumbent.election.stores.ActiveCommands;
-import io.incumbent.election.stores.IneligibilityReasons;
-import io.incumbent.election.stores.IneligibilityReasons.IneligibilityReason;
-import io.incumbent.election.stores.Standbys;
+import io.incumbent.election.store.ActiveCommands;
+import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.Standbys;
+import io.incumbent.election.store.SyncMeters;
+import io.incumbent.election.wiring.ElectionConfig;
+import io.incumbent.election.wiring.ElectionSettings;
+import io.incumbent.election.wiring.InstanceConfig;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.database.connection.SearchPath;
@@ -32,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Provides a migrated database and test instances that run the election's SQL directly, without a coordinator. */
@@ -82,18 +87,25 @@ public final class LeadershipStoreFixture {
             AgroalDataSource pool, AgroalDataSource readBackDataSource, Map<String, String> settings) {
         var election = TestConfig.of(ElectionConfig.class, settings);
         var meters = new SimpleMeterRegistry();
+        var trafficPool = new ConnectionPool(pool, TestConfig.of(PoolConfig.class, settings), meters);
+        var timing = ElectionSettings.timing(election);
+        var syncMeters = new SyncMeters(meters, System::nanoTime, election.leaseStore());
         return new LeadershipStore(
-                pool,
-                readBackDataSource,
-                new SearchPath(Optional.empty()),
-                new ConnectionPool(pool, TestConfig.of(PoolConfig.class, settings), meters),
+                new ElectionConnections(
+                        pool, readBackDataSource, new SearchPath(Optional.empty()), trafficPool, timing, syncMeters),
+                trafficPool,
                 ElectionSettings.identity(
                         election, TestConfig.of(InstanceConfig.class, settings), "1", RandomGenerator.getDefault()),
-                ElectionSettings.timing(election),
+                timing,
                 TestConfig.of(InstanceHeartbeatConfig.class, settings),
                 System::nanoTime,
-                new IneligibilityReasons(),
-                new SyncMeters(meters, System::nanoTime, election.leaseStore()));
+                new Advertisement(new Eligibility(System::nanoTime, _ -> {}, true), 0),
+                syncMeters);
+    }
+
+    /** Returns a statement that takes the fence lock of the group in exclusive mode, as a claim does. */
+    public static String lockFenceSql(String group) {
+        return "SELECT pg_advisory_xact_lock(hashtextextended('" + group + "', 'leadership'::regclass::oid::bigint))";
     }
 
     /** Deletes all election data. */
@@ -158,15 +170,21 @@ public final class LeadershipStoreFixture {
         public final InstanceIdentity identity;
         final LeadershipTable leadershipTable;
         final InstanceTable instanceTable;
-        private final IneligibilityReasons ineligibilityReasons = new IneligibilityReasons();
+        private final Eligibility eligibility = new Eligibility(System::nanoTime, _ -> {}, true);
+        final Advertisement advertisement;
         private final String url;
 
         public Instance(String url, InstanceIdentity identity, Duration ttl, Duration staleAfter) {
+            this(url, identity, ttl, staleAfter, 0);
+        }
+
+        Instance(String url, InstanceIdentity identity, Duration ttl, Duration staleAfter, int priority) {
+            this.advertisement = new Advertisement(eligibility, priority);
             this.url = url;
             this.identity = identity;
-            this.instanceTable = new InstanceTable(identity, timing(ttl), staleAfter, () -> 27, ineligibilityReasons);
-            this.leadershipTable = new LeadershipTable(
-                    identity, instanceTable, timing(ttl), CLAIM_TIMEOUT, ineligibilityReasons, new SecureRandom());
+            this.instanceTable = new InstanceTable(identity, timing(ttl), staleAfter, () -> 27, advertisement);
+            this.leadershipTable =
+                    new LeadershipTable(identity, instanceTable, timing(ttl), CLAIM_TIMEOUT, new SecureRandom());
         }
 
         public Bid bid(long number) {
@@ -242,16 +260,23 @@ public final class LeadershipStoreFixture {
 
         /** Makes subsequent writes report that this instance is shutting down. */
         void markShuttingDown() {
-            ineligibilityReasons.set(IneligibilityReason.SHUTTING_DOWN, true);
+            eligibility.report(Eligibility.Source.SHUTDOWN, Optional.of(new Ineligibility.ShuttingDown()));
         }
 
         /** Sets the application health that subsequent writes report. */
         void setHealthy(boolean healthy) {
-            ineligibilityReasons.set(IneligibilityReason.UNHEALTHY, !healthy);
+            eligibility.report(
+                    Eligibility.Source.APPLICATION,
+                    healthy ? Optional.empty() : Optional.of(new Ineligibility.FailedHealthCheck()));
         }
 
         ActiveCommands readCommands() {
-            return withConnection(new OperatorCommandTable(identity)::read);
+            return poll(Set.of(), Optional.empty()).commands();
+        }
+
+        Poll poll(Set<Long> rejectedCommands, Optional<String> nominee) {
+            var query = new PollQuery(identity, advertisement.priority());
+            return withConnection(connection -> query.poll(connection, rejectedCommands, nominee));
         }
 
         private static Timing timing(Duration ttl) {

@@ -1,6 +1,6 @@
 package io.incumbent.election.redis;
 
-import io.incumbent.election.metrics.SyncMeters;
+import io.incumbent.election.store.SyncMeters;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.LogRateLimiter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

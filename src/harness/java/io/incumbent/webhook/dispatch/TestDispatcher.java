@@ -1,6 +1,6 @@
 package io.incumbent.webhook.dispatch;
 
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
@@ -13,6 +13,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -23,6 +25,7 @@ public final class TestDispatcher implements AutoCloseable {
 
     private final Dispatcher dispatcher;
     private final Worker worker;
+    private final ObservedHandler observed;
 
     /**
      * Starts a dispatcher that delivers by calling a function.
@@ -52,10 +55,11 @@ public final class TestDispatcher implements AutoCloseable {
                         Map.of(
                                 "incumbent.dispatch.workers",
                                 worker.workers().name().toLowerCase(Locale.ROOT))));
+        observed = new ObservedHandler(handler.apply(config));
         dispatcher = new Dispatcher(
                 worker.claims(),
                 worker.maintenance(),
-                handler.apply(config),
+                observed,
                 SourceSelection.ALL,
                 new DispatchEligibility(worker.leadership(), config.workers(), () -> true),
                 config,
@@ -74,6 +78,13 @@ public final class TestDispatcher implements AutoCloseable {
         dispatcher.wake();
     }
 
+    /** Wakes the dispatcher, and returns the capacity from which it next decides how many signals to claim. */
+    DeliveryHandler.Capacity wakeAndAwaitCapacity() throws InterruptedException {
+        observed.capacities.clear();
+        wake();
+        return observed.capacities.take();
+    }
+
     void pause() {
         dispatcher.pause();
     }
@@ -89,6 +100,39 @@ public final class TestDispatcher implements AutoCloseable {
     @Override
     public void close() {
         dispatcher.stop();
+    }
+
+    /** Exposes the capacity that a handler reports to the dispatcher. */
+    private static final class ObservedHandler implements DeliveryHandler {
+
+        private final DeliveryHandler delegate;
+        private final BlockingQueue<Capacity> capacities = new ArrayBlockingQueue<>(1);
+
+        ObservedHandler(DeliveryHandler delegate) {
+            this.delegate = delegate;
+        }
+
+        @Override
+        public CompletionStage<Outcome> deliver(ClaimedSignal signal, SendPermission permission) {
+            return delegate.deliver(signal, permission);
+        }
+
+        @Override
+        public Capacity capacity() {
+            var capacity = delegate.capacity();
+            var _ = capacities.offer(capacity);
+            return capacity;
+        }
+
+        @Override
+        public Duration timeUntilCapacity() {
+            return delegate.timeUntilCapacity();
+        }
+
+        @Override
+        public void addCapacityListener(Runnable listener) {
+            delegate.addCapacityListener(listener);
+        }
     }
 
     /** Delegates each delivery to a function, and tracks the deliveries in flight to report its capacity. */

@@ -3,9 +3,9 @@ package io.incumbent.webhook.intake;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.election.FenceTimeout;
-import io.incumbent.election.coordinator.FencedTestLeadership;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.fence.FenceConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.webhook.intake.source.Source;
 import io.incumbent.webhook.intake.source.SourcesConfig;

@@ -2,7 +2,7 @@ package io.incumbent.webhook.intake;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.signal.SignalBody;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -50,6 +50,14 @@ public interface AccessConfig {
      */
     Optional<String> audience();
 
+    /**
+     * The JWT claim that holds the groups, as a list or a single string. Specify the name of the claim, such as
+     * {@code roles}, or the path of a nested claim, such as {@code realm_access.roles}. With
+     * {@code kubernetes.io}, the groups of a Kubernetes service account are derived from its namespace. If unset, the
+     * groups are the list in the {@code groups} claim.
+     */
+    Optional<String> groupsClaim();
+
     /** The JWT subjects ({@code user:NAME}) and groups ({@code group:NAME}) that have the viewer role. */
     Optional<List<String>> viewers();
 

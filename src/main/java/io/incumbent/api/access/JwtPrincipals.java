@@ -21,7 +21,7 @@ final class JwtPrincipals {
 
     // Kubernetes reserves these names for service accounts and their groups, so they need no prefix.
     private static final String SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
-    private static final String SERVICE_ACCOUNTS_GROUP = "system:serviceaccounts";
+    static final String SERVICE_ACCOUNTS_GROUP = "system:serviceaccounts";
 
     private JwtPrincipals() {}
 

@@ -42,7 +42,6 @@ final class JwtVerifier {
     private static final Log LOG = Log.of(JwtVerifier.class);
 
     private static final Pattern BEARER_JWT = Pattern.compile("(?i)Bearer +([\\w-]+\\.[\\w-]+\\.[\\w-]*) *");
-    private static final String GROUPS_CLAIM = "groups";
     private static final int CLOCK_SKEW_SECONDS = 30;
 
     /** Prevents a client that sends tokens with unknown keys from overloading the provider. */
@@ -58,6 +57,7 @@ final class JwtVerifier {
     private final ReloadingTls tls;
     private final String issuer;
     private final String audience;
+    private final GroupsClaim groupsClaim;
     private final Semaphore reloadRequests = new Semaphore(0);
     private volatile JwtConsumer consumer;
 
@@ -76,7 +76,13 @@ final class JwtVerifier {
     JwtVerifier(String location, SigningKeys keys, AccessConfig config) {
         this.issuer = requireSetting("issuer", config.issuer());
         this.audience = requireSetting("audience", config.audience());
-        this.tls = new ReloadingTls(TlsFiles.caOnly(CA_SETTING, config.ca()));
+        this.groupsClaim = new GroupsClaim(config);
+        var files = TlsFiles.caOnly(CA_SETTING, config.ca());
+        if (location.regionMatches(true, 0, "http:", 0, 5)) {
+            // "incumbent check" leaves out the warnings of this class, so use the category of the settings.
+            files.unusedWarning("incumbent.access.keys").ifPresent(Log.of(AccessConfig.class)::warn);
+        }
+        this.tls = new ReloadingTls(files);
         try {
             var _ = tls.current();
         } catch (IOException e) {
@@ -129,9 +135,7 @@ final class JwtVerifier {
         if (token.matches()) {
             var claims = consumer.processToClaims(token.group(1));
             principals.add(JwtPrincipals.user(claims.getClaimValueAsString("sub")));
-            if (claims.getClaimValue(GROUPS_CLAIM) instanceof List<?> groups) {
-                groups.forEach(group -> principals.add(JwtPrincipals.group(String.valueOf(group))));
-            }
+            groupsClaim.groups(claims.getClaimsMap()).forEach(group -> principals.add(JwtPrincipals.group(group)));
         }
         return principals;
     }

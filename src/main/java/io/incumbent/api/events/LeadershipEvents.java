@@ -2,7 +2,7 @@ package io.incumbent.api.events;
 
 import io.incumbent.api.status.StatusJson;
 import io.incumbent.election.Leadership;
-import io.incumbent.election.coordinator.LeadershipNotifier;
+import io.incumbent.election.loop.LeadershipNotifier;
 import io.vertx.core.buffer.Buffer;
 import jakarta.inject.Singleton;
 import java.security.SecureRandom;

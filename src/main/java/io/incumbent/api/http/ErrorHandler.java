@@ -29,7 +29,7 @@ public class ErrorHandler {
     /** The Retry-After value for database errors. It gives a circuit breaker or a database failover time to recover. */
     private static final int DATABASE_RETRY_SECONDS = 5;
 
-    private static final RateLimitedLog LOG = new RateLimitedLog(Log.of(ErrorHandler.class), System::nanoTime);
+    private final RateLimitedLog log = new RateLimitedLog(Log.of(ErrorHandler.class), System::nanoTime);
 
     void installOnMainPort(@Observes Router router) {
         install(router);
@@ -39,16 +39,16 @@ public class ErrorHandler {
         install(management.router());
     }
 
-    private static void install(Router router) {
+    private void install(Router router) {
         // Register this route first, so that its failure handler runs before the one that renders HTML.
-        router.route().order(Integer.MIN_VALUE).failureHandler(ErrorHandler::handleFailure);
+        router.route().order(Integer.MIN_VALUE).failureHandler(this::handleFailure);
         // When no route matches, the router sets one of these statuses itself and does not call failure handlers.
-        router.errorHandler(400, ErrorHandler::handleFailure);
-        router.errorHandler(404, ErrorHandler::handleFailure);
-        router.errorHandler(405, ErrorHandler::handleFailure);
+        router.errorHandler(400, this::handleFailure);
+        router.errorHandler(404, this::handleFailure);
+        router.errorHandler(405, this::handleFailure);
     }
 
-    private static void handleFailure(RoutingContext context) {
+    private void handleFailure(RoutingContext context) {
         var response = context.response();
         var status = context.statusCode();
         if (response.ended()) {
@@ -95,7 +95,7 @@ public class ErrorHandler {
     public Response mapDatabaseFailure(Exception e) {
         // Sanitize the server's message, which may span several lines and quote client input.
         var error = LogText.detail(String.valueOf(e.getMessage()));
-        LOG.log(Level.WARN, "database", LogMessage.of("database request failed").with("error", error), null);
+        log.log(Level.WARN, "database", LogMessage.of("database request failed").with("error", error), null);
         return Problem.of(
                         503,
                         "ledger-unavailable",
@@ -124,9 +124,9 @@ public class ErrorHandler {
     }
 
     /** Logs the cause, subject to rate limiting, and returns a problem that does not reveal it to the client. */
-    private static Problem logUnexpectedError(@Nullable Throwable cause) {
+    private Problem logUnexpectedError(@Nullable Throwable cause) {
         var id = UUID.randomUUID().toString();
-        boolean logged = LOG.log(
+        boolean logged = log.log(
                 Level.ERROR, "unexpected", LogMessage.of("request failed").with("id", id), cause);
         var detail = logged
                 ? "An unexpected error occurred. To find the cause, search the"

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Reports every rejected webhook to {@link RejectedSignals}, even if it is rejected before it reaches the intake. */
 record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges challenges) {
 
-    private static final String REJECTION_CONTEXT_KEY = "incumbent.refusal";
+    private static final String REJECTION_CONTEXT_KEY = "incumbent.rejection";
     private static final String FORWARDED_FOR = "X-Forwarded-For";
 
     /**

@@ -94,12 +94,15 @@ class OperatorResource {
             case Outcome.InProgress(var leader) ->
                 Response.accepted(toJson(leader)).build();
             case Outcome.Rejected(var kind, var detail) ->
-                Problem.of(kind.startsWith("no-such-") ? 404 : 409, kind, detail)
-                        .toResponse();
+                toProblem(kind, detail).toResponse();
         };
     }
 
-    private static String toJson(Optional<Leader> leader) {
+    static Problem toProblem(String kind, String detail) {
+        return Problem.of(kind.startsWith("no-such-") ? 404 : 409, kind, detail);
+    }
+
+    static String toJson(Optional<Leader> leader) {
         return new JsonObject()
                 .put("leader", leader.map(Leader::instance).orElse(null))
                 .put("term", leader.map(Leader::term).orElse(null))

@@ -1,17 +1,21 @@
 package io.incumbent.api.operator;
 
-import io.incumbent.election.handover.OperatorCommandPoller;
-import io.incumbent.election.postgres.DurableCommitSql;
-import io.incumbent.election.stores.Threads;
+import io.incumbent.election.handover.CommandHandler;
+import io.incumbent.election.handover.GroupPoller;
+import io.incumbent.election.protocol.Command;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.dispatch.queue.Outcome;
+import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Stores operator commands in PostgreSQL. Step-downs and transfers are executed asynchronously by the leader. All other
@@ -26,68 +30,24 @@ final class PostgresOperatorService implements OperatorService {
      */
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(30);
 
-    /** How often to poll for the result of a command, in case its notification is lost. */
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LOCAL_STATE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    private static final String SELECT_LEADER = """
+    private static final SqlStatement SELECT_LEADER = SqlStatement.of("""
             SELECT l.instance, l.term, l.released_at IS NULL AND l.expires_at > clock_timestamp() AS held
-              FROM leadership l WHERE l.group_name = ?
-            """;
+              FROM leadership l WHERE l.group_name = :group_name
+            """);
 
-    /**
-     * Selects the reason why an instance cannot take over, or an empty string if it can. If no instance is specified,
-     * it selects any instance that can take over.
-     */
-    private static final String SELECT_CANDIDATE = """
-            SELECT CASE WHEN v.may_take_over THEN '' WHEN v.stale THEN 'silent' ELSE v.candidacy END AS obstacle,
-                   i.takes_orders
-              FROM (SELECT ?::text AS group_name, ?::text AS instance) asked
-              JOIN instances v USING (group_name)
-              JOIN instance_metadata i ON i.instance = v.instance
-             WHERE v.instance = asked.instance OR asked.instance IS NULL AND v.may_take_over LIMIT 1
-            """;
+    private static final SqlStatement SELECT_REJECTION =
+            SqlStatement.of("SELECT refused FROM leadership_orders WHERE id = :id");
 
-    private static final String INSERT_HANDOVER = """
-            INSERT INTO leadership_orders (group_name, action, instance, reason, ordered_by, term, stand_back)
-            VALUES (?, ?, ?, ?, ?, ?, ?::bigint * interval '1 second') RETURNING id, %s
-            """.formatted(DurableCommitSql.ENSURE_DURABLE);
-
-    private static final String SELECT_REJECTION = "SELECT refused FROM leadership_orders WHERE id = ?";
-
-    /**
-     * Pauses or resumes failover, and does nothing if it is already in the requested state. A concurrent term claim
-     * waits for the row lock, so it sees the new state.
-     */
-    private static final String SET_PAUSED = """
-            WITH o AS (
-                INSERT INTO leadership_orders (group_name, action, instance, reason, ordered_by, term)
-                SELECT group_name, action, i.instance, reason, ordered_by, l.term
-                  FROM (SELECT ?::text AS group_name, ?::text AS action, ?::text AS instance, ?::text AS reason,
-                               ?::text AS ordered_by) i
-                  JOIN leadership l USING (group_name)
-                 WHERE (l.paused_by IS NULL) = (i.action = 'pause')
-                RETURNING id, group_name, action)
-            UPDATE leadership l SET paused_by = CASE WHEN o.action = 'pause' THEN o.id END
-              FROM o WHERE l.group_name = o.group_name
-            RETURNING o.id, %s
-            """.formatted(DurableCommitSql.ENSURE_DURABLE);
-
-    /** Cordons or uncordons an instance. A concurrent term claim waits for the row lock, so it sees the new state. */
-    private static final String SET_CORDONED = """
-            WITH o AS (
-                INSERT INTO leadership_orders (group_name, action, instance, reason, ordered_by, term)
-                SELECT i.*, (SELECT term FROM leadership l WHERE l.group_name = i.group_name)
-                  FROM (SELECT ?::text AS group_name, ?::text AS action, ?::text AS instance, ?::text AS reason,
-                               ?::text AS ordered_by) i
-                RETURNING id, group_name, instance, action)
-            UPDATE instance_metadata m SET candidacy = CASE WHEN o.action = 'cordon' THEN 'cordoned' ELSE 'standing' END
-              FROM o WHERE m.instance = o.instance AND m.group_name = o.group_name
-               AND (m.candidacy = 'cordoned' OR (o.action = 'cordon' AND m.candidacy <> 'draining'))
-            RETURNING o.id, %s
-            """.formatted(DurableCommitSql.ENSURE_DURABLE);
+    private static final String FILE = "election/leadership_orders.sql";
+    private static final SqlStatement SELECT_CANDIDATE = SqlStatement.load(FILE, "select_candidate");
+    private static final SqlStatement INSERT_HANDOVER = SqlStatement.load(FILE, "insert_handover");
+    private static final SqlStatement SET_PAUSED = SqlStatement.load(FILE, "set_paused");
+    private static final SqlStatement SET_CORDONED = SqlStatement.load(FILE, "set_cordoned");
 
     /**
      * An instance that a command refers to.
@@ -97,16 +57,45 @@ final class PostgresOperatorService implements OperatorService {
     private record Candidate(String ineligibilityReason, boolean supportsCommands) {}
 
     private final ConnectionPool connections;
-    private final OperatorCommandPoller commandPoller;
+    private final Runnable notifyInstances;
+    private final Predicate<Boolean> hasSeenPauseState;
     private final InstanceIdentity identity;
     private final Ticker ticker;
 
+    @Inject
     PostgresOperatorService(
-            ConnectionPool connections, OperatorCommandPoller commandPoller, InstanceIdentity identity, Ticker ticker) {
+            ConnectionPool connections,
+            GroupPoller poller,
+            CommandHandler commands,
+            InstanceIdentity identity,
+            Ticker ticker) {
+        this(
+                connections,
+                poller::notifyAllInstances,
+                paused -> commands.pause().isPresent() == paused,
+                identity,
+                ticker);
+    }
+
+    private PostgresOperatorService(
+            ConnectionPool connections,
+            Runnable notifyInstances,
+            Predicate<Boolean> hasSeenPauseState,
+            InstanceIdentity identity,
+            Ticker ticker) {
         this.connections = connections;
-        this.commandPoller = commandPoller;
+        this.notifyInstances = notifyInstances;
+        this.hasSeenPauseState = hasSeenPauseState;
         this.identity = identity;
         this.ticker = ticker;
+    }
+
+    /**
+     * Creates the service for a process that does not take part in the election. It does not use the lease store to
+     * notify the instances, so they see a command at their next poll.
+     */
+    static OperatorService outsideElection(ConnectionPool connections, InstanceIdentity identity, Ticker ticker) {
+        return new PostgresOperatorService(connections, () -> {}, _ -> true, identity, ticker);
     }
 
     @Override
@@ -134,31 +123,23 @@ final class PostgresOperatorService implements OperatorService {
             return new Outcome.Rejected("cannot-lead", noSuccessorMessage(successor, ineligibilityReason));
         }
 
-        long id = queryFirst(
-                        INSERT_HANDOVER,
-                        row -> row.getLong("id"),
-                        identity.group(),
-                        command.action(),
-                        command.instance(),
-                        command.reason(),
-                        command.issuedBy(),
-                        leader.term(),
-                        cooldown.toSeconds())
-                .orElseThrow();
-        commandPoller.notifyAllInstances();
-        return awaitHandover(command, leader.term(), id);
+        var insert = withCommand(INSERT_HANDOVER, command)
+                .with("term", leader.term())
+                .with("cooldown_seconds", cooldown.toSeconds());
+        long id = queryFirst(insert, row -> row.getLong("id")).orElseThrow();
+        notifyInstances.run();
+        return awaitHandover(command, leader, id);
     }
 
-    private Outcome awaitHandover(Command command, long term, long id) throws SQLException, InterruptedException {
+    private Outcome awaitHandover(Command command, Leader former, long id) throws SQLException, InterruptedException {
         var deadline = Deadline.after(HANDOVER_TIMEOUT, ticker.nanos());
         while (true) {
-            // Subscribe before querying, so that a notification in between is not missed.
-            var notification = commandPoller.nextNotification();
             var latest = latestLeader();
-            if (latest.filter(leader -> leader.term() > term || !leader.held()).isPresent()) {
-                return awaitSuccessor(command, term);
+            if (latest.filter(leader -> leader.term() > former.term() || !leader.held())
+                    .isPresent()) {
+                return awaitSuccessor(command, former);
             }
-            var rejection = queryFirst(SELECT_REJECTION, row -> Sql.optionalString(row, "refused"), id)
+            var rejection = queryFirst(SELECT_REJECTION.with("id", id), row -> Sql.optionalString(row, "refused"))
                     .flatMap(reason -> reason);
             if (rejection.isPresent()) {
                 return new Outcome.Rejected(
@@ -167,12 +148,12 @@ final class PostgresOperatorService implements OperatorService {
             if (deadline.hasPassed(ticker.nanos())) {
                 return new Outcome.InProgress(latest);
             }
-            var _ = Threads.VIRTUAL.await(notification, POLL_INTERVAL);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
-    private Outcome awaitSuccessor(Command command, long term) throws SQLException, InterruptedException {
-        var newLeader = awaitLeader().filter(elected -> elected.term() > term);
+    private Outcome awaitSuccessor(Command command, Leader former) throws SQLException, InterruptedException {
+        var newLeader = awaitLeader().filter(elected -> elected.term() > former.term());
         if (newLeader.isEmpty()) {
             return new Outcome.Rejected(
                     "not-carried-out",
@@ -180,6 +161,10 @@ final class PostgresOperatorService implements OperatorService {
                             + " Run 'incumbent status' (GET /leadership) for details.");
         }
         var leader = newLeader.get();
+        if (leader.instance().equals(former.instance())) {
+            return new Outcome.Rejected(
+                    "not-carried-out", "The leader stepped down, but was elected again because its successor failed.");
+        }
         return command.instance().orElse(leader.instance()).equals(leader.instance())
                 ? new Outcome.Done(newLeader)
                 : new Outcome.Rejected(
@@ -194,7 +179,7 @@ final class PostgresOperatorService implements OperatorService {
             return new Outcome.Rejected(
                     "nobody-leads", "Cannot pause or resume failover: this group has never had a leader.");
         }
-        execute(SET_PAUSED, command);
+        execute(withCommand(SET_PAUSED, command));
         boolean paused = command.action().equals("pause");
         awaitLocalPauseState(paused);
         return new Outcome.Done(paused ? latestLeader().filter(Leader::held) : awaitLeader());
@@ -202,9 +187,9 @@ final class PostgresOperatorService implements OperatorService {
 
     /** Waits briefly until this instance has seen the change, so that its next status response reflects it. */
     private void awaitLocalPauseState(boolean paused) throws InterruptedException {
-        var deadline = Deadline.after(POLL_INTERVAL, ticker.nanos());
-        while (commandPoller.pause().isPresent() != paused && !deadline.hasPassed(ticker.nanos())) {
-            Thread.sleep(FAST_POLL_INTERVAL);
+        var deadline = Deadline.after(LOCAL_STATE_TIMEOUT, ticker.nanos());
+        while (!hasSeenPauseState.test(paused) && !deadline.hasPassed(ticker.nanos())) {
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
@@ -222,20 +207,22 @@ final class PostgresOperatorService implements OperatorService {
                     "Instance %s runs an older release that may ignore this command. Stop or upgrade the instance."
                             .formatted(command.instance().orElseThrow()));
         }
-        execute(SET_CORDONED, command);
+        execute(withCommand(SET_CORDONED, command));
         return new Outcome.Done(latestLeader().filter(Leader::held));
     }
 
-    private void execute(String sql, Command command) throws SQLException {
-        var _ = queryFirst(
-                sql,
-                row -> row.getLong("id"),
-                identity.group(),
-                command.action(),
-                command.instance(),
-                command.reason(),
-                command.issuedBy());
-        commandPoller.notifyAllInstances();
+    private SqlStatement withCommand(SqlStatement statement, Command command) {
+        return statement
+                .with("group_name", identity.group())
+                .with("action", command.action())
+                .with("instance", command.instance())
+                .with("reason", command.reason())
+                .with("issued_by", command.issuedBy());
+    }
+
+    private void execute(SqlStatement statement) throws SQLException {
+        connections.withConnection(statement::execute);
+        notifyInstances.run();
     }
 
     /** Waits up to {@link #ELECTION_TIMEOUT} for a leader to be elected after a step-down or resume. */
@@ -243,7 +230,7 @@ final class PostgresOperatorService implements OperatorService {
         var deadline = Deadline.after(ELECTION_TIMEOUT, ticker.nanos());
         var leader = latestLeader().filter(Leader::held);
         while (leader.isEmpty() && !deadline.hasPassed(ticker.nanos())) {
-            Thread.sleep(FAST_POLL_INTERVAL);
+            Thread.sleep(POLL_INTERVAL);
             leader = latestLeader().filter(Leader::held);
         }
         return leader;
@@ -265,6 +252,7 @@ final class PostgresOperatorService implements OperatorService {
                 switch (ineligibilityReason) {
                     case "silent" -> "it has stopped sending heartbeats";
                     case "draining" -> "it is shutting down";
+                    case "backoff" -> "its application has recently been unhealthy; uncordon it to end the backoff";
                     default -> "it is " + ineligibilityReason;
                 };
         return "Cannot transfer leadership to %s: %s.".formatted(instance, reason);
@@ -278,20 +266,17 @@ final class PostgresOperatorService implements OperatorService {
 
     private Optional<Candidate> findCandidate(Optional<String> instance) throws SQLException {
         return queryFirst(
-                SELECT_CANDIDATE,
-                row -> new Candidate(row.getString("obstacle"), row.getBoolean("takes_orders")),
-                identity.group(),
-                instance);
+                SELECT_CANDIDATE.with("group_name", identity.group()).with("instance", instance),
+                row -> new Candidate(row.getString("ineligibility_reason"), row.getBoolean("takes_orders")));
     }
 
     private Optional<Leader> latestLeader() throws SQLException {
         return queryFirst(
-                SELECT_LEADER,
-                row -> new Leader(row.getString("instance"), row.getLong("term"), row.getBoolean("held")),
-                identity.group());
+                SELECT_LEADER.with("group_name", identity.group()),
+                row -> new Leader(row.getString("instance"), row.getLong("term"), row.getBoolean("held")));
     }
 
-    private <T> Optional<T> queryFirst(String sql, Sql.RowMapper<T> mapper, Object... values) throws SQLException {
-        return connections.withConnection(connection -> Sql.queryFirst(connection, sql, mapper, values));
+    private <T> Optional<T> queryFirst(SqlStatement statement, Sql.RowMapper<T> mapper) throws SQLException {
+        return connections.withConnection(connection -> statement.queryFirst(connection, mapper));
     }
 }

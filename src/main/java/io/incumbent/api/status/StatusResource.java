@@ -2,7 +2,7 @@ package io.incumbent.api.status;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipState;
-import io.incumbent.election.health.InstanceHealth;
+import io.incumbent.election.routing.InstanceHealth;
 import io.incumbent.metrics.MetricsSnapshots;
 import io.incumbent.platform.config.Resources;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;

@@ -7,14 +7,12 @@ import io.incumbent.election.FencedStatement;
 import io.incumbent.election.FencedWork;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
-import io.incumbent.election.postgres.FenceLockSql;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
-import io.incumbent.platform.database.connection.PrimarySql;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.connection.SqlStates;
 import io.incumbent.platform.database.connection.TransactionLimits;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -23,7 +21,6 @@ import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -32,9 +29,9 @@ import java.util.function.Supplier;
 /**
  * Runs transactions that commit only while their term is still current.
  *
- * <p>The fence is a transaction-level advisory lock ({@link FenceLockSql}), which fenced work takes in shared mode and
- * a claim takes in exclusive mode. PostgreSQL queues the lock fairly, so a claim waits for work in progress but not for
- * work that starts later. No row is locked, so renewals are not delayed. Row locks were benchmarked as an alternative
+ * <p>The fence is a transaction-level advisory lock, which fenced work takes in shared mode and a claim takes in
+ * exclusive mode. PostgreSQL queues the lock fairly, so a claim waits for work in progress but not for work that starts
+ * later. No row is locked, so renewals are not delayed. Row locks were benchmarked as an alternative
  * ({@code make bench NAME=fence}) and can block a renewal or a claim for seconds.
  *
  * <p>The term and its holder are read by a separate statement after the lock is taken, because a statement does not see
@@ -47,38 +44,15 @@ import java.util.function.Supplier;
 @Singleton
 public class Fence {
 
-    private static final String LOCK =
-            """
-            SELECT %s FROM (SELECT ?::text AS group_name) g WHERE %s %s;
-            """.formatted(FenceLockSql.shared("g.group_name"), PrimarySql.REQUIRE_PRIMARY, PrimarySql.ROUTE_TO_PRIMARY);
-
-    /** Takes the fence lock, and returns a row only if the term is current. */
-    private static final String LOCK_AND_CHECK =
-            LOCK + """
-            SELECT FROM (SELECT ?::text AS group_name, ?::text AS bid, ?::bigint AS term) i
-              JOIN leadership l
-                ON l.group_name = i.group_name AND l.bid = i.bid AND l.term = i.term AND l.released_at IS NULL
-             WHERE %s %s
-            """.formatted(PrimarySql.REQUIRE_PRIMARY, PrimarySql.routeToPrimary("i"));
-
-    /**
-     * Like {@link #LOCK_AND_CHECK}, but raises an error if the term is not current, so that the server skips the
-     * statements that follow. It uses {@code concat} because the planner would evaluate {@code ||} in advance and raise
-     * the error unconditionally.
-     */
-    private static final String LOCK_AND_ASSERT =
-            LOCK + """
-            SELECT CASE WHEN l.bid IS NULL THEN concat('term ', i.term, ' is no longer current')::integer END
-              FROM (SELECT ?::text AS group_name, ?::text AS bid, ?::bigint AS term) i
-              LEFT JOIN leadership l
-                ON l.group_name = i.group_name AND l.bid = i.bid AND l.term = i.term AND l.released_at IS NULL
-             WHERE %s %s;
-            """.formatted(PrimarySql.REQUIRE_PRIMARY, PrimarySql.routeToPrimary("i"));
+    private static final String FILE = "election/fence.sql";
+    private static final SqlStatement LOCK = SqlStatement.load(FILE, "lock");
+    private static final SqlStatement CHECK_TERM = SqlStatement.load(FILE, "check_term");
+    private static final SqlStatement ASSERT_TERM = SqlStatement.load(FILE, "assert_term");
+    private static final SqlStatement COMMIT = SqlStatement.of("COMMIT");
 
     private final ConnectionPool connections;
     private final String group;
     private final TransactionLimits limits;
-    private final TransactionLimits singleRoundTripLimits;
     private final FenceMeters meters;
     /** Each running transaction holds one permit, and {@link #drain} waits by acquiring all of them. */
     private final Semaphore inProgress = new Semaphore(Integer.MAX_VALUE);
@@ -104,8 +78,7 @@ public class Fence {
         this.connections = connections;
         this.meters = meters;
         this.group = group;
-        this.limits = new TransactionLimits(limit, LOCK_AND_CHECK);
-        this.singleRoundTripLimits = new TransactionLimits(limit, LOCK_AND_ASSERT);
+        this.limits = new TransactionLimits(limit);
     }
 
     /**
@@ -173,12 +146,18 @@ public class Fence {
     }
 
     private boolean lockAndCheckTerm(Connection connection, Bid bid, Term term) throws SQLException {
-        return !Sql.query(connection, limits.sql(connection), _ -> true, fenceParameters(bid, term))
-                .isEmpty();
+        return lock(connection)
+                .then(withTerm(CHECK_TERM, bid, term))
+                .queryFirst(connection, _ -> true)
+                .isPresent();
     }
 
-    private List<?> fenceParameters(Bid bid, Term term) {
-        return List.of(limits.parameter(), group, group, bid.toString(), term.number());
+    private SqlStatement lock(Connection connection) throws SQLException {
+        return limits.statement(connection).then(LOCK.with("group_name", group));
+    }
+
+    private SqlStatement withTerm(SqlStatement statement, Bid bid, Term term) {
+        return statement.with("group_name", group).with("bid", bid.toString()).with("term", term.number());
     }
 
     @SuppressWarnings("unchecked") // The result of a FencedStatement is its list of rows.
@@ -186,14 +165,11 @@ public class Fence {
             throws SQLException {
         connection.setAutoCommit(false);
         try {
-            var sql = singleRoundTripLimits.sql(connection) + work.sql() + ";COMMIT";
-            var workParameters = work.parameters().apply(Optional.of(term));
-            var rows = Sql.query(
-                    connection,
-                    sql,
-                    work.rowMapper().apply(Optional.of(term)),
-                    fenceParameters(bid, term),
-                    workParameters);
+            var rows = lock(connection)
+                    .then(withTerm(ASSERT_TERM, bid, term))
+                    .then(work.statement().apply(Optional.of(term)))
+                    .then(COMMIT)
+                    .query(connection, work.rowMapper().apply(Optional.of(term)));
             return new FencedResult.Committed<>((T) rows, term);
         } catch (SQLException e) {
             if (SqlStates.isCommitOutcomeUnknown(e)) {

@@ -1,39 +1,45 @@
 package io.incumbent.election.handover;
 
 import io.incumbent.election.ProgramExitListener;
+import io.incumbent.election.Term;
 import io.incumbent.election.TermWork;
+import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.Eligibility.Source;
+import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.handover.HandoverCommand.Reply;
+import io.incumbent.election.loop.CurrentRole;
+import io.incumbent.election.loop.NotificationListener;
+import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.state.Candidacy;
-import io.incumbent.election.state.CurrentRole;
-import io.incumbent.election.stores.BestEffortCalls;
-import io.incumbent.election.stores.IneligibilityReasons.IneligibilityReason;
-import io.incumbent.election.stores.Notification;
-import io.incumbent.election.stores.StoreCalls.CallKind;
-import io.incumbent.election.stores.TermStore;
-import io.incumbent.election.stores.Threads;
-import io.incumbent.election.tasks.NotificationListener;
+import io.incumbent.election.store.ClaimPreparation;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.Notification;
+import io.incumbent.election.store.Notification.HandoverMessage;
+import io.incumbent.election.store.SerialExecutor;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.election.store.Threads;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
-import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Hands leadership over to a standby. The leader keeps working until a standby is available, then drains its work and
- * nominates that standby. If the nominee accepts, the leader steps down and names it as the successor. Otherwise, the
- * leader resumes its work and continues the search.
+ * Hands leadership over to a standby. The leader keeps working until a standby has prepared to take over, then drains
+ * its work and nominates that standby. If the nominee accepts, the leader steps down and names it as the successor.
+ * Otherwise, the leader resumes its work and continues the search.
  *
  * <p>{@link HandoverMachine} makes all decisions. This class feeds it events, one at a time, and executes its commands.
  * An event is normally processed on the thread that reports it, so no thread switch delays the handover.
@@ -45,9 +51,11 @@ import java.util.function.LongFunction;
  * <p>A confirmation proves that the instance can currently reach both stores and is taking part in the election. A
  * heartbeat is weaker evidence, because it may be up to 30 seconds old by default. An instance that misses the
  * notification confirms with its next bid.
+ *
+ * <p>Requests and replies are notifications, too. One that is overdue is also stored in the sender's row in PostgreSQL,
+ * where the recipient polls for it. A handover therefore works without notifications, but takes longer.
  */
-@Singleton
-public final class Handover implements NotificationListener, ProgramExitListener {
+public final class Handover implements TransitionListener, NotificationListener, ProgramExitListener {
 
     private static final Log LOG = Log.of(Handover.class);
 
@@ -64,15 +72,14 @@ public final class Handover implements NotificationListener, ProgramExitListener
     private final Ticker ticker;
     private final Threads threads;
     private final CurrentRole currentRole;
-    private final Candidacy candidacy;
+    private final Advertisement advertisement;
+    private final Eligibility eligibility;
     private final Consumer<Event> inbox;
-    private final TermStore terms;
-    private final BestEffortCalls calls;
-    private final NotificationPublisher publisher;
-    private final Nomination nomination;
+    private final ElectionStores stores;
+    private final ClaimPreparation preparation;
     private final SerialExecutor serial = new SerialExecutor();
 
-    // Only tasks of the serial executor use the following fields, except that the election thread reads the state.
+    // Only tasks of the serial executor use the following fields, except that other threads read the state.
     private final Map<Long, Consumer<Reply>> callbacks = new HashMap<>();
     private volatile HandoverState state;
     private long lastRequestId;
@@ -86,23 +93,20 @@ public final class Handover implements NotificationListener, ProgramExitListener
             Ticker ticker,
             Threads threads,
             CurrentRole currentRole,
-            Candidacy candidacy,
+            Advertisement advertisement,
             Consumer<Event> inbox,
-            TermStore terms,
-            BestEffortCalls calls,
-            NotificationPublisher publisher,
-            Nomination nomination) {
+            ElectionStores stores,
+            ClaimPreparation preparation) {
         this.identity = identity;
         this.timing = timing;
         this.ticker = ticker;
         this.threads = threads;
         this.currentRole = currentRole;
-        this.candidacy = candidacy;
+        this.advertisement = advertisement;
+        this.eligibility = advertisement.eligibility();
         this.inbox = inbox;
-        this.terms = terms;
-        this.calls = calls;
-        this.publisher = publisher;
-        this.nomination = nomination;
+        this.stores = stores;
+        this.preparation = preparation;
         this.state = HandoverState.initial(currentRole.get());
     }
 
@@ -144,15 +148,20 @@ public final class Handover implements NotificationListener, ProgramExitListener
         var _ = submitAndWait(HandoverEvent.LeaveRequested::new);
     }
 
-    /** Cancels the step-down delay and the search for a standby, for the current handover and all future ones. */
+    @Override
     public void cancelWaits() {
         handle(new HandoverEvent.WaitsCanceled());
     }
 
     @Override
-    public void onProgramExit() throws InterruptedException {
+    public void onProgramExit(Term term) throws InterruptedException {
         cancelWaits();
-        var _ = stepDownAndWait(StepDownRequest.exited());
+        var _ = stepDownAndWait(StepDownRequest.exited(term));
+    }
+
+    /** Starts ending a term whose application session has ended, without waiting for a standby. */
+    public void onSessionEnded(Term term) {
+        stepDown(StepDownRequest.detached(term), _ -> {});
     }
 
     @Override
@@ -160,14 +169,45 @@ public final class Handover implements NotificationListener, ProgramExitListener
         handle(new HandoverEvent.Notified(notification));
     }
 
-    /**
-     * Reports that the election has published a new role. The role is processed on another thread, because the election
-     * thread may be in the middle of releasing or claiming a term.
-     */
-    public void onRoleChanged() {
-        if (state.dependsOnRole()) {
+    /** Processes a new role on another thread, because the election thread may be releasing or claiming a term. */
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        if (step.role() != before && state.dependsOnRole()) {
             threads.schedule(Duration.ZERO, () -> handle(new HandoverEvent.Tick()));
         }
+    }
+
+    /** Returns whether a leader is about to hand over to this instance; see {@link Nominee}. */
+    public boolean isNominated() {
+        return validNomination().isPresent();
+    }
+
+    /** Notifies the leader that a readiness probe has seen this instance as ready because of its nomination. */
+    public void reportReady() {
+        validNomination()
+                .ifPresent(accepted -> stores.publish(accepted.nomination().reply(HandoverMessage.Kind.READY)));
+    }
+
+    /** Returns the standby whose reply this leader is waiting for. */
+    Optional<String> awaitedSuccessor() {
+        return state.phase() instanceof Phase.AwaitingReply awaiting
+                ? Optional.of(awaiting.request().successor())
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the time from which this instance has to poll for a message, because the notification is overdue. A
+     * leader waits for a reply, and a nominee for the release.
+     */
+    Optional<Deadline> pollFrom() {
+        if (state.phase() instanceof Phase.AwaitingReply awaiting) {
+            return Optional.of(Deadline.after(HandoverMachine.RESEND_INTERVAL, awaiting.sentAt()));
+        }
+        return validNomination().map(accepted -> Deadline.after(HandoverMachine.RESEND_INTERVAL, accepted.at()));
+    }
+
+    private Optional<Nominee.Accepted> validNomination() {
+        return state.nominee().accepted().filter(accepted -> accepted.isValid(currentRole.get(), ticker.nanos()));
     }
 
     /** Starts a handover, or queues it if another one is in progress. The callback must not block. */
@@ -199,7 +239,7 @@ public final class Handover implements NotificationListener, ProgramExitListener
     }
 
     /**
-     * Applies an event to the latest role. The role is checked again afterward, because {@link #onRoleChanged} may have
+     * Applies an event to the latest role. The role is checked again afterward, because {@link #onTransition} may have
      * seen the previous state and ignored a change that matters to the new one.
      */
     private void process(HandoverEvent event) {
@@ -220,7 +260,6 @@ public final class Handover implements NotificationListener, ProgramExitListener
         var machine = new HandoverMachine(identity.instance(), timing, readinessTimeout);
         var step = machine.step(state, event, ticker.nanos());
         state = step.state();
-        nomination.publish(step.state().nominee().accepted());
         // Each command is a separate task, so that a failure does not skip the others.
         step.commands().forEach(command -> serial.execute(() -> execute(command)));
     }
@@ -246,17 +285,26 @@ public final class Handover implements NotificationListener, ProgramExitListener
     private void execute(HandoverCommand command) {
         switch (command) {
             case HandoverCommand.MarkShuttingDown _ ->
-                candidacy.setIneligibilityAndAnnounce(IneligibilityReason.SHUTTING_DOWN, true);
+                eligibility.report(Source.SHUTDOWN, Optional.of(new Ineligibility.ShuttingDown()));
             case HandoverCommand.MarkSteppingDown(var steppingDown)
-            when steppingDown -> candidacy.setIneligibility(IneligibilityReason.STEPPING_DOWN, true);
-            case HandoverCommand.MarkSteppingDown _ ->
-                candidacy.setIneligibilityAndAnnounce(IneligibilityReason.STEPPING_DOWN, false);
+            when steppingDown ->
+                eligibility.reportQuietly(Source.HANDOVER, Optional.of(new Ineligibility.SteppingDown()));
+            case HandoverCommand.MarkSteppingDown _ -> {
+                advertisement.setHandoverMessage(Optional.empty());
+                eligibility.report(Source.HANDOVER, Optional.empty());
+            }
+            case HandoverCommand.Resend(var message) -> {
+                stores.publish(message);
+                if (advertisement.setHandoverMessage(Optional.of(message.text()))) {
+                    inbox.accept(new Event.Tick());
+                }
+            }
             case HandoverCommand.ListStandbys(var term, var sentAt) ->
-                calls.submit(
+                stores.submit(
                         CallKind.TERM,
-                        () -> terms.announceStepDown(term),
+                        () -> stores.terms().announceStepDown(term),
                         standbys -> handle(new HandoverEvent.StandbysListed(sentAt, standbys)));
-            case HandoverCommand.Publish(var notification) -> publisher.publish(notification);
+            case HandoverCommand.Publish(var notification) -> stores.publish(notification);
             case HandoverCommand.DrainWork _ -> startDrain(work);
             case HandoverCommand.ResumeWork _ -> work.resume();
             case HandoverCommand.StepDown(var event, var successor) -> {
@@ -265,11 +313,7 @@ public final class Handover implements NotificationListener, ProgramExitListener
             }
             case HandoverCommand.StopElection _ -> inbox.accept(new Event.StopRequested());
             case HandoverCommand.WriteHeartbeat _ -> writeHeartbeat();
-            case HandoverCommand.PrepareClaim(var leaderTerm) ->
-                calls.submit(
-                        CallKind.READ_BACK,
-                        Executors.callable(terms::prepareClaim, true),
-                        _ -> handle(new HandoverEvent.ClaimPrepared(leaderTerm, candidacy.isEligible())));
+            case HandoverCommand.PrepareClaim(var request) -> prepareClaim(request);
             case Reply reply ->
                 Objects.requireNonNull(callbacks.remove(reply.id())).accept(reply);
             case HandoverCommand.LogAwaitingStandby(var limit) ->
@@ -282,6 +326,23 @@ public final class Handover implements NotificationListener, ProgramExitListener
                 LOG.warn("timed out waiting for " + phase.waitingFor());
             case HandoverCommand.LogTimeout(var phase) -> LOG.info("timed out waiting for " + phase.waitingFor());
         }
+    }
+
+    /** Tests everything that a new leader needs: its eligibility, the lease store and a new login to PostgreSQL. */
+    private void prepareClaim(HandoverMessage request) {
+        stores.attempt(CallKind.LEASE_READ, () -> stores.lease().probe(stores.callTimeout()), reachable -> {
+            if (reachable && eligibility.forSuccession().isEmpty()) {
+                preparation.start(prepared -> onClaimPrepared(request, prepared));
+            } else {
+                onClaimPrepared(request, false);
+            }
+        });
+    }
+
+    private void onClaimPrepared(HandoverMessage request, boolean prepared) {
+        handle(new HandoverEvent.ClaimPrepared(
+                request, prepared && eligibility.forSuccession().isEmpty()));
+        inbox.accept(new Event.Tick()); // The election loop has to schedule the next poll.
     }
 
     private void startDrain(TermWork termWork) {
@@ -308,7 +369,7 @@ public final class Handover implements NotificationListener, ProgramExitListener
     private void writeHeartbeat() {
         var written = new HandoverEvent.HeartbeatWritten();
         if (identity.isRegistered()) {
-            calls.submit(CallKind.TERM, Executors.callable(terms::writeHeartbeat, true), _ -> handle(written));
+            stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, _ -> handle(written));
         } else {
             handle(written);
         }

@@ -2,7 +2,8 @@ package io.incumbent.election.handover;
 
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
-import io.incumbent.election.stores.Notification;
+import io.incumbent.election.store.Notification;
+import io.incumbent.election.store.Notification.HandoverMessage;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -20,6 +21,9 @@ sealed interface HandoverCommand {
 
     record Publish(Notification notification) implements HandoverCommand {}
 
+    /** Publishes a message again, and stores it in this instance's row in case notifications do not arrive. */
+    record Resend(HandoverMessage message) implements HandoverCommand {}
+
     /** Drains the work. The response is {@link HandoverEvent.DrainFinished}. */
     record DrainWork() implements HandoverCommand {}
 
@@ -34,7 +38,7 @@ sealed interface HandoverCommand {
     record WriteHeartbeat() implements HandoverCommand {}
 
     /** Prepares this instance's next claim. The response is {@link HandoverEvent.ClaimPrepared}. */
-    record PrepareClaim(Term leaderTerm) implements HandoverCommand {}
+    record PrepareClaim(HandoverMessage request) implements HandoverCommand {}
 
     /**
      * Completes a request.

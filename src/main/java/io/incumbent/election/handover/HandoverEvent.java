@@ -1,9 +1,9 @@
 package io.incumbent.election.handover;
 
-import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Role;
-import io.incumbent.election.stores.Notification;
-import io.incumbent.election.stores.Standbys;
+import io.incumbent.election.store.Notification;
+import io.incumbent.election.store.Notification.HandoverMessage;
+import io.incumbent.election.store.Standbys;
 import java.util.Optional;
 
 /** An input to the {@link HandoverMachine}. An event that the current phase does not expect is ignored. */
@@ -23,7 +23,7 @@ sealed interface HandoverEvent {
 
     record RoleChanged(Role role) implements HandoverEvent {}
 
-    /** A notification has arrived on the Redis channel. */
+    /** A notification has arrived, or a poll has found a handover message. */
     record Notified(Notification notification) implements HandoverEvent {}
 
     /**
@@ -36,11 +36,11 @@ sealed interface HandoverEvent {
     record DrainFinished(boolean succeeded) implements HandoverEvent {}
 
     /**
-     * The attempt to prepare the claim has completed. A failure only makes the claim slower, so it is not reported.
+     * The attempt to prepare the claim has completed.
      *
-     * @param eligible whether a leader may hand over to this instance
+     * @param canTakeOver whether this instance is eligible, and could acquire the lease and verify a term
      */
-    record ClaimPrepared(Term leaderTerm, boolean eligible) implements HandoverEvent {}
+    record ClaimPrepared(HandoverMessage request, boolean canTakeOver) implements HandoverEvent {}
 
     /** The attempt to write the final heartbeat has completed, successfully or not. */
     record HeartbeatWritten() implements HandoverEvent {}

@@ -14,6 +14,9 @@ import java.util.List;
  */
 record HandoverMachine(String instance, Timing timing, Duration readinessTimeout) {
 
+    /** How often a request is sent again, and how often both parties poll for a message that is overdue. */
+    static final Duration RESEND_INTERVAL = Duration.ofMillis(200);
+
     /** The result of applying one event: the new state and the commands to execute, in order. */
     record Step(HandoverState state, List<HandoverCommand> commands) {}
 
@@ -34,6 +37,16 @@ record HandoverMachine(String instance, Timing timing, Duration readinessTimeout
     /** Returns how long to wait for a store call, which normally reports its own timeout well before that. */
     Duration responseTimeout() {
         return timing.callTimeout().multipliedBy(2);
+    }
+
+    /** Returns how long a nominee may take to accept. Without notifications, the exchange takes up to four polls. */
+    Duration acceptanceTimeout() {
+        return timing.callTimeout().plus(RESEND_INTERVAL.multipliedBy(5));
+    }
+
+    /** Returns how long a standby may take to prepare. Without notifications, it must poll for the request. */
+    Duration preparationTimeout() {
+        return timing.renewInterval().plus(acceptanceTimeout());
     }
 
     /** Returns how long the election may take to stop, which covers the timeouts of all its steps. */

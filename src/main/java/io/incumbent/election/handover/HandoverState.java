@@ -2,13 +2,12 @@ package io.incumbent.election.handover;
 
 import io.incumbent.election.protocol.Role;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The complete state of the {@link HandoverMachine}.
  *
  * @param requests the requests that have no reply yet, oldest first. The phase belongs to the first one.
- * @param failedNominees the instances that did not accept a nomination during the current request
+ * @param messageNumber the number of the latest request to a successor
  * @param role the latest known role of this instance in the election
  * @param nominee this instance's state as the successor of another leader
  * @param waitsCanceled whether the step-down delay and the search for a standby are skipped from now on
@@ -16,7 +15,7 @@ import java.util.Set;
 record HandoverState(
         Phase phase,
         List<PendingRequest> requests,
-        Set<String> failedNominees,
+        long messageNumber,
         Role role,
         Nominee nominee,
         boolean waitsCanceled) {
@@ -29,7 +28,7 @@ record HandoverState(
     record PendingRequest(long id, StepDownRequest request, boolean wasLeader) {}
 
     static HandoverState initial(Role role) {
-        return new HandoverState(new Phase.Idle(), List.of(), Set.of(), role, Nominee.INITIAL, false);
+        return new HandoverState(new Phase.Idle(), List.of(), 0, role, Nominee.INITIAL, false);
     }
 
     /** Returns whether a role change can affect this state before the next request or notification arrives. */

@@ -1,58 +1,100 @@
 package io.incumbent.election.handover;
 
-import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.store.Notification.HandoverMessage;
+import io.incumbent.election.store.Notification.HandoverMessage.Kind;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of an instance as the successor of another leader. See {@link Nomination} for the effects of accepting.
+ * The state of an instance as the successor of another leader. A nomination does not grant leadership, but accepting
+ * one has two effects.
+ *
+ * <p>First, the nominee takes over even if it is asked to shut down a moment later. Otherwise a rollout that stops all
+ * instances at once could leave the group without a leader.
+ *
+ * <p>Second, the nominee immediately reports that it is ready. A load balancer typically probes readiness once per
+ * second and needs time to apply the result, and it would have no target in the meantime. The leader steps down as soon
+ * as a probe has seen the successor as ready.
  *
  * @param accepting false once the instance is shutting down. A nomination that was already accepted remains valid.
- * @param preparing whether the claim is being prepared, during which resent nominations are ignored
+ * @param request the latest request from a leader
+ * @param reply the reply to that request, or empty while the claim is being prepared
  */
-record Nominee(boolean accepting, boolean preparing, Optional<Accepted> accepted) {
+record Nominee(
+        boolean accepting,
+        Optional<HandoverMessage> request,
+        Optional<HandoverMessage> reply,
+        Optional<Accepted> accepted) {
 
-    static final Nominee INITIAL = new Nominee(true, false, Optional.empty());
+    static final Nominee INITIAL = new Nominee(true, Optional.empty(), Optional.empty(), Optional.empty());
 
     /** How long a nomination remains valid. It must outlast the leader's wait for the successor to become ready. */
     static final Duration NOMINATION_TTL = Duration.ofSeconds(5);
 
-    /** An accepted nomination from the leader of {@code leaderTerm}. */
-    record Accepted(Term leaderTerm, Deadline expiresAt) {
+    private static final Comparator<HandoverMessage> ORDER =
+            Comparator.comparing(HandoverMessage::term).thenComparingLong(HandoverMessage::number);
+
+    /** A nomination that this instance accepted at the given time. */
+    record Accepted(HandoverMessage nomination, long at) {
+
+        Deadline expiresAt() {
+            return Deadline.after(NOMINATION_TTL, at);
+        }
 
         /** A nomination ends when it expires or when a newer term is observed. */
         boolean isValid(Role role, long now) {
             var leader = role.verifiedRecord(now).or(() -> role.knownLeader(now));
-            return !expiresAt.hasPassed(now)
-                    && !(leader.isPresent() && leader.get().term().isGreaterThan(leaderTerm));
+            return !expiresAt().hasPassed(now)
+                    && !(leader.isPresent() && leader.get().term().isGreaterThan(nomination.term()));
         }
     }
 
+    /** The new state, and what to do. */
+    record Step(Nominee nominee, List<HandoverCommand> commands) {}
+
     Nominee stopAccepting() {
-        return new Nominee(false, preparing, accepted);
+        return new Nominee(false, request, reply, accepted);
     }
 
-    Nominee withPreparing(boolean isPreparing) {
-        return new Nominee(accepting, isPreparing, accepted);
+    /**
+     * Prepares the claim for a new request. A repeated request means that the leader has not received the reply, so the
+     * reply is also stored where the leader polls for it.
+     */
+    Step onRequest(HandoverMessage received) {
+        int order = request.map(latest -> ORDER.compare(received, latest)).orElse(1);
+        // A leader of an earlier release does not number its requests, so any of them may be a new one.
+        if (order > 0 || (order == 0 && received.number() == 0 && reply.isPresent())) {
+            return new Step(
+                    new Nominee(accepting, Optional.of(received), Optional.empty(), accepted),
+                    List.of(new HandoverCommand.PrepareClaim(received)));
+        }
+        var commands =
+                reply.filter(sent -> order == 0 && (sent.kind() != Kind.ACCEPTED || accepted.isPresent())).stream()
+                        .<HandoverCommand>map(HandoverCommand.Resend::new)
+                        .toList();
+        return new Step(this, commands);
     }
 
-    /** Returns whether to accept a nomination. A late one from an earlier term must not replace the current one. */
-    boolean canAccept(Term leaderTerm) {
-        return accepting
-                && !(accepted.isPresent() && accepted.get().leaderTerm().isGreaterThan(leaderTerm));
-    }
-
-    Nominee accept(Term leaderTerm, long now) {
-        return new Nominee(
-                accepting, preparing, Optional.of(new Accepted(leaderTerm, Deadline.after(NOMINATION_TTL, now))));
+    Step onClaimPrepared(HandoverMessage prepared, boolean canTakeOver, long now) {
+        if (!request.equals(Optional.of(prepared))) {
+            return new Step(this, List.of());
+        }
+        var agreement = prepared.kind() == Kind.PREPARE ? Kind.PREPARED : Kind.ACCEPTED;
+        var answer = prepared.reply(canTakeOver && accepting ? agreement : Kind.DECLINED);
+        var nomination = answer.kind() == Kind.ACCEPTED ? Optional.of(new Accepted(prepared, now)) : accepted;
+        return new Step(
+                new Nominee(accepting, request, Optional.of(answer), nomination),
+                List.of(new HandoverCommand.Publish(answer)));
     }
 
     /** Forgets a nomination that has ended, so that it does not become valid again when the leader is unknown. */
     Nominee withoutEndedNomination(Role role, long now) {
         return accepted.isEmpty() || accepted.get().isValid(role, now)
                 ? this
-                : new Nominee(accepting, preparing, Optional.empty());
+                : new Nominee(accepting, request, reply, Optional.empty());
     }
 }

@@ -1,8 +1,8 @@
 package io.incumbent.election.handover;
 
 import io.incumbent.election.Term;
+import io.incumbent.election.store.Notification.HandoverMessage;
 import io.incumbent.platform.time.Deadline;
-import java.time.Duration;
 import java.util.Optional;
 
 /** The phases of a handover, in order. Each phase waits for one thing and carries the deadline for that wait. */
@@ -13,18 +13,6 @@ sealed interface Phase {
 
     /** Returns when the next {@link HandoverEvent.Tick} is due, or empty if none is needed. */
     Optional<Deadline> wakeAt();
-
-    default boolean awaitsAcceptance(String successor, Term term) {
-        return this instanceof Nominating offer
-                && offer.successor().equals(successor)
-                && offer.term().equals(term);
-    }
-
-    default boolean awaitsReadiness(String successor, Term term) {
-        return this instanceof AwaitingRouting offer
-                && offer.successor().equals(successor)
-                && offer.term().equals(term);
-    }
 
     /** A phase in which the instance is leaving the election or has left it. No further handover can start. */
     sealed interface Terminal extends Phase {}
@@ -74,32 +62,6 @@ sealed interface Phase {
         }
     }
 
-    /**
-     * The progress of the search for a standby.
-     *
-     * @param deadline the time after which no further query is sent
-     * @param backoff the delay before the next query
-     */
-    record Search(Deadline deadline, Duration backoff) {
-
-        /** Exceeds the minimum time between two bids, so that the standby can bid as soon as the lease is released. */
-        private static final Duration INITIAL_BACKOFF = Duration.ofMillis(75);
-
-        private static final Duration MAX_BACKOFF = INITIAL_BACKOFF.multipliedBy(16);
-
-        Search(Deadline deadline) {
-            this(deadline, INITIAL_BACKOFF);
-        }
-
-        boolean hasMaxBackoff() {
-            return backoff.equals(MAX_BACKOFF);
-        }
-
-        Search withLongerBackoff() {
-            return hasMaxBackoff() ? this : new Search(deadline, backoff.multipliedBy(2));
-        }
-    }
-
     /** The leader has queried PostgreSQL for standbys. The send time identifies the query. */
     record Querying(Search search, long sentAt, Deadline until) implements Timed {
         @Override
@@ -111,9 +73,9 @@ sealed interface Phase {
     /**
      * The last query found no suitable standby or failed, and the leader is backing off before the next one.
      *
-     * @param fallback a standby that is available but did not accept an earlier nomination
+     * @param fallback a standby that is available, although one with a higher priority may still confirm
      */
-    record AwaitingStandby(Search search, Optional<String> fallback, boolean queryFailed, Deadline until)
+    record AwaitingStandby(Search search, Optional<Search.Successor> fallback, boolean queryFailed, Deadline until)
             implements Timed {
         @Override
         public String waitingFor() {
@@ -127,26 +89,36 @@ sealed interface Phase {
      *
      * @param wakeAt when to report that the drain is taking long, or empty if that has been reported
      */
-    record Draining(Optional<String> successor, Optional<Deadline> wakeAt) implements Phase {
+    record Draining(Search search, Optional<Search.Successor> successor, Optional<Deadline> wakeAt) implements Phase {
         @Override
         public String waitingFor() {
             return "the work in progress to finish";
         }
     }
 
-    /** The leader has nominated a successor. It resends the nomination at {@code until}, up to {@code giveUpAt}. */
-    record Nominating(String successor, Term term, Deadline giveUpAt, Deadline until) implements Timed {
+    /**
+     * The leader has sent a request to the successor: to prepare before the drain, or to take over after it. The leader
+     * sends the request again at {@code until}, up to {@code giveUpAt}.
+     */
+    record AwaitingReply(Search search, HandoverMessage request, long sentAt, Deadline giveUpAt, Deadline until)
+            implements Timed {
+
+        boolean isDrained() {
+            return request.kind() == HandoverMessage.Kind.NOMINATED;
+        }
+
         @Override
         public String waitingFor() {
-            return successor + " to accept its nomination";
+            return request.successor() + (isDrained() ? " to accept its nomination" : " to prepare for the handover");
         }
     }
 
     /** The successor has accepted. The handover proceeds even if no load balancer probes the successor in time. */
-    record AwaitingRouting(String successor, Term term, Deadline until) implements Timed {
+    record AwaitingRouting(HandoverMessage nomination, Deadline until) implements Timed {
+
         @Override
         public String waitingFor() {
-            return "a readiness probe to reach " + successor;
+            return "a readiness probe to reach " + nomination.successor();
         }
     }
 

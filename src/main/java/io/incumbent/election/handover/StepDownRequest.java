@@ -5,7 +5,7 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
-import io.incumbent.election.stores.ActiveCommands.StepDown;
+import io.incumbent.election.store.ActiveCommands.StepDown;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -27,10 +27,6 @@ record StepDownRequest(
         Optional<Duration> successorTimeout,
         boolean forced) {
 
-    private StepDownRequest(EndReason reason, Optional<Duration> successorTimeout, boolean forced) {
-        this(reason, Optional.empty(), Optional.empty(), Duration.ZERO, successorTimeout, forced);
-    }
-
     /** Returns the request for a graceful shutdown. */
     static StepDownRequest shutdown(Duration stepDownDelay, Optional<Duration> successorTimeout) {
         return new StepDownRequest(
@@ -38,24 +34,40 @@ record StepDownRequest(
     }
 
     /** Returns the request for a leader whose supervised program has exited on its own. */
-    static StepDownRequest exited() {
-        return new StepDownRequest(EndReason.EXITED, Optional.of(Duration.ZERO), true);
+    static StepDownRequest exited(Term term) {
+        return new StepDownRequest(
+                EndReason.EXITED, Optional.of(term), Optional.empty(), Duration.ZERO, Optional.of(Duration.ZERO), true);
+    }
+
+    /** Returns the request for a leader whose application session has ended. */
+    static StepDownRequest detached(Term term) {
+        return new StepDownRequest(
+                EndReason.DETACHED,
+                Optional.of(term),
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.of(Duration.ZERO),
+                true);
     }
 
     /** Returns the request for a leader whose application is unhealthy. */
-    static StepDownRequest unhealthy() {
-        return new StepDownRequest(EndReason.UNHEALTHY, Optional.empty(), false);
+    static StepDownRequest unhealthy(Term term) {
+        return voluntary(EndReason.UNHEALTHY, term, Optional.empty());
+    }
+
+    /** Returns the request to hand over to an instance of higher priority. */
+    static StepDownRequest failback(Term term, String successor) {
+        return voluntary(EndReason.FAILBACK, term, Optional.of(successor));
     }
 
     /** Returns the request for an operator's step-down or transfer command. */
     static StepDownRequest fromCommand(StepDown command) {
-        return new StepDownRequest(
-                EndReason.STEPPED_DOWN,
-                Optional.of(command.term()),
-                command.successor(),
-                Duration.ZERO,
-                Optional.empty(),
-                false);
+        return voluntary(EndReason.STEPPED_DOWN, command.term(), command.successor());
+    }
+
+    /** Returns a request that is rejected unless a successor accepts. */
+    private static StepDownRequest voluntary(EndReason reason, Term term, Optional<String> successor) {
+        return new StepDownRequest(reason, Optional.of(term), successor, Duration.ZERO, Optional.empty(), false);
     }
 
     Event toEvent(Term currentTerm, Optional<String> nominee) {

@@ -1,43 +1,62 @@
 package io.incumbent.election.handover;
 
-import io.incumbent.election.application.ApplicationHealth;
-import io.incumbent.election.state.CurrentRole;
-import io.incumbent.election.tasks.BlockingTask;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.HealthBackoff;
+import io.incumbent.election.loop.BlockingTask;
+import io.incumbent.election.loop.CurrentRole;
+import io.incumbent.election.loop.PollListener;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.store.Poll;
 import io.incumbent.platform.logging.Log;
-import jakarta.inject.Singleton;
-import java.util.Optional;
 
 /**
  * Triggers a step-down when the leader's application is unhealthy. The leader keeps leadership until a standby is
  * available.
  */
-@Singleton
-public final class UnhealthyLeader implements BlockingTask.Action {
+public final class UnhealthyLeader implements BlockingTask.Action, PollListener {
 
     private static final Log LOG = Log.of(UnhealthyLeader.class);
 
     private final CurrentRole currentRole;
-    private final ApplicationHealth application;
+    private final Eligibility eligibility;
+    private final HealthBackoff backoff;
     private final Handover handover;
     private boolean warned;
+    private long latestUncordon;
 
-    public UnhealthyLeader(CurrentRole currentRole, ApplicationHealth application, Handover handover) {
+    public UnhealthyLeader(CurrentRole currentRole, Eligibility eligibility, HealthBackoff backoff, Handover handover) {
         this.currentRole = currentRole;
-        this.application = application;
+        this.eligibility = eligibility;
+        this.backoff = backoff;
         this.handover = handover;
     }
 
     @Override
     public void run() throws InterruptedException {
-        var problem = application
-                .ineligibilityReason()
-                .filter(_ -> currentRole.verifiedRecord().isPresent());
-        var handoverFailure = problem.isPresent()
-                ? handover.stepDownAndWait(StepDownRequest.unhealthy()).failure()
-                : Optional.<String>empty();
-        if (handoverFailure.isPresent() && !warned) {
-            LOG.warn("keeping leadership because no standby is available, although " + problem.orElseThrow());
+        backoff.refresh();
+        var problem = eligibility.unhealthy();
+        var leadership = currentRole.verifiedRecord();
+        if (problem.isEmpty() || leadership.isEmpty()) {
+            warned = false;
+            return;
         }
-        warned = handoverFailure.isPresent();
+        var failure = handover.stepDownAndWait(
+                        StepDownRequest.unhealthy(leadership.get().term()))
+                .failure();
+        if (failure.isEmpty()) {
+            backoff.start();
+        } else if (!warned) {
+            LOG.warn("keeping leadership because no standby is available, although "
+                    + problem.get().description());
+        }
+        warned = failure.isPresent();
+    }
+
+    @Override
+    public void onPoll(Poll poll, Role role, long sentAt) {
+        if (poll.commands().latestUncordon() > latestUncordon) {
+            backoff.reset();
+        }
+        latestUncordon = poll.commands().latestUncordon();
     }
 }

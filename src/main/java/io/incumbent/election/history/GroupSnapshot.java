@@ -59,6 +59,7 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
             Duration staleAfter,
             boolean frequentHeartbeats,
             String candidacy,
+            int priority,
             boolean supportsCommands,
             boolean inCooldown,
             Optional<Instant> termExpiredAt,

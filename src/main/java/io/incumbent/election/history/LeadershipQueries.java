@@ -1,6 +1,8 @@
 package io.incumbent.election.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.incumbent.election.Term;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Duration;
@@ -23,6 +25,18 @@ public interface LeadershipQueries {
 
     /** Returns the most recent entries that match the filter, newest first. */
     List<Entry> history(Filter filter, int limit);
+
+    /** Returns the latest term before the given one. It is listed after its gaps, so up to 100 entries are read. */
+    default Optional<Entry> termBefore(Term term) {
+        var position = Optional.of(new Position(term.number(), Optional.empty()));
+        var earlier = new Filter(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), position);
+        return history(earlier, 100).stream()
+                .filter(entry -> !entry.kind().equals(GAP))
+                .findFirst();
+    }
+
+    /** Returns the most recent runs of the group's job, up to and including the given term, newest first. */
+    List<JobRun> runs(long lastTerm, int limit);
 
     /** Reads the latest term from the primary. Returns empty if no term has ever been issued. */
     Optional<LatestTerm> latestTerm();
@@ -80,6 +94,8 @@ public interface LeadershipQueries {
      * @param lostDetail additional information about why the term ended, such as the exit code of the program
      * @param releaseReason for a gap that began when the leader released a term that had not expired, the reason for
      *     the release
+     * @param run the run of a job that started in this term
+     * @param idle whether this is a gap between the runs of a job, which is not an outage
      */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -91,8 +107,8 @@ public interface LeadershipQueries {
             Instant from,
             @Nullable Instant to,
             double seconds,
-            @Nullable String whyGained,
-            @Nullable String whyLost,
+            @JsonProperty("whyGained") @Nullable String gainedReason,
+            @JsonProperty("whyLost") @Nullable String lostReason,
             @Nullable String cause,
             @Nullable String causeDetail,
             @Nullable String seenBy,
@@ -102,9 +118,15 @@ public interface LeadershipQueries {
             String lostDetail,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String releaseReason) {
+            String releaseReason,
 
-        public Entry withCause(String newCause) {
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            JobRun run,
+
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean idle) {
+
+        /** Returns this gap as an outage with the given cause. */
+        public Entry asOutage(@Nullable String newCause) {
             return new Entry(
                     kind,
                     term,
@@ -113,14 +135,16 @@ public interface LeadershipQueries {
                     from,
                     to,
                     seconds,
-                    whyGained,
-                    whyLost,
+                    gainedReason,
+                    lostReason,
                     newCause,
                     causeDetail,
                     seenBy,
                     lastRenewed,
                     lostDetail,
-                    releaseReason);
+                    releaseReason,
+                    run,
+                    false);
         }
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Read-only queries on past terms and known instances. Start with {@link
- * io.incumbent.election.history.LeadershipQueries}.
+ * Queries past terms and known instances, records why there was no leader, and deletes old rows. Start with
+ * {@link io.incumbent.election.history.LeadershipQueries}.
  */
 package io.incumbent.election.history;

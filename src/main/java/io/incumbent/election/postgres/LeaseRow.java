@@ -32,41 +32,6 @@ record LeaseRow(
         Optional<String> successor,
         Duration reservedFor) {
 
-    /** An SQL condition that is true if lease {@code l} is held. */
-    static final String LEASE_IS_HELD = "(l.bid IS NOT NULL AND l.expires_at > clock_timestamp())";
-
-    /** An SQL condition that is true if lease {@code l} has a TTL that an instance could have written. */
-    static final String HAS_VALID_TTL = "coalesce(l.ttl > interval '0' AND l.ttl <= interval '1 hour', false)";
-
-    /**
-     * An SQL condition that is true if term {@code t} is held. A term that lasts longer than the maximum TTL does not
-     * block bids. It is left to the claim, which either caps the term or reports that it never expires.
-     */
-    static final String TERM_IS_HELD = "(t.released_at IS NULL AND t.expires_at > clock_timestamp()"
-            + " AND t.expires_at <= clock_timestamp() + interval '1 hour')";
-
-    static final String JOIN_HELD_TERM = "LEFT JOIN leadership t ON t.group_name = l.group_name AND " + TERM_IS_HELD;
-
-    /** The columns of lease {@code l} and term {@code t} that {@link #of} reads, except for {@code granted_term}. */
-    static final String COLUMNS = """
-            CASE WHEN ${leaseIsHeld} THEN left(l.bid, ${maxLength}) END AS bid, ${hasValidTtl} AS has_valid_ttl,
-            l.expires_at::text AS expiry, ${leaseMillis} AS left_millis,
-            l.term, l.term > 0 AND l.term_bid = l.bid AS has_record,
-            left(l.term_hostname, ${maxLength}) AS hostname, l.term_elected_at AS elected_at,
-            left(t.bid, ${maxLength}) AS leader_bid, t.expires_at::text AS leader_expiry,
-            ${termMillis} AS leader_left_millis, t.term AS leader_term,
-            left(t.hostname, ${maxLength}) AS leader_hostname, t.elected_at AS leader_elected_at,
-            left(l.released_bid, ${maxLength}) AS released_bid,
-            CASE WHEN ${isReserved} THEN left(l.successor, ${maxLength}) END AS successor,
-            CASE WHEN ${isReserved} THEN ${reservedMillis} END AS reserved_millis
-            """.replace("${leaseIsHeld}", LEASE_IS_HELD)
-            .replace("${hasValidTtl}", HAS_VALID_TTL)
-            .replace("${leaseMillis}", millisUntil("l.expires_at"))
-            .replace("${termMillis}", millisUntil("t.expires_at"))
-            .replace("${reservedMillis}", millisUntil("l.released_at + l.reservation"))
-            .replace("${isReserved}", LeadershipRow.IS_RESERVED)
-            .replace("${maxLength}", Integer.toString(LeadershipRow.MAX_TEXT_LENGTH));
-
     /**
      * A lease or a term that is currently held.
      *
@@ -77,15 +42,6 @@ record LeaseRow(
         boolean isHeldBy(Bid bid) {
             return holder.bid().equals(bid);
         }
-    }
-
-    /** Returns an expression for the time until a timestamp, which may be infinite. It is between 1 ms and 1 hour. */
-    private static String millisUntil(String timestamp) {
-        return """
-                greatest(1, ceil(1000 * extract(epoch FROM
-                    least(greatest(${timestamp}, clock_timestamp()), clock_timestamp() + interval '1 hour')
-                    - clock_timestamp())))::bigint\
-                """.replace("${timestamp}", timestamp);
     }
 
     static LeaseRow of(ResultSet row) throws SQLException {

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
-import io.incumbent.election.metrics.SyncMeters.Operation;
 import io.incumbent.election.protocol.LeaseResponse;
-import io.incumbent.election.stores.LeaseStore;
-import io.incumbent.election.stores.Notification;
+import io.incumbent.election.store.LeaseStore;
+import io.incumbent.election.store.Notification;
+import io.incumbent.election.store.SyncMeters.Operation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.zip.CRC32;
@@ -24,6 +24,7 @@ import java.util.zip.CRC32;
 public final class PostgresLease implements LeaseStore {
 
     private final LeadershipStore store;
+    private final ElectionConnections connections;
     private final LeaseTable table;
 
     /**
@@ -34,33 +35,35 @@ public final class PostgresLease implements LeaseStore {
      */
     public PostgresLease(LeadershipStore store, String group, Duration ttl, Duration reservation) {
         this.store = store;
+        this.connections = store.connections();
         this.table = new LeaseTable(group, ttl, reservation);
     }
 
     @Override
     public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
-        return store.query(Operation.LEASE, connection -> table.acquire(connection, bid, record))
+        return connections
+                .run(Operation.LEASE, connection -> table.acquire(connection, bid, record))
                 .responseTo(bid, record.isPresent());
     }
 
     @Override
     public boolean release(Bid bid, Optional<String> successor, Duration timeout) {
-        return store.query(Operation.LEASE, connection -> table.release(connection, bid, successor, channel()));
+        return connections.run(Operation.LEASE, connection -> table.release(connection, bid, successor, channel()));
     }
 
     @Override
     public void publish(Notification notification, Duration timeout) {
-        store.query(connection -> table.publish(connection, notification.text(), channel()));
+        connections.run(connection -> table.publish(connection, notification.text(), channel()));
     }
 
     @Override
     public LeaseResponse probe(Duration timeout) {
-        return store.query(table::read).responseToProbe().orElse(new LeaseResponse.Reserved(table.reservation()));
+        return connections.run(table::read).responseToProbe().orElse(new LeaseResponse.Reserved(table.reservation()));
     }
 
     /** Reads the most recent notifications, for an instance that cannot listen on the {@link #channel}. */
     public RecentNotifications readNotifications() {
-        return store.query(table::readNotifications);
+        return connections.run(table::readNotifications);
     }
 
     /**

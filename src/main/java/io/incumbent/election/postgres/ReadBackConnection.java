@@ -1,6 +1,7 @@
 package io.incumbent.election.postgres;
 
 import io.incumbent.election.Bid;
+import io.incumbent.election.store.ClaimPreparation;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.time.Deadline;
@@ -8,97 +9,138 @@ import io.incumbent.platform.time.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the new connection that is used to verify a claim. The connection is opened before the claim, or shortly before
- * the bid if this instance is the designated successor, and is used only once. An instance has one bid in progress at a
- * time, so there is at most one connection.
+ * the bid if this instance is about to take over, and is used only once. A connection that has become unusable is
+ * closed before its replacement is opened, because the role may have no connection to spare.
  */
 final class ReadBackConnection {
 
-    /** How long a connection that was opened in advance remains usable. A successor bids well within this time. */
-    private static final Duration PREOPENED_LIFETIME = Duration.ofSeconds(5);
+    /** How long a connection that was opened in advance counts as new. */
+    private static final Duration LIFETIME = ClaimPreparation.LIFETIME;
 
     private final FreshConnections freshConnections;
     private final Ticker ticker;
-    private @Nullable Bid bid;
-    private @Nullable Connection connection;
-    private Deadline preopenedUntil;
+    private @Nullable Opened stored;
+    private long highestClosedBid;
+
+    /** An open connection, whose bid is null if it was opened in advance and is still unassigned. */
+    private record Opened(
+            Connection connection, long openedAt, @Nullable Bid bid) {}
 
     ReadBackConnection(FreshConnections freshConnections, Ticker ticker) {
         this.freshConnections = freshConnections;
         this.ticker = ticker;
-        this.preopenedUntil = new Deadline(ticker.nanos());
     }
 
     /**
-     * Opens the connection for the next bid in advance.
+     * Opens the connection for the next bid in advance, or keeps the one that is open if it will last until that bid.
      *
-     * @param warmUp runs the read-back query once, because the first execution on a connection is the slowest
+     * @param check tests the connection with the read-back query, which also makes its next execution faster
+     * @return the result of the check
      */
-    void openInAdvance(ConnectionPool.Work<?> warmUp) throws SQLException {
-        var opened = freshConnections.open();
-        try {
-            warmUp.run(opened);
-        } catch (SQLException | RuntimeException e) {
-            closeQuietly(opened);
-            throw e;
+    boolean openInAdvance(ConnectionPool.Work<Boolean> check) throws SQLException {
+        var recent = removeUnassigned(LIFETIME.dividedBy(2));
+        if (recent != null) {
+            try {
+                return checkAndStore(recent, check);
+            } catch (SQLException _) {
+                // The server has closed the connection in the meantime, but a new one may work.
+            }
         }
-        preopenedUntil = Deadline.after(PREOPENED_LIFETIME, ticker.nanos());
-        store(null, opened);
+        return checkAndStore(connect(null), check);
+    }
+
+    private boolean checkAndStore(Opened opened, ConnectionPool.Work<Boolean> check) throws SQLException {
+        boolean kept = false;
+        try {
+            boolean passed = check.run(opened.connection());
+            kept = passed && storeIfVacant(opened);
+            return passed;
+        } finally {
+            closeQuietly(kept ? null : opened);
+        }
     }
 
     /** Opens the connection for a bid, unless it is already open. */
-    void open(Bid ownerBid) throws SQLException {
-        if (!tryAssignConnection(ownerBid)) {
-            store(ownerBid, freshConnections.open());
+    void open(Bid bid) throws SQLException {
+        var opened = remove(candidate -> bid.equals(candidate.bid()));
+        if (opened == null) {
+            opened = removeUnassigned(LIFETIME);
         }
+        if (opened == null) {
+            closeQuietly(remove(
+                    candidate -> candidate.bid() != null && candidate.bid().number() < bid.number()));
+            opened = connect(bid);
+        }
+        closeQuietly(replace(new Opened(opened.connection(), opened.openedAt(), bid), bid));
     }
 
     /** Returns the bid's connection, or a new one if it has none. The caller must close it. */
-    Connection take(Bid ownerBid) throws SQLException {
-        var stored = takeStored(ownerBid);
-        return stored != null ? stored : freshConnections.open();
+    Connection take(Bid bid) throws SQLException {
+        var opened = remove(candidate -> bid.equals(candidate.bid()));
+        return opened != null ? opened.connection() : freshConnections.open();
     }
 
-    void close(Bid ownerBid) {
-        closeQuietly(takeStored(ownerBid));
-    }
-
-    /**
-     * Assigns the preopened connection to the bid, if one is available, and returns whether the bid has a connection.
-     */
-    private synchronized boolean tryAssignConnection(Bid ownerBid) {
-        if (connection != null && bid == null && !preopenedUntil.hasPassed(ticker.nanos())) {
-            bid = ownerBid;
-        }
-        return connection != null && ownerBid.equals(bid);
-    }
-
-    private void store(@Nullable Bid ownerBid, Connection opened) {
-        Connection previous;
+    /** Closes the bid's connection, even if it is still being opened. */
+    void close(Bid bid) {
         synchronized (this) {
-            previous = connection;
-            connection = opened;
-            bid = ownerBid;
+            highestClosedBid = Math.max(highestClosedBid, bid.number());
         }
-        closeQuietly(previous);
+        closeQuietly(remove(candidate -> bid.equals(candidate.bid())));
     }
 
-    private synchronized @Nullable Connection takeStored(Bid ownerBid) {
-        var stored = ownerBid.equals(bid) ? connection : null;
-        if (stored != null) {
-            connection = null;
-            bid = null;
-        }
-        return stored;
+    void closeUnassigned() {
+        closeQuietly(remove(candidate -> candidate.bid() == null));
     }
 
-    private static void closeQuietly(@Nullable Connection unused) {
+    private Opened connect(@Nullable Bid bid) throws SQLException {
+        return new Opened(freshConnections.open(), ticker.nanos(), bid);
+    }
+
+    /** Removes the unassigned connection, if any, and returns it unless it is too old, in which case it is closed. */
+    private @Nullable Opened removeUnassigned(Duration maxAge) {
+        var opened = remove(candidate -> candidate.bid() == null);
+        if (opened != null && Deadline.after(maxAge, opened.openedAt()).hasPassed(ticker.nanos())) {
+            closeQuietly(opened);
+            return null;
+        }
+        return opened;
+    }
+
+    private synchronized @Nullable Opened remove(Predicate<Opened> condition) {
+        var removed = stored != null && condition.test(stored) ? stored : null;
+        if (removed != null) {
+            stored = null;
+        }
+        return removed;
+    }
+
+    private synchronized boolean storeIfVacant(Opened opened) {
+        boolean vacant = stored == null;
+        if (vacant) {
+            stored = opened;
+        }
+        return vacant;
+    }
+
+    /** Stores the connection of a bid that has not been closed, and returns the connection that is left over. */
+    private synchronized @Nullable Opened replace(Opened opened, Bid bid) {
+        if (bid.number() <= highestClosedBid) {
+            return opened;
+        }
+        var previous = stored;
+        stored = opened;
+        return previous;
+    }
+
+    private static void closeQuietly(@Nullable Opened unused) {
         if (unused != null) {
             try {
-                unused.close();
+                unused.connection().close();
             } catch (SQLException _) {
                 // Safe to ignore, because the connection is being discarded and has no pending work.
             }

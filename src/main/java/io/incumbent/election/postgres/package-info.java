@@ -1,6 +1,7 @@
 /**
  * Stores terms and instances in PostgreSQL. Start with {@link io.incumbent.election.postgres.LeadershipStore}, and see
- * {@code LeadershipTable} for the statements that claim, renew, and release a term. In a group without Redis,
+ * {@code LeadershipTable} for the statements that claim, renew, and release a term. {@code PollQuery} reads operator
+ * commands and the state of the other instances in one statement. In a group without Redis,
  * {@link io.incumbent.election.postgres.PostgresLease} also stores the lease.
  *
  * <p>Each call is a single round trip in autocommit mode, so a process that is paused at any point cannot leave a lock

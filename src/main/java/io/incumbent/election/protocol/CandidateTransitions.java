@@ -122,13 +122,17 @@ record CandidateTransitions(
      *
      * <p>A former leader also gets this response when it probes the free lease. It keeps ignoring notifications until
      * its next bid, because the notification of its own release may still be on its way.
+     *
+     * <p>The standby also reads the term, so that it knows whether PostgreSQL is available while it only probes.
      */
     private Step onLeaseReserved(Bidding role, Duration remaining, long now) {
         var earliest = deadlines.earliestBidIfNotified(now);
         boolean bidsEarly = role.notified() && role.notBefore().hasPassed(now);
         var bidAt = bidsEarly ? earliest : deadlines.nextBid(remaining, now);
         var notBefore = earliest.later(role.notBefore().earlier(bidAt));
-        return Step.to(new Standby(role.bid(), bidAt, notBefore, Optional.empty(), role.failedVerifications()));
+        return Step.to(
+                new Standby(role.bid(), bidAt, notBefore, Optional.empty(), role.failedVerifications()),
+                new ReadTerm(role.bid(), deadlines.timing().callTimeout()));
     }
 
     private Step onTermResponse(Candidate role, TermResponse response, long sentAt, long now) {

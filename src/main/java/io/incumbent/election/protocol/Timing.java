@@ -36,8 +36,11 @@ public record Timing(
      * store, including its background checks.
      */
     static final Duration MIN_REQUEST_INTERVAL = Duration.ofMillis(125);
-    /** The minimum delay after a rejected request if a release notification arrives. */
-    static final Duration MIN_INTERVAL_IF_NOTIFIED = Duration.ofMillis(50);
+    /**
+     * The minimum delay after a rejected request if a release notification arrives. Even a stream of notifications then
+     * causes at most twenty requests per second, including the background checks.
+     */
+    static final Duration MIN_INTERVAL_IF_NOTIFIED = Duration.ofMillis(60);
     /**
      * The minimum backoff after a failed candidacy. It limits the request rate, because each candidacy sends three
      * requests to one store.
@@ -134,6 +137,19 @@ public record Timing(
         return leaseRemaining.compareTo(max(ttl.minus(renewInterval.multipliedBy(2)), renewInterval)) < 0;
     }
 
+    /**
+     * Returns how long a standby lets the previous leader resume after a store outage. The leader may have to wait for
+     * a call to time out, and then for up to two retries. The result leaves a renew interval of the TTL for noticing
+     * the recovery.
+     *
+     * @param outranked whether the standby must also outwait one of higher priority, which may notice the recovery
+     *     later
+     */
+    public Duration resumeWindow(boolean outranked) {
+        var window = min(callTimeout.plus(retryInterval().multipliedBy(2)), ttl.dividedBy(2));
+        return outranked ? min(window.plus(reservation()), ttl.minus(renewInterval)) : window;
+    }
+
     /** Returns the longest time without a leader after a crash, provided that both stores are available. */
     public Duration worstCaseFailover() {
         return ttl.plus(TAKEOVER_ALLOWANCE);
@@ -144,7 +160,11 @@ public record Timing(
      * group has no leader for this period.
      */
     public Duration reservation() {
-        return RESERVATION.compareTo(ttl) < 0 ? RESERVATION : ttl;
+        return min(RESERVATION, ttl);
+    }
+
+    private static Duration min(Duration first, Duration second) {
+        return first.compareTo(second) < 0 ? first : second;
     }
 
     private static Duration max(Duration first, Duration second) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is hand-written because the Vert.x cluster client needs every node for each call, which would make the
  * election depend on nodes that do not hold its lease.
  */
-final class ClusterClient implements Redis {
+final class ClusterClient implements PooledClient {
 
     /**
      * The redirect limit. It tolerates a node with an outdated slot map just after a failover, but stops a redirect
@@ -69,11 +69,6 @@ final class ClusterClient implements Redis {
     }
 
     @Override
-    public Future<List<@Nullable Response>> batch(List<Request> requests) {
-        return connect().compose(connection -> connection.batch(requests).eventually(() -> connection.close()));
-    }
-
-    @Override
     public void close() {
         clients.values().forEach(Redis::close);
     }
@@ -87,9 +82,7 @@ final class ClusterClient implements Redis {
     }
 
     private Future<@Nullable Response> send(Request request, int redirectsLeft) {
-        Future<@Nullable Response> response =
-                connect().compose(connection -> connection.send(request).eventually(() -> connection.close()));
-        return response.recover(error -> {
+        return PooledClient.super.send(request).recover(error -> {
             var redirect = REDIRECT.matcher(String.valueOf(error.getMessage()));
             if (redirectsLeft == 0 || !redirect.lookingAt()) {
                 return Future.failedFuture(error);

@@ -12,21 +12,35 @@ public final class LeaseInspection {
     /** Says how to grant the permissions that Incumbent needs. */
     public static final String PERMISSION_ADVICE = RedisFailure.RIGHTS_MISSING.advice;
 
-    private static final String UNSUPPORTED = "unsupported";
-
-    /** Tests each command against the ACL without running it. Redis 7.0 added the function that does this. */
-    private static final String LIST_DENIED_COMMANDS = """
+    /**
+     * Tests each command against the ACL without running it, and returns the denied and the unknown commands. Redis 7.0
+     * added the function that does this, which raises an error for a command that was renamed.
+     */
+    private static final String LIST_UNAVAILABLE_COMMANDS = """
             local lease, term, reserved, channel = KEYS[1], KEYS[2], KEYS[3], ARGV[1]
-            if not redis.acl_check_cmd then return {ARGV[2]} end
-            local denied = {}
+            if not redis.acl_check_cmd then return {} end
+            local denied, unknown = {}, {}
             for _, command in ipairs({
                     {'get', lease}, {'set', lease, ''}, {'type', lease}, {'pttl', lease},
                     {'del', lease, term, reserved}, {'hget', term, ''}, {'hset', term, '', ''}, {'hmget', term, ''},
                     {'publish', channel, ''}, {'subscribe', channel}, {'info'}}) do
-                if not redis.acl_check_cmd(unpack(command)) then table.insert(denied, command[1]) end
+                local known, allowed = pcall(redis.acl_check_cmd, unpack(command))
+                if not known then
+                    table.insert(unknown, command[1])
+                elseif not allowed then
+                    table.insert(denied, command[1])
+                end
             end
-            return denied
+            return {denied, unknown}
             """;
+
+    /**
+     * The commands that Incumbent cannot run on the group's keys.
+     *
+     * @param denied the commands that the ACL does not allow
+     * @param unknown the commands that the server has disabled or renamed
+     */
+    public record UnavailableCommands(List<String> denied, List<String> unknown) {}
 
     private final RedisAPI redis;
     private final RedisKeys keys;
@@ -48,14 +62,19 @@ public final class LeaseInspection {
         return redis.info(List.of()).await().atMost(timeout).toString();
     }
 
-    /** Returns the commands that the user may not run on the group's keys, or empty if the server cannot tell. */
-    public Optional<List<String>> deniedCommands() {
-        var arguments = List.of(
-                LIST_DENIED_COMMANDS, "3", keys.lease(), keys.term(), keys.reserved(), keys.channel(), UNSUPPORTED);
-        var denied = redis.eval(arguments).await().atMost(timeout).getDelegate().stream()
-                .map(String::valueOf)
+    /** Returns the commands that cannot be used, or empty if the server cannot tell. */
+    public Optional<UnavailableCommands> unavailableCommands() {
+        var arguments =
+                List.of(LIST_UNAVAILABLE_COMMANDS, "3", keys.lease(), keys.term(), keys.reserved(), keys.channel());
+        var lists = redis.eval(arguments).await().atMost(timeout).getDelegate().stream()
+                .map(list -> list.stream().map(String::valueOf).toList())
                 .toList();
-        return denied.contains(UNSUPPORTED) ? Optional.empty() : Optional.of(denied);
+        return lists.isEmpty() ? Optional.empty() : Optional.of(new UnavailableCommands(lists.get(0), lists.get(1)));
+    }
+
+    /** Fails if the server rejects writes. The command changes only an existing key, and this key never exists. */
+    public void requireWritable() {
+        var _ = redis.set(List.of(keys.lease() + ":absent", "", "XX")).await().atMost(timeout);
     }
 
     /** Returns the lease holder as seen by an instance of the given database, or empty if there is no lease. */

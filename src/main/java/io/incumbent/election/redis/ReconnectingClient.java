@@ -8,12 +8,9 @@ import io.vertx.core.http.ConnectionPoolTooBusyException;
 import io.vertx.redis.client.Redis;
 import io.vertx.redis.client.RedisConnection;
 import io.vertx.redis.client.RedisOptions;
-import io.vertx.redis.client.Request;
-import io.vertx.redis.client.Response;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client for a standalone Redis server or a Sentinel deployment that replaces its underlying Vert.x client when
@@ -27,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * It switches to the new client only after that client has connected, because the existing connections may still work
  * while Redis rejects new ones.
  */
-final class ReconnectingClient implements Redis {
+final class ReconnectingClient implements PooledClient {
 
     private final Vertx vertx;
     private final RedisOptions options;
@@ -70,16 +67,6 @@ final class ReconnectingClient implements Redis {
         }
         return connect(client)
                 .recover(error -> isPoolStuck(error) ? connectWithNewClient() : Future.failedFuture(error));
-    }
-
-    @Override
-    public Future<@Nullable Response> send(Request request) {
-        return connect().compose(connection -> connection.send(request).eventually(() -> connection.close()));
-    }
-
-    @Override
-    public Future<List<@Nullable Response>> batch(List<Request> requests) {
-        return connect().compose(connection -> connection.batch(requests).eventually(() -> connection.close()));
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.incumbent.election.redis;
 
 import io.vertx.mutiny.redis.client.Redis;
 import io.vertx.mutiny.redis.client.RedisAPI;
+import java.util.List;
+import java.util.Optional;
 
 /** The client through which the election uses Redis. */
 @FunctionalInterface
@@ -13,6 +15,11 @@ public interface RedisClient {
     /** Returns whether a TLS connection verifies the server's certificate and host name. */
     default boolean verifiesServer() {
         return false;
+    }
+
+    /** Returns the addresses if they are known. {@code quarkus.redis.hosts} can override the configured ones. */
+    default Optional<List<String>> addresses() {
+        return Optional.empty();
     }
 
     /** Returns the API for sending commands. */

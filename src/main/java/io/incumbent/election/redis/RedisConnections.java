@@ -11,6 +11,7 @@ import io.vertx.mutiny.redis.client.Redis;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -26,6 +27,7 @@ class RedisConnections implements RedisClient {
     private final Vertx vertx;
     private final Redis redis;
     private final boolean verifiesServer;
+    private final List<String> addresses;
 
     RedisConnections(
             TlsConfigurationRegistry certificates,
@@ -51,7 +53,12 @@ class RedisConnections implements RedisClient {
         var clientOptions = options.options();
         var network = clientOptions.getNetClientOptions();
         RedisTls.configure(
-                network, redisConfig, clientConfig.tlsConfigurationName().flatMap(certificates::get), core);
+                clientOptions,
+                redisConfig,
+                clientConfig.tls(),
+                clientConfig.tlsConfigurationName().flatMap(certificates::get),
+                core);
+        this.addresses = List.copyOf(clientOptions.getEndpoints());
         this.verifiesServer = !network.isTrustAll() && "HTTPS".equals(network.getHostnameVerificationAlgorithm());
         var credentials = RedisCredentials.forRedis(redisConfig, Optional.ofNullable(clientOptions.getPassword()));
         this.redis = Redis.newInstance(RedisCredentials.forSentinels(redisConfig)
@@ -67,6 +74,11 @@ class RedisConnections implements RedisClient {
     @Override
     public boolean verifiesServer() {
         return verifiesServer;
+    }
+
+    @Override
+    public Optional<List<String>> addresses() {
+        return Optional.of(addresses);
     }
 
     @PreDestroy

@@ -29,7 +29,8 @@ record RedisCredentials(String username, String password) {
         }
         var password = fromFile(
                 "incumbent.redis.sentinel-password-file", config.sentinelPasswordFile(), config.sentinelPassword());
-        return Optional.of(() -> new RedisCredentials(config.sentinelUsername().orElse(""), password.get()));
+        return Optional.of(
+                () -> new RedisCredentials(config.sentinelUsername().orElse("").strip(), password.get()));
     }
 
     private static Supplier<String> fromFile(String key, Optional<String> path, Optional<String> fallback) {

@@ -5,6 +5,7 @@ import io.incumbent.platform.logging.FailureKind;
 import io.incumbent.platform.logging.FailureMessage;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.logging.UrlCredentials;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -31,7 +32,7 @@ public class RedisErrorMessage implements FailureMessage {
     private final String passwordKey;
 
     public RedisErrorMessage(RedisConfig config) {
-        this.hosts = config.hosts().stream().map(LogText::withoutCredentials).collect(Collectors.joining(","));
+        this.hosts = config.hosts().stream().map(UrlCredentials::redact).collect(Collectors.joining(","));
         this.tls = config.hosts().stream().anyMatch(host -> host.startsWith("rediss:"));
         this.passwordInAddress = config.hosts().stream().anyMatch(LogText::hasCredentials);
         this.passwordKey = config.passwordFile().isPresent() ? PASSWORD_FILE : "quarkus.redis.password";
@@ -49,7 +50,9 @@ public class RedisErrorMessage implements FailureMessage {
                 .flatMap(candidate -> Optional.ofNullable(candidate.getMessage()).stream())
                 .findFirst()
                 .orElseGet(() -> errors.getFirst().getClass().getSimpleName());
-        var text = LogText.detail(LogText.withoutCredentials(error));
+        // Redis repeats the first 128 bytes of an unknown command, which can be a part of a password.
+        var text =
+                LogText.detail(LogText.withoutCredentials(error.replaceFirst("(?s), with args beginning with:.*", "")));
         return LogMessage.of(advice(cause))
                 .with("key", "incumbent.redis.hosts")
                 .with("value", hosts)

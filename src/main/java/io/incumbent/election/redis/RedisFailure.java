@@ -15,7 +15,8 @@ public enum RedisFailure implements FailureKind {
     /** The server closed the connection. A TLS port also does this when it receives plaintext. */
     CONNECTION_CLOSED("The server accepts connections and then closes them; retrying. Check that Redis is listening"
             + " on this port, that maxclients has not been reached (`INFO clients`), and whether the port"
-            + " requires TLS (rediss://)"),
+            + " requires TLS (rediss://). A proxy that does not support HELLO, such as twemproxy, requires"
+            + " quarkus.redis.protocol-negotiation=false"),
     UNREACHABLE("Redis is unreachable; retrying. Check the host and port"),
     HOST_UNKNOWN("The Redis hostname cannot be resolved; retrying. Check the hostname"),
     CERTIFICATE_UNTRUSTED("The Redis server certificate is not trusted"),
@@ -48,8 +49,8 @@ public enum RedisFailure implements FailureKind {
                     + " required number with `CONFIG SET min-replicas-to-write`"),
     OUT_OF_MEMORY(
             "OOM ",
-            "Redis is out of memory. Raise the limit with `CONFIG SET maxmemory`, or delete keys that"
-                    + " belong to other applications"),
+            "Redis is out of memory. Raise the limit with `CONFIG SET maxmemory`, or use a Redis server that"
+                    + " is not shared with other applications"),
     DISK_UNWRITABLE(
             "MISCONF ",
             "Redis cannot write to its disk and is rejecting all writes. Free up disk space and check the"
@@ -58,8 +59,8 @@ public enum RedisFailure implements FailureKind {
     LOADING("LOADING ", "Redis is loading its data; retrying"),
     BUSY(
             "BUSY ",
-            "Redis is blocked by a script from another application. Stop the script with `SCRIPT KILL`, or"
-                    + " with `SHUTDOWN NOSAVE` if it has already written data"),
+            "Redis is blocked by a script from another application. Stop the script with `SCRIPT KILL`. If it"
+                    + " has already written data, only `SHUTDOWN NOSAVE` stops it, which loses all unsaved data"),
     CLUSTER_NODE("MOVED |ASK ", "This Redis server is a cluster node. Set quarkus.redis.client-type=cluster"),
     CLUSTER_DOWN(
             "CLUSTERDOWN ",
@@ -67,8 +68,8 @@ public enum RedisFailure implements FailureKind {
                     + " <host:port>` and repair it with `redis-cli --cluster fix <host:port>`"),
     PROTECTED_MODE(
             "DENIED ",
-            "Redis is in protected mode and accepts only local connections. Set a password in Redis, or run"
-                    + " `CONFIG SET protected-mode no`"),
+            "Redis is in protected mode and accepts only local connections. Set a password in Redis"
+                    + " (requirepass) and in PASSWORD_KEY"),
     TOO_MANY_CONNECTIONS(
             "max number of clients",
             "Redis has reached its connection limit. Raise the limit with `CONFIG SET maxclients`, or find"

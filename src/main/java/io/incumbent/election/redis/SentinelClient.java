@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * credentials to the Sentinels and to Redis. Like that client, it looks up the primary again after the topology cache
  * has expired.
  */
-final class SentinelClient implements Redis {
+final class SentinelClient implements PooledClient {
 
     /** The text that the Vert.x client also uses when no Sentinel has named the primary. */
     static final String LOOKUP_FAILED = "Cannot connect to any of the provided endpoints";
@@ -61,16 +61,6 @@ final class SentinelClient implements Redis {
     @Override
     public Future<RedisConnection> connect() {
         return currentPrimary().compose(Redis::connect);
-    }
-
-    @Override
-    public Future<@Nullable Response> send(Request request) {
-        return connect().compose(connection -> connection.send(request).eventually(() -> connection.close()));
-    }
-
-    @Override
-    public Future<List<@Nullable Response>> batch(List<Request> requests) {
-        return connect().compose(connection -> connection.batch(requests).eventually(() -> connection.close()));
     }
 
     @Override

@@ -21,7 +21,7 @@ public final class LockedFile implements RestartFile {
      * File systems whose locks are held by the local kernel. A lock on a network file system can be lost while the
      * process is still running.
      */
-    private static final Set<String> LOCAL_FILE_SYSTEMS =
+    public static final Set<String> LOCAL_FILE_SYSTEMS =
             Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "overlay", "tmpfs");
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");

@@ -92,7 +92,7 @@ public final class RuntimeDirectory {
     }
 
     /** Returns the IDs of the crashed instances that may still hold the lease or the term. */
-    List<String> crashedInstances() {
+    public List<String> crashedInstances() {
         return crashedInstances;
     }
 
@@ -100,11 +100,11 @@ public final class RuntimeDirectory {
      * Returns when it is safe to release the crashed instances' lease and term, because every validity period that they
      * reported has ended.
      */
-    Deadline releaseAt() {
+    public Deadline releaseAt() {
         return releaseAt;
     }
 
-    synchronized void markReleased(List<String> instances) {
+    public synchronized void markReleased(List<String> instances) {
         crashedInstances = List.of();
         save(record.withoutInstances(instances));
     }

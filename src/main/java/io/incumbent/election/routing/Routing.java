@@ -1,22 +1,16 @@
 package io.incumbent.election.routing;
 
 import io.incumbent.election.Leadership;
-import io.incumbent.election.coordinator.LeadershipNotifier;
+import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.routing.RoutingConfig.Mode;
-import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
-import io.incumbent.platform.kubernetes.ApiServer;
-import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Starts and stops the {@link RoutingLoop}, if the configured routing mode needs one. */
 @Singleton
@@ -27,36 +21,21 @@ public class Routing {
     /** @throws io.quarkus.runtime.configuration.ConfigurationException if a setting required by the mode is missing */
     Routing(
             RunMode runMode,
-            RoutingConfig routing,
-            KubernetesConfig kubernetes,
-            @ConfigProperty(name = "quarkus.http.port", defaultValue = "8080") int httpPort,
+            KubernetesWriters writers,
             Leadership leadership,
             LeadershipNotifier notifier,
-            InstanceIdentity identity,
             Timing timing,
             Ticker ticker,
-            Vertx vertx,
             Loops loops,
             MeterRegistry registry) {
-        boolean writesRouting = runMode.joinsElection() && routing.mode() != Mode.READINESS;
-        var meters = new RoutingMeters(registry, leadership, writesRouting);
-        if (!writesRouting) {
-            routingLoop = Optional.empty();
-            return;
-        }
-        var settings = new RoutingSettings(routing.mode(), kubernetes, httpPort, System::getenv);
-        var pod = settings.pod();
-        var account = new ServiceAccount(kubernetes.credentials());
-        var url = settings.apiUrl();
-        var api = new ApiServer(vertx, url, pod.namespace(), account, ApiServer.DEFAULT_TIMEOUT);
-        routingLoop = Optional.of(new RoutingLoop(
+        var configured =
+                runMode.joinsElection() ? writers.create(leadership) : Optional.<KubernetesWriters.Pair>empty();
+        var meters = new RoutingMeters(registry, leadership, configured.isPresent());
+        routingLoop = configured.map(pair -> new RoutingLoop(
                 leadership,
                 notifier,
-                routing.mode() == Mode.LABEL
-                        ? new PodLabelWriter(api, leadership, pod, settings.podSelector())
-                        : new EndpointSliceWriter(api, leadership, settings.slices()),
-                new EventRecorder(
-                        new ApiServer(vertx, url, pod.namespace(), account, ApiServer.DEFAULT_TIMEOUT), pod, identity),
+                pair.routing(),
+                pair.events(),
                 meters,
                 loops.create("routing", Work.CALLS_STORES),
                 ticker,

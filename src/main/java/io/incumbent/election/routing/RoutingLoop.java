@@ -2,7 +2,7 @@ package io.incumbent.election.routing;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.LeadershipNotifier;
+import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.platform.kubernetes.ApiException;
 import io.incumbent.platform.kubernetes.KubernetesFailure;
 import io.incumbent.platform.logging.Log;
@@ -152,7 +152,7 @@ final class RoutingLoop {
 
     /**
      * Updates the routing on the leader, or checks write access on a standby. Returns the delay before the next
-     * iteration.
+     * iteration. A change of leadership ends that delay early, even if the server requested it.
      */
     private Duration reconcile(Optional<Term> term) throws InterruptedException {
         try {
@@ -174,7 +174,7 @@ final class RoutingLoop {
             if (e.kind() != KubernetesFailure.CONFLICT || consecutiveFailures >= CONFLICT_LOG_THRESHOLD) {
                 outageLog.recordFailure(e);
             }
-            return term.isPresent() ? backoff.delayAfter(consecutiveFailures) : CHECK_INTERVAL;
+            return e.retryDelay(term.isPresent() ? backoff.delayAfter(consecutiveFailures) : CHECK_INTERVAL);
         }
     }
 
@@ -211,11 +211,12 @@ final class RoutingLoop {
                     writer.withdraw();
                     return;
                 }
+                Thread.sleep(HANDOVER_POLL_INTERVAL);
             } catch (ApiException e) {
                 meters.recordFailure(e.kind());
                 outageLog.recordFailure(e);
+                Thread.sleep(e.retryDelay(HANDOVER_POLL_INTERVAL));
             }
-            Thread.sleep(HANDOVER_POLL_INTERVAL);
         }
     }
 }

@@ -20,11 +20,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param environment looks up environment variables, in which Kubernetes provides the address of its API server
  */
-record RoutingSettings(Mode mode, KubernetesConfig config, int httpPort, UnaryOperator<@Nullable String> environment) {
+public record RoutingSettings(
+        Mode mode, KubernetesConfig config, int httpPort, UnaryOperator<@Nullable String> environment) {
 
     private static final String KEY_PREFIX = "incumbent.kubernetes.";
     private static final int MAX_PORT = 65_535;
     private static final int EXAMPLE_PORT = 8080;
+
+    /**
+     * Reads every setting that an instance reads at startup in a mode other than {@code readiness}.
+     *
+     * @throws ConfigurationException if a setting is missing or invalid
+     */
+    public void validate() {
+        var _ = apiUrl();
+        var _ = pod();
+        var _ = mode == Mode.LABEL ? podSelector() : slices();
+    }
 
     PodIdentity pod() {
         return new PodIdentity(

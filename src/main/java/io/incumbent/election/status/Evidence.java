@@ -2,6 +2,7 @@ package io.incumbent.election.status;
 
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot;
+import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.LeadershipQueries.Entry;
 import java.time.Instant;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
  *     must be read after the snapshot, because it takes precedence.
  * @param snapshot the term and the instances, or empty if the PostgreSQL primary did not respond
  * @param history the most recent history entries, newest first
+ * @param runs the most recent runs of the group's job, newest first. None is newer than the snapshot's term.
  * @param leaderlessImpact a sentence that describes the consequences of having no leader
  */
 public record Evidence(
@@ -23,4 +25,5 @@ public record Evidence(
         Optional<LeadershipState> local,
         Optional<GroupSnapshot> snapshot,
         List<Entry> history,
+        List<JobRun> runs,
         Optional<String> leaderlessImpact) {}

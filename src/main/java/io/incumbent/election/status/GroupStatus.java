@@ -1,6 +1,7 @@
 package io.incumbent.election.status;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.incumbent.election.history.JobRun;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Instant;
 import java.util.List;
@@ -24,12 +25,13 @@ public record GroupStatus(
         @Nullable Long worstCaseFailoverMillis,
         @Nullable Pause pause,
         @Nullable Outage outage,
-        @Nullable List<InstanceStatus> instances) {
+        @Nullable List<InstanceStatus> instances,
+        @Nullable List<JobRun> runs) {
 
     /** The overall state of the group. */
     @RegisterForReflection
     public enum State {
-        /** There is a leader, and at least one standby can take over. */
+        /** There is a leader, and either a standby can take over or the leader is running a job. */
         HEALTHY,
         /** There is a leader, but no standby can take over. */
         NO_STANDBY,
@@ -37,6 +39,8 @@ public record GroupStatus(
         DEGRADED,
         /** There is a leader, and an operator has paused automatic failover. */
         PAUSED,
+        /** There is no leader, and none is needed, because the group is between the runs of a job. */
+        IDLE,
         NO_LEADER,
         /** The reporting instance is not the leader and cannot query PostgreSQL. */
         UNKNOWN;

@@ -6,7 +6,7 @@ import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import org.jspecify.annotations.Nullable;
 
-/** An item of {@code GET /leadership/history}: the stored entry and, if it is a gap, the outage. */
+/** An item of {@code GET /leadership/history}: the stored entry and, for a gap that is not idle, the outage. */
 @RegisterForReflection
 public record HistoryEntry(
         @JsonUnwrapped Entry entry,

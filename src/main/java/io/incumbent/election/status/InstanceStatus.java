@@ -20,6 +20,7 @@ public record InstanceStatus(
         double secondsSinceHeartbeat,
         @Nullable String name,
         String candidacy,
+        int priority,
         boolean mayTakeOver,
         @Nullable Long ttlMillis,
         @Nullable Long marginMillis,
@@ -42,6 +43,8 @@ public record InstanceStatus(
         COOLDOWN("Cooldown"),
         INELIGIBLE("Ineligible"),
         UNHEALTHY("Application unhealthy"),
+        /** The instance is temporarily not handed leadership, because its application was unhealthy while it led. */
+        BACKOFF("Backoff after failed health checks"),
         /** The instance has shut down or is shutting down. */
         STOPPED("Stopped"),
         /** The instance has crashed, is hung, or cannot reach PostgreSQL. */

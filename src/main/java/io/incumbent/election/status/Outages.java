@@ -23,10 +23,10 @@ import java.util.Set;
 final class Outages {
 
     private static final String EXPIRED = "expired";
-    private static final Set<String> PLANNED = Set.of("stepped_down", "shutdown");
+    private static final Set<String> PLANNED = Set.of("stepped_down", "shutdown", "failback");
 
     /** The reasons for a release before which the leader was still able to act. */
-    private static final Set<String> GRACEFUL = Set.of("stepped_down", "shutdown", "exited", "unhealthy");
+    private static final Set<String> GRACEFUL = Set.of("stepped_down", "shutdown", "failback", "exited", "unhealthy");
 
     private Outages() {}
 
@@ -40,7 +40,7 @@ final class Outages {
 
     /**
      * Adds the outage to a history entry. The cause of a gap is not stored until the gap ends, so an open gap takes it
-     * from the current state.
+     * from the current state. An idle gap has no outage, unless it is open and an instance is waiting for a leader.
      *
      * @param snapshot the current state of the group, which is needed only for an open gap
      */
@@ -51,10 +51,13 @@ final class Outages {
         var current = snapshot.filter(_ -> isOpenGap(entry));
         var term = current.flatMap(GroupSnapshot::term).filter(row -> row.term() == entry.term());
         if (term.isEmpty() || new Roles(current.orElseThrow(), local).leader().isPresent()) {
-            return new HistoryEntry(entry, of(entry));
+            return new HistoryEntry(entry, entry.idle() ? null : of(entry));
         }
-        var withCause = Blocker.current(term, local).map(blocker -> entry.withCause(blocker.code()));
-        return new HistoryEntry(withCause.orElse(entry), ongoing(term.get(), current.orElseThrow(), local));
+        if (entry.idle() && !Jobs.needsLeader(term.get(), current.orElseThrow(), local)) {
+            return new HistoryEntry(entry, null);
+        }
+        var cause = Blocker.current(term, local).map(Blocker::code).orElse(entry.cause());
+        return new HistoryEntry(entry.asOutage(cause), ongoing(term.get(), current.orElseThrow(), local));
     }
 
     /** Returns the outage that a gap in the history represents. */
@@ -117,6 +120,7 @@ final class Outages {
                     case "crashed" -> "crashed";
                     case "shutdown" -> "shut down";
                     case "stepped_down" -> "stepped down";
+                    case "failback" -> "handed over to an instance of higher priority";
                     case "exited" -> "stepped down because its program exited";
                     case "unhealthy" -> "stepped down because its application was unhealthy";
                     case "superseded" -> "was superseded by a higher term";

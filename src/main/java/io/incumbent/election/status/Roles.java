@@ -112,6 +112,7 @@ public final class Roles {
                 age.toMillis() / 1000.0,
                 row.name().orElse(null),
                 row.candidacy(),
+                row.priority(),
                 role == Role.STANDBY,
                 row.ttl().map(Duration::toMillis).orElse(null),
                 row.margin().map(Duration::toMillis).orElse(null),
@@ -139,6 +140,7 @@ public final class Roles {
             case "standing" -> Role.STANDBY;
             case "cordoned" -> Role.CORDONED;
             case "unhealthy" -> Role.UNHEALTHY;
+            case "backoff" -> Role.BACKOFF;
             default -> row.inCooldown() ? Role.COOLDOWN : Role.INELIGIBLE;
         };
     }
@@ -182,7 +184,7 @@ public final class Roles {
             actions.add("transfer");
         }
         if (row.supportsCommands() && role != Role.STOPPED && role != Role.NO_HEARTBEAT) {
-            if (row.candidacy().equals("cordoned") || role == Role.COOLDOWN) {
+            if (row.candidacy().equals("cordoned") || role == Role.COOLDOWN || role == Role.BACKOFF) {
                 actions.add("uncordon");
             } else if (role != Role.INELIGIBLE) {
                 actions.add("cordon");

@@ -56,7 +56,8 @@ public final class StatusEvaluator {
     }
 
     private GroupStatus status() {
-        var summary = leader.map(this::withLeader).orElseGet(() -> roles.isPresent() ? noLeader() : leaderUnknown());
+        var summary =
+                leader.map(this::withLeader).orElseGet(() -> roles.isPresent() ? withoutLeader() : leaderUnknown());
         return new GroupStatus(
                 evidence.group(),
                 evidence.asOf(),
@@ -73,7 +74,35 @@ public final class StatusEvaluator {
                 pause.map(current -> new Pause(current.since(), current.reason().orElse(null)))
                         .orElse(null),
                 ongoingOutage().or(this::lastOutage).orElse(null),
-                roles.isPresent() ? instances : null);
+                roles.isPresent() ? listedInstances() : null,
+                roles.isPresent() ? evidence.runs() : null);
+    }
+
+    /** Every invocation of a job leaves a stopped instance behind, so only the most recent leader is listed. */
+    private List<InstanceStatus> listedInstances() {
+        if (!isIdle() && leader.filter(this::runsJob).isEmpty()) {
+            return instances;
+        }
+        var holder = term.map(TermRow::instance).orElse("");
+        return instances.stream()
+                .filter(instance ->
+                        instance.role() != Role.STOPPED || instance.instance().equals(holder))
+                .toList();
+    }
+
+    private boolean runsJob(Leader current) {
+        return evidence.runs().stream().anyMatch(run -> run.term() == current.term());
+    }
+
+    /** The history is newer than the snapshot, so the gap after the snapshot's term may already have ended. */
+    private boolean isIdle() {
+        return leader.isEmpty()
+                && !evidence.runs().isEmpty()
+                && term.filter(row ->
+                                evidence.history().stream().anyMatch(gap -> gap.idle() && gap.term() == row.term()))
+                        .filter(row ->
+                                !Jobs.needsLeader(row, evidence.snapshot().orElseThrow(), local))
+                        .isPresent();
     }
 
     /** The leader's TTL determines the failover time, and it can differ from this instance's during a rollout. */
@@ -84,13 +113,13 @@ public final class StatusEvaluator {
     }
 
     private Optional<Outage> ongoingOutage() {
-        return term.filter(_ -> leader.isEmpty())
+        return term.filter(_ -> leader.isEmpty() && !isIdle())
                 .map(row -> Outages.ongoing(row, evidence.snapshot().orElseThrow(), local));
     }
 
     private Optional<Outage> lastOutage() {
         return evidence.history().stream()
-                .filter(entry -> Outages.isGap(entry) && !Outages.isOpenGap(entry))
+                .filter(entry -> Outages.isGap(entry) && !Outages.isOpenGap(entry) && !entry.idle())
                 .findFirst()
                 .map(Outages::of);
     }
@@ -119,6 +148,9 @@ public final class StatusEvaluator {
             return new Summary(State.PAUSED, title + " (failover paused)", reason)
                     .withAction("Run 'incumbent resume' when maintenance is complete.");
         }
+        if (runsJob(current)) {
+            return Jobs.running(current);
+        }
         int standbys = roles.map(Roles::standbys).orElse(0);
         if (standbys == 0) {
             var reason = "%s holds term %d. %s".formatted(current.name(), current.term(), describeOtherInstances());
@@ -140,6 +172,10 @@ public final class StatusEvaluator {
                 .flatMap(interval -> term.filter(row -> row.term() == current.term())
                         .map(row -> Duration.between(row.renewedAt(), snapshot.now()))
                         .filter(age -> age.compareTo(Roles.overdueAfter(interval)) > 0)));
+    }
+
+    private Summary withoutLeader() {
+        return isIdle() ? Jobs.idle(evidence.runs().getFirst()) : noLeader();
     }
 
     private Summary noLeader() {
@@ -231,7 +267,7 @@ public final class StatusEvaluator {
     }
 
     private Optional<String> actionForMissingStandby() {
-        if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN)) {
+        if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN) || hasRole(Role.BACKOFF)) {
             return Optional.of("Uncordon an instance, or start another one.");
         }
         return hasRole(Role.UNHEALTHY)

@@ -2,6 +2,7 @@ package io.incumbent.election.status;
 
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot;
+import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.incumbent.election.history.LeadershipQueries.Filter;
@@ -22,6 +23,8 @@ public final class StatusReader {
 
     /** The number of history entries that are searched for the most recent outage. */
     private static final int RECENT_ENTRIES = 10;
+
+    private static final int RECENT_RUNS = 5;
 
     private final LeadershipQueries queries;
     private final Supplier<Optional<LeadershipState>> localState;
@@ -46,13 +49,16 @@ public final class StatusReader {
         // The local state must be nearly as old as the snapshot, so it is read before the next query.
         var local = localState.get();
         var history = snapshot.isPresent() ? queries.history(Filter.NONE, RECENT_ENTRIES) : List.<Entry>of();
-        return StatusEvaluator.evaluate(new Evidence(group, now(), local, snapshot, history, leaderlessImpact));
+        List<JobRun> runs = snapshot.flatMap(GroupSnapshot::term)
+                .map(latest -> queries.runs(latest.term(), RECENT_RUNS))
+                .orElse(List.of());
+        return StatusEvaluator.evaluate(new Evidence(group, now(), local, snapshot, history, runs, leaderlessImpact));
     }
 
     /** Returns what this instance knows about the group without querying PostgreSQL. */
     public GroupStatus statusWithoutDatabase(String group) {
         return StatusEvaluator.evaluate(
-                new Evidence(group, now(), localState.get(), Optional.empty(), List.of(), Optional.empty()));
+                new Evidence(group, now(), localState.get(), Optional.empty(), List.of(), List.of(), Optional.empty()));
     }
 
     /**

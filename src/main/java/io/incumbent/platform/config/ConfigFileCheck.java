@@ -1,32 +1,31 @@
 package io.incumbent.platform.config;
 
 import io.incumbent.platform.config.ConfigFile.Entry;
+import io.incumbent.platform.config.ConfigFile.Remark;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Finds the lines of a configuration file that look like settings, but that SmallRye Config would ignore or misread.
+ * Finds the lines of a configuration file that look like settings, but would be ignored or misread.
  * Messages never include values, which may be secrets.
  */
 final class ConfigFileCheck {
 
-    /** Captures the name that a line is meant to set, skipping shell, JVM option, YAML, JSON and INI syntax. */
+    /** Captures the name that a line is meant to set, skipping export, -D and punctuation. */
     private static final Pattern INTENDED_NAME = Pattern.compile(
-            "(?i)(?:(?:export|setx?|env|declare -x)\\s+|\\$env:|-D|\\u00EF\\u00BB\\u00BF|[-\\s\"'`\\[{\\uFFFD])*+"
-                    + "((?:%[\\w,-]+\\.)?[\\w.\\p{Pd}]+(?:\\[\\d+])?)");
+            "(?i)(?:export\\s+|-D|[-\\s\"'`\\[{\\uFFFD])*+((?:%[\\w,-]+\\.)?[\\w.\\p{Pd}]+(?:\\[\\d+])?)");
 
-    private static final Pattern OUR_NAME = Pattern.compile("(?i)(incumbent|quarkus).*");
     private static final Pattern SWALLOWED_SETTING =
             Pattern.compile("(?i)\\W*(export\\s+|[\\w,-]+[._])?(incumbent|quarkus)[._][\\w.-]+\\s*(=|:\\s).*");
-    private static final Pattern JOINED_SETTING = Pattern.compile("(incumbent\\.[a-z.-]+|INCUMBENT_[A-Z_]+)=");
     private static final Pattern QUOTED = Pattern.compile("[\"'\\u201C\\u2018].*[\"'\\u201D\\u2019]");
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w.-]+)}");
     private static final Pattern INLINE_COMMENT = Pattern.compile("\\s#");
-    private static final Pattern SINGLE_BACKSLASH = Pattern.compile("(?<!\\\\)\\\\[A-Za-tv-z0-9]");
 
     /** A problem with the setting {@code name}. A fatal problem prevents startup; any other is a warning. */
     record Problem(String name, boolean fatal, String message) {}
@@ -34,22 +33,27 @@ final class ConfigFileCheck {
     private final ConfigFile file;
     private final Set<String> referenced;
     private final Map<String, String> environment;
+    private final Predicate<String> isDefined;
     private final Map<String, Entry> seen = new HashMap<>();
     private final List<Problem> problems = new ArrayList<>();
 
-    private ConfigFileCheck(ConfigFile file, Set<String> referenced, Map<String, String> environment) {
+    private ConfigFileCheck(
+            ConfigFile file, Set<String> referenced, Map<String, String> environment, Predicate<String> isDefined) {
         this.file = file;
         this.referenced = referenced;
         this.environment = environment;
+        this.isDefined = isDefined;
     }
 
     /**
      * Checks a file.
      *
      * @param referenced the names that are used in expressions, in environment variable form
+     * @param isDefined whether a name is set in the environment or in any file
      */
-    static List<Problem> findProblems(ConfigFile file, Set<String> referenced, Map<String, String> environment) {
-        var check = new ConfigFileCheck(file, referenced, environment);
+    static List<Problem> findProblems(
+            ConfigFile file, Set<String> referenced, Map<String, String> environment, Predicate<String> isDefined) {
+        var check = new ConfigFileCheck(file, referenced, environment, isDefined);
         file.entries().forEach(check::checkEntry);
         return check.problems;
     }
@@ -61,7 +65,8 @@ final class ConfigFileCheck {
     }
 
     private void checkEntry(Entry entry) {
-        for (int i = 1; i < entry.lines().size(); i++) {
+        boolean isProperty = !file.dotEnv() || entry.remark() == Remark.EARLIER_MEANING;
+        for (int i = 1; isProperty && i < entry.lines().size(); i++) {
             if (SWALLOWED_SETTING.matcher(entry.lines().get(i)).matches()) {
                 var cause = "the backslash at the end of the line makes the next setting part of this value."
                         + " Remove the backslash, or write a literal backslash as \\\\.";
@@ -92,22 +97,23 @@ final class ConfigFileCheck {
 
     private void checkUnknownName(Entry entry, String name) {
         var baseName = SettingNames.baseName(name);
-        var similar = SettingNames.commonGuess(baseName).or(() -> SettingNames.similarKey(name));
+        var similar = SettingNames.similarKey(name);
         if (isSetting(name) || referenced.contains(SettingNames.toVariable(name))) {
             error(entry, name, describeSyntax(entry));
         } else if (baseName.matches("(?i)incumbent|quarkus") && !file.dotEnv()) {
             error(entry, "", "YAML, JSON and INI sections are not supported. Write one key=value pair per line.");
-        } else if (similar.isPresent()) {
-            var hint = "Did you mean " + (file.dotEnv() ? SettingNames.toVariable(similar.get()) : similar.get()) + "?";
-            // In .env, a name such as INCUMBENT_PORT may be meant for Docker Compose.
-            boolean fatal = !file.dotEnv() || SettingNames.commonGuess(baseName).isEmpty();
-            report(entry, similar.get(), fatal, unknownSetting(entry, name) + hint);
-        } else if (OUR_NAME.matcher(baseName).matches()) {
+        } else if (similar.isPresent() || SettingNames.hasKnownPrefix(name)) {
             // Other tools also read .env, so it may contain a variable such as INCUMBENT_IMAGE.
-            var hint = "Check the spelling; see docs/configuration.md for all settings.";
-            report(entry, name, !file.dotEnv(), unknownSetting(entry, name) + hint);
+            boolean fatal = !file.dotEnv() || similar.isPresent();
+            var hint = SettingNames.hint(name, file.dotEnv()) + (fatal ? "" : SettingNames.caution(name));
+            report(entry, similar.orElse(name), fatal, unknownSetting(entry, name) + hint);
         } else if (!file.dotEnv() && SettingNames.isKey("incumbent." + baseName)) {
-            report(entry, name, false, "%s is ignored. Did you mean incumbent.%s?".formatted(name, baseName));
+            report(
+                    entry,
+                    name,
+                    false,
+                    "%s is ignored. Did you mean incumbent.%s?%s"
+                            .formatted(name, baseName, SettingNames.caution(name)));
         }
     }
 
@@ -145,33 +151,55 @@ final class ConfigFileCheck {
         var key = entry.key();
         if (entry.value().contains("\uFFFD")) {
             error(entry, key, "the value of " + key + " is not valid UTF-8. Save the file as UTF-8.");
-        } else if (JOINED_SETTING
-                .matcher(entry.value())
-                .results()
-                .map(match -> match.group(1))
-                .anyMatch(name -> SettingNames.isKey(name) || SettingNames.isVariable(name))) {
-            error(entry, "", "the value of " + key + " contains another setting. Put each setting on its own line.");
+        } else if (file.dotEnv()) {
+            describeRemark(entry.remark())
+                    .ifPresent(cause ->
+                            report(entry, key, entry.remark() == Remark.INVALID, "the value of " + key + cause));
+        } else if (SettingNames.isSecret(key) && refersToUnsetVariable(entry.value())) {
+            report(
+                    entry,
+                    key,
+                    false,
+                    "the value of " + key + " refers to a variable that is not set, so the reference itself is the"
+                            + " secret, which anyone can guess. Set the variable.");
         } else if (SettingNames.isSecret(key) || !SettingNames.isLiteral(key)) {
             // A secret or a Quarkus setting may contain these characters on purpose.
             boolean fatal = !SettingNames.isSecret(key) && (SettingNames.isKey(key) || SettingNames.isVariable(key));
             describeDecoration(entry).ifPresent(cause -> report(entry, key, fatal, "the value of " + key + cause));
-            if (SINGLE_BACKSLASH.matcher(entry.lines().getFirst()).find()) {
-                report(
-                        entry,
-                        key,
-                        false,
-                        "the value of " + key + " contains an escape sequence. Write a literal backslash as \\\\.");
-            }
         }
+    }
+
+    private boolean refersToUnsetVariable(String value) {
+        var reference = REFERENCE.matcher(value.strip());
+        return reference.matches() && !isDefined.test(reference.group(1));
+    }
+
+    private static Optional<String> describeRemark(Remark remark) {
+        return switch (remark) {
+            case NONE -> Optional.empty();
+            case EARLIER_MEANING ->
+                Optional.of(" is read as in a properties file, which differs from Docker Compose in quotes, '#',"
+                        + " '$', backslashes and trailing spaces. If the setting works, you can leave it. To read"
+                        + " the file as Compose does, write each value that must not change as 'exact value',"
+                        + " and add the line: " + DotEnvFile.DIRECTIVE);
+            case UNSET_VARIABLE ->
+                Optional.of(" refers to a variable that is not set. If '$' is part of the value, put the value in"
+                        + " single quotes.");
+            case INVALID ->
+                Optional.of(" has unbalanced quotes or an invalid ${...} expression, or requires a variable that is"
+                        + " not set. To use a value literally, put it in single quotes, and write a single quote in"
+                        + " it as \\'.");
+        };
     }
 
     private static Optional<String> describeDecoration(Entry entry) {
         var stripped = TextFile.strip(entry.value());
         if (QUOTED.matcher(stripped).matches()) {
-            return Optional.of(" is in quotes, which become part of the value. Remove the quotes.");
+            return Optional.of(" begins and ends with quotes, which are part of the value."
+                    + " If they are not meant to be, remove them.");
         }
         if (INLINE_COMMENT.matcher(stripped).find()) {
-            return Optional.of(" includes the text after '#'. Put comments on their own lines.");
+            return Optional.of(" includes the text after '#'. If that is a comment, move it to its own line.");
         }
         return SettingNames.isSecret(entry.key()) && !stripped.equals(entry.value())
                 ? Optional.of(" has leading or trailing whitespace, which becomes part of the value.")

@@ -3,7 +3,6 @@ package io.incumbent.platform.config;
 import io.incumbent.platform.config.ConfigFileCheck.Problem;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.configuration.QuarkusConfigBuilderCustomizer;
-import io.smallrye.config.DotEnvConfigSourceProvider;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSourceLoader;
 import io.smallrye.config.PropertiesLocationConfigSourceFactory;
@@ -37,6 +36,7 @@ public final class ConfigFiles {
     private static final int CONFIG_DIRECTORY_ORDINAL = 260;
     private static final int CLASS_PATH_ORDINAL = 250;
     private static final Pattern EXPRESSION = Pattern.compile("\\$\\{([^{}$:]+)");
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)");
     private static final Pattern PROFILE_FILE = Pattern.compile("application-(.+)\\.properties");
 
     private final Path directory;
@@ -58,10 +58,12 @@ public final class ConfigFiles {
                 .forClassLoader(classLoader)
                 .withCustomizers(new QuarkusConfigBuilderCustomizer())
                 .addDefaultInterceptors()
-                .withInterceptorFactories(new EditorArtifacts())
+                .withInterceptorFactories(new EditorArtifacts(), new LiteralSecrets())
                 .withSources(new SysPropConfigSource(), new EnvConfigSource(environment, EnvConfigSource.ORDINAL))
                 .withSources(loadConfigOption())
-                .withSources(new DotEnvLoader(this.directory.resolve(".env")).getConfigSources(classLoader))
+                .withSources(DotEnvSources.load(
+                        this.directory,
+                        path -> loaded.computeIfAbsent(path, _ -> ConfigFile.readDotEnv(path, environment))))
                 .withSources(new PropertiesLoader().load(this.directory.resolve("config/application.properties")))
                 .withSources(PropertiesConfigSourceLoader.inClassPath(
                         "application.properties", CLASS_PATH_ORDINAL, classLoader))
@@ -121,13 +123,17 @@ public final class ConfigFiles {
                         .filter(setting -> !environment.containsKey(setting.name()))
                         .limit(1))
                 .map(setting -> ("%s, line %d: %s is ignored, because this command does not read files in the working"
-                                + " directory. Use environment variables, or specify the file with --config.")
-                        .formatted(setting.file(), setting.lineNumber(), setting.name()))
+                                + " directory. Use environment variables, or specify the file with --config.%s")
+                        .formatted(
+                                setting.file(),
+                                setting.lineNumber(),
+                                setting.name(),
+                                SettingNames.caution(setting.name())))
                 .toList();
     }
 
     private List<ConfigSource> loadConfigOption() {
-        var file = ConfigOption.read();
+        var file = ConfigOption.read(environment);
         file.ifPresent(parsed -> loaded.put(parsed.path(), parsed));
         return file.map(ConfigOption::load).stream().toList();
     }
@@ -186,15 +192,19 @@ public final class ConfigFiles {
     }
 
     private Stream<Problem> problemsInLoadedFiles() {
-        var values = loaded.values().stream()
-                .flatMap(file -> file.entries().stream())
-                .map(ConfigFile.Entry::value);
-        var referenced = Stream.concat(values, environment.values().stream())
-                .flatMap(value -> EXPRESSION.matcher(value).results())
+        // Only a .env file can refer to a variable without braces.
+        var fromFiles = loaded.values().stream().flatMap(file -> file.entries().stream()
+                .filter(entry -> !file.dotEnv() || SettingNames.hasKnownPrefix(entry.key()))
+                .flatMap(entry -> entry.lines().stream())
+                .flatMap(line ->
+                        (file.dotEnv() ? VARIABLE : EXPRESSION).matcher(line).results()));
+        var referenced = Stream.concat(fromFiles, environment.values().stream().flatMap(value -> EXPRESSION
+                        .matcher(value)
+                        .results()))
                 .map(match -> SettingNames.toVariable(match.group(1)))
                 .collect(Collectors.toSet());
         return loaded.values().stream()
-                .flatMap(file -> ConfigFileCheck.findProblems(file, referenced, environment).stream());
+                .flatMap(file -> ConfigFileCheck.findProblems(file, referenced, environment, this::isSet).stream());
     }
 
     private static void requireNoneFatal(List<Problem> problems) {
@@ -202,38 +212,6 @@ public final class ConfigFiles {
             if (problem.fatal()) {
                 throw new ConfigurationException(problem.message());
             }
-        }
-    }
-
-    private Optional<ConfigFile> recordFile(URL url, boolean dotEnv) {
-        if (url.getProtocol().equals("file")) {
-            var path = Path.of(URI.create(url.toString()).getPath());
-            if (Files.isRegularFile(path)) {
-                return Optional.of(loaded.computeIfAbsent(path, _ -> ConfigFile.read(path, dotEnv)));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private final class DotEnvLoader extends DotEnvConfigSourceProvider {
-
-        private final Path file;
-
-        DotEnvLoader(Path file) {
-            super(file.toUri().toString());
-            this.file = file;
-        }
-
-        @Override
-        public List<ConfigSource> getConfigSources(ClassLoader classLoader) {
-            // A directory named .env is usually a Python virtual environment.
-            return Files.isRegularFile(file) ? super.getConfigSources(classLoader) : List.of();
-        }
-
-        @Override
-        protected ConfigSource loadConfigSource(URL url, int ordinal) throws IOException {
-            var _ = recordFile(url, true);
-            return super.loadConfigSource(url, ordinal);
         }
     }
 
@@ -247,7 +225,11 @@ public final class ConfigFiles {
 
         @Override
         protected ConfigSource loadConfigSource(URL url, int ordinal) throws IOException {
-            var file = recordFile(url, false);
+            var file = Optional.of(url)
+                    .filter(_ -> url.getProtocol().equals("file"))
+                    .map(_ -> Path.of(URI.create(url.toString()).getPath()))
+                    .filter(Files::isRegularFile)
+                    .map(path -> loaded.computeIfAbsent(path, ConfigFile::readProperties));
             var source = super.loadConfigSource(url, ordinal);
             file.ifPresent(parsed -> parsed.requireSettingsIn(source));
             return source;

@@ -3,16 +3,13 @@ package io.incumbent.platform.config;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.smallrye.config.ConfigSourceContext;
 import io.smallrye.config.ConfigSourceFactory;
-import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
-import io.smallrye.config.common.utils.ConfigSourceUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
@@ -59,35 +56,32 @@ public final class ConfigOption implements ConfigSourceFactory {
 
     /** Returns the keys and values in the file, or an empty map if there is no {@code --config} option. */
     public static Map<String, String> entries() {
-        return read().stream()
-                .flatMap(file -> file.entries().stream())
-                .collect(Collectors.toMap(ConfigFile.Entry::key, ConfigFile.Entry::value, (_, last) -> last));
+        return read(Utf8Environment.variables()).map(ConfigFile::values).orElse(Map.of());
     }
 
     @Override
     public Iterable<ConfigSource> getConfigSources(ConfigSourceContext context) {
-        return read().map(file -> List.of(load(file))).orElse(List.of());
+        return read(Utf8Environment.variables())
+                .map(file -> List.of(load(file)))
+                .orElse(List.of());
     }
 
-    static Optional<ConfigFile> read() {
+    static Optional<ConfigFile> read(Map<String, String> environment) {
         return Optional.ofNullable(System.getProperty(PROPERTY))
-                .map(path -> ConfigFile.read(requireUsable(Path.of(path)), path.endsWith(".env")));
+                .map(path -> requireUsable(Path.of(path)))
+                .map(path -> path.toString().endsWith(".env")
+                        ? ConfigFile.readDotEnv(path, environment)
+                        : ConfigFile.readProperties(path));
     }
 
     static ConfigSource load(ConfigFile file) {
+        if (file.dotEnv()) {
+            return file.toEnvSource(ORDINAL);
+        }
         try {
-            var url = file.path().toUri().toURL();
-            if (!file.dotEnv()) {
-                var source = new PropertiesConfigSource(url, ORDINAL);
-                file.requireSettingsIn(source);
-                return source;
-            }
-            return new EnvConfigSource(ConfigSourceUtil.urlToMap(url), ORDINAL) {
-                @Override
-                public String getName() {
-                    return super.getName() + "[source=" + url + "]"; // The same form as for .env.
-                }
-            };
+            var source = new PropertiesConfigSource(file.path().toUri().toURL(), ORDINAL);
+            file.requireSettingsIn(source);
+            return source;
         } catch (IOException e) {
             throw new ConfigurationException(
                     "Cannot read settings from %s (%s).".formatted(file.path(), TextFile.describe(e)), e);

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the invisible characters that editors leave in a configuration file: a UTF-8 byte order mark, which SmallRye
- * Config treats as part of the first key, and whitespace around a value. Registered in {@code META-INF/services}.
+ * Config treats as part of the first key, and whitespace around a value. An environment variable is trimmed only
+ * if it ends with the carriage return of a Windows file. Registered in {@code META-INF/services}.
  */
 public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
 
@@ -45,13 +46,12 @@ public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
                     && (value == null || marked.getSourceOrdinal() > value.getSourceOrdinal())) {
                 value = marked.withName(name);
             }
-            if (value == null || !isFromFile(value)) {
+            if (value == null || value.getValue() == null) {
                 return value;
             }
-            var stripped = TextFile.strip(value.getValue());
-            return stripped.equals(value.getValue()) || SettingNames.isLiteral(name)
-                    ? value
-                    : value.withValue(stripped);
+            var text = value.getValue();
+            var stripped = isFromFile(value) ? TextFile.strip(text) : text.endsWith("\r") ? text.stripTrailing() : text;
+            return stripped.equals(text) || SettingNames.isLiteral(name) ? value : value.withValue(stripped);
         }
 
         @Override

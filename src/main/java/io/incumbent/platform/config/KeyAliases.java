@@ -48,7 +48,8 @@ public final class KeyAliases implements ConfigSourceInterceptorFactory {
             if (current != null && ConfigKeys.isSetByUser(current) && !haveSameValue(former, current)) {
                 throw new ConfigurationException(
                         ("%s ('%s') and %s ('%s') are two names for the same setting, but their values differ."
-                                        + " Remove %s, which is the former name.")
+                                        + " Remove %s, which is the former name, and give the other the value"
+                                        + " that you want.")
                                 .formatted(
                                         currentName,
                                         current.getValue(),

@@ -16,7 +16,7 @@ public enum RunMode {
     MIGRATE,
     /** Tests the configuration against the stores and exits: {@code incumbent check}. */
     CHECK,
-    /** Queries PostgreSQL and exits: {@code status}, {@code instances} or {@code history} without HTTP. */
+    /** Executes a status or operator command through PostgreSQL instead of HTTP, and exits. */
     STATUS;
 
     /** Returns whether this process participates in the election. */

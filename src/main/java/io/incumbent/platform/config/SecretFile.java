@@ -1,5 +1,6 @@
 package io.incumbent.platform.config;
 
+import io.incumbent.platform.logging.KnownSecrets;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 public final class SecretFile {
 
     private final Path path;
+    private final boolean isPassword;
     private volatile String lastValue;
 
     /**
@@ -17,6 +19,7 @@ public final class SecretFile {
      */
     public SecretFile(String key, String path) {
         this.path = Path.of(path);
+        this.isPassword = !key.endsWith("username-file");
         try {
             this.lastValue = stripTrailingNewline(TextFile.read(this.path));
         } catch (IOException e) {
@@ -43,6 +46,9 @@ public final class SecretFile {
             lastValue = text.isEmpty() ? lastValue : text;
         } catch (IOException e) {
             // Keep the last known value. If it is outdated, the store reports an authentication failure.
+        }
+        if (isPassword) {
+            KnownSecrets.add(path.toString(), lastValue);
         }
         return lastValue;
     }

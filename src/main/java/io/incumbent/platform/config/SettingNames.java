@@ -1,10 +1,11 @@
 package io.incumbent.platform.config;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Maps the names that users write, as keys or as environment variables, to configuration keys. */
@@ -12,6 +13,7 @@ public final class SettingNames {
 
     private static final int MAX_TYPOS = 2;
 
+    private static final int MAX_SUGGESTIONS = 3;
     private static final Pattern PUNCTUATION = Pattern.compile("[^A-Za-z0-9*]");
     private static final Pattern PROFILE = Pattern.compile("^(%[^.]+\\.|_\\w+?_(?=(?i:incumbent|quarkus)_))");
     private static final Pattern LIST_INDEX = Pattern.compile("(\\[\\d+]|_\\d+_?)$");
@@ -21,17 +23,11 @@ public final class SettingNames {
     private static final Pattern SECRET = Pattern.compile("(?i).*(password|secrets?|authorization|tokens?)");
     private static final Pattern FREE_TEXT = Pattern.compile("(?i).*(prefix|separator|body|signed|format|headers)");
 
-    /** Names that users guess, and the keys that they mean. */
-    private static final Map<String, String> COMMON_GUESSES = Map.of(
-            "INCUMBENT_DATABASE_USER", "incumbent.database.username",
-            "INCUMBENT_GROUP", "incumbent.election.group",
-            "INCUMBENT_HOST", "quarkus.http.host",
-            "INCUMBENT_HTTP_PORT", "quarkus.http.port",
-            "INCUMBENT_PORT", "quarkus.http.port",
-            "INCUMBENT_REDIS_PASSWORD", "quarkus.redis.password",
-            "INCUMBENT_REDIS_PORT", "incumbent.redis.hosts",
-            "INCUMBENT_REDIS_URI", "incumbent.redis.hosts",
-            "INCUMBENT_REDIS_URL", "incumbent.redis.hosts");
+    private static final Pattern KNOWN_PREFIX = Pattern.compile("(?i)(incumbent|quarkus).*");
+
+    /** The Quarkus keys that users would expect to have Incumbent's prefix. */
+    private static final List<String> QUARKUS_KEYS =
+            List.of("quarkus.http.host", "quarkus.http.port", "quarkus.log.level", "quarkus.redis.password");
 
     private SettingNames() {}
 
@@ -40,30 +36,83 @@ public final class SettingNames {
         return PUNCTUATION.matcher(key).replaceAll("_").toUpperCase(Locale.ROOT);
     }
 
-    /** Returns the key that users mean by a name that is plausible but does not exist. */
-    public static Optional<String> commonGuess(String name) {
-        return Optional.ofNullable(COMMON_GUESSES.get(toVariable(name)));
+    /** Returns the advice for a name that is not a setting, with suggestions as variable names or as keys. */
+    public static String hint(String name, boolean asVariable) {
+        var keys = similarKey(name)
+                .or(() -> misspelledQuarkusKey(name))
+                .map(List::of)
+                .orElseGet(() -> keysWithSameEnding(name));
+        if (keys.isEmpty() || keys.size() > MAX_SUGGESTIONS) {
+            return "Check the spelling; see docs/configuration.md for all settings.";
+        }
+        return keys.stream()
+                .map(key -> asVariable ? toVariable(key) : key)
+                .collect(Collectors.joining(" or ", "Did you mean ", "?"));
+    }
+
+    /** Returns a sentence to add to any advice that would make an ignored setting take effect, or an empty string. */
+    public static String caution(String name) {
+        return toVariable(name).endsWith("_GROUP")
+                ? " Each group elects its own leader, so stop all instances before you move them to another group."
+                : "";
+    }
+
+    /** Returns the common Quarkus key from which the name differs by one typo. No other key is that similar to one. */
+    public static Optional<String> misspelledQuarkusKey(String name) {
+        return QUARKUS_KEYS.stream()
+                .filter(key -> Spelling.distance(toVariable(baseName(name)), toVariable(key)) == 1)
+                .findFirst();
+    }
+
+    /**
+     * Finds the keys of which the name omits a section, as in {@code incumbent.ttl}, or the final word "name". If there
+     * are none, the words may also be abbreviated, as in {@code incumbent.db.pwd}.
+     */
+    private static List<String> keysWithSameEnding(String name) {
+        var ending = toVariable(baseName(name)).replaceFirst("^[^_]*", "");
+        var keys = keysEndingIn(Pattern.quote(ending) + "(_?NAME)?");
+        if (!keys.isEmpty()) {
+            return keys;
+        }
+        // Other letters may follow each letter. "URL" stands for any setting that holds one.
+        var words = ending.replaceFirst("_UR[IL]$", "").replace("*", "_");
+        return keysEndingIn(
+                words.replaceAll("[A-Z]", "$0[A-Z]*") + (ending.matches(".*_UR[IL]") ? "_(URL|HOSTS)" : ""));
+    }
+
+    private static List<String> keysEndingIn(String regex) {
+        var ending = Pattern.compile("\\w+" + regex);
+        return Stream.concat(ConfigKeys.ALL.stream(), QUARKUS_KEYS.stream())
+                .filter(key -> !ConfigKeys.OBSOLETE.contains(key)
+                        && ending.matcher(toVariable(key)).matches())
+                .sorted()
+                .toList();
+    }
+
+    /** Returns whether the name starts like an Incumbent or Quarkus setting. */
+    static boolean hasKnownPrefix(String name) {
+        return KNOWN_PREFIX.matcher(baseName(name)).matches();
     }
 
     /** Removes the profile prefix and the list index. */
-    static String baseName(String name) {
+    public static String baseName(String name) {
         return LIST_INDEX.matcher(PROFILE.matcher(name).replaceFirst("")).replaceFirst("");
     }
 
     /** Returns whether the name is a current or former Incumbent key, in its exact spelling. */
-    static boolean isKey(String name) {
+    public static boolean isKey(String name) {
         var key = NAME_IN_KEY.matcher(baseName(name)).replaceFirst("*");
         return ConfigKeys.ALL.contains(key) || RenamedKeys.CURRENT_NAMES.containsKey(key);
     }
 
     /** Returns whether the name is the environment variable for an Incumbent key. */
-    static boolean isVariable(String name) {
+    public static boolean isVariable(String name) {
         var variable = NAME_IN_VARIABLE.matcher(toVariable(baseName(name))).replaceFirst("*");
         return name.matches("\\w+") && allKeys().map(SettingNames::toVariable).anyMatch(variable::equals);
     }
 
     /** Returns the key that differs from the name only in case, in punctuation, or by a typo. */
-    static Optional<String> similarKey(String name) {
+    public static Optional<String> similarKey(String name) {
         var letters =
                 letters(NAME_IN_VARIABLE.matcher(toVariable(baseName(name))).replaceFirst("*"));
         return allKeys()

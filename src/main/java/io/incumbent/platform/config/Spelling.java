@@ -1,24 +1,11 @@
 package io.incumbent.platform.config;
 
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.Locale;
-import java.util.Optional;
 
-/** Suggests corrections for misspelled words. */
+/** Measures how similar two words are, to detect typos. */
 public final class Spelling {
 
-    private static final int MAX_DISTANCE = 3;
-
     private Spelling() {}
-
-    /** Returns the known word that is closest to {@code input}, or empty if none is close enough. */
-    public static Optional<String> findClosestMatch(String input, Collection<String> known) {
-        return known.stream()
-                .min(Comparator.comparingInt((String candidate) -> distance(input, candidate))
-                        .thenComparing(Comparator.naturalOrder()))
-                .filter(candidate -> distance(input, candidate) <= MAX_DISTANCE);
-    }
 
     /**
      * Returns the number of insertions, deletions, substitutions and transpositions of adjacent characters that turn

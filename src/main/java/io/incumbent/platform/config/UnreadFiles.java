@@ -3,13 +3,12 @@ package io.incumbent.platform.config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds Incumbent settings in files that are not configuration sources, such as {@code application.yaml}. */
+/** Finds Incumbent settings in files that are not configuration sources, such as {@code .env.txt}. */
 final class UnreadFiles {
 
     /** Matches the names that users give a configuration file. Backups and templates do not match. */
@@ -33,28 +32,12 @@ final class UnreadFiles {
         }
     }
 
-    /** Returns the Incumbent settings in a file. Nested YAML keys are joined with dots. */
+    /** Returns the lines of a file that start with the name of an Incumbent setting. */
     static Stream<Setting> settings(Path file) {
         var lines = readLines(file);
-        var settings = new ArrayList<Setting>();
-        var parentsByIndent = new TreeMap<Integer, String>();
-        for (int i = 0; i < lines.size(); i++) {
-            var line = lines.get(i);
-            var name = ConfigFileCheck.intendedName(line);
-            if (name.isEmpty()) {
-                continue;
-            }
-            int indent = line.length() - line.stripLeading().length();
-            parentsByIndent.tailMap(indent).clear();
-            parentsByIndent.put(indent, name);
-            for (var candidate : List.of(name, String.join(".", parentsByIndent.values()))) {
-                if (SettingNames.isKey(candidate) || SettingNames.isVariable(candidate)) {
-                    settings.add(new Setting(file, i + 1, candidate));
-                    break;
-                }
-            }
-        }
-        return settings.stream();
+        return IntStream.range(0, lines.size())
+                .mapToObj(i -> new Setting(file, i + 1, ConfigFileCheck.intendedName(lines.get(i))))
+                .filter(setting -> SettingNames.isKey(setting.name()) || SettingNames.isVariable(setting.name()));
     }
 
     private static List<String> readLines(Path file) {

@@ -6,6 +6,7 @@ import io.smallrye.config.ConfigSourceFactory;
 import io.smallrye.config.EnvConfigSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
@@ -16,13 +17,18 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 public final class Utf8Environment implements ConfigSourceFactory {
     @Override
     public Iterable<ConfigSource> getConfigSources(ConfigSourceContext context) {
+        return Kernel.hasDecodingErrors(System.getenv())
+                ? List.of(new EnvConfigSource(variables(), EnvConfigSource.ORDINAL + 1))
+                : List.of();
+    }
+
+    static Map<String, String> variables() {
         if (!Kernel.hasDecodingErrors(System.getenv())) {
-            return List.of();
+            return System.getenv();
         }
-        var variables = Kernel.readProcSelf("environ", StandardCharsets.UTF_8).stream()
+        return Kernel.readProcSelf("environ", StandardCharsets.UTF_8).stream()
                 .map(variable -> variable.split("=", 2))
                 .filter(pair -> pair.length == 2)
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
-        return List.of(new EnvConfigSource(variables, EnvConfigSource.ORDINAL + 1));
     }
 }

@@ -1,5 +1,7 @@
 package io.incumbent.platform.kubernetes;
 
+import java.time.Duration;
+
 /**
  * Thrown when a Kubernetes API request fails. A request that got no response may still have taken effect. The message
  * is a single line intended for operators.
@@ -9,13 +11,24 @@ public final class ApiException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final KubernetesFailure kind;
+    private final Duration retryAfter;
 
     public ApiException(KubernetesFailure kind, String message) {
+        this(kind, message, Duration.ZERO);
+    }
+
+    ApiException(KubernetesFailure kind, String message, Duration retryAfter) {
         super(message);
         this.kind = kind;
+        this.retryAfter = retryAfter;
     }
 
     public KubernetesFailure kind() {
         return kind;
+    }
+
+    /** Returns the caller's own backoff, or the delay that the server requested if that is longer. */
+    public Duration retryDelay(Duration backoff) {
+        return retryAfter.compareTo(backoff) > 0 ? retryAfter : backoff;
     }
 }

@@ -16,6 +16,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.PemTrustOptions;
@@ -42,6 +43,9 @@ public final class ApiServer {
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Limits how long a single response can keep the Service from being routed to a new leader. */
+    private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(1);
 
     /**
      * Requests only the metadata of an object. Incumbent reads only the names and labels of pods, and the metadata is
@@ -76,7 +80,7 @@ public final class ApiServer {
         this.timeout = timeout;
     }
 
-    private record Response(Verb verb, Resource resource, int status, String text) {}
+    private record Response(Verb verb, Resource resource, int status, String text, Duration retryAfter) {}
 
     /** Returns the metadata of all objects that match the label selector. */
     public JsonNode listMetadata(Resource resource, String selector) throws ApiException, InterruptedException {
@@ -133,7 +137,8 @@ public final class ApiServer {
         throw new ApiException(
                 kind,
                 verb.rbacName() + " " + response.resource() + " failed with HTTP " + response.status() + " ("
-                        + LogText.excerpt(message) + ")" + advice);
+                        + LogText.excerpt(message) + ")" + advice,
+                response.retryAfter());
     }
 
     private Response send(Verb verb, Resource resource, String pathSuffix, String accept, String body)
@@ -152,7 +157,8 @@ public final class ApiServer {
         Future<Response> pendingResponse = httpClient()
                 .request(request)
                 .compose(httpRequest -> httpRequest.send(Buffer.buffer(body)).compose(response -> response.body()
-                        .map(bytes -> new Response(verb, resource, response.statusCode(), bytes.toString(UTF_8)))));
+                        .map(bytes -> new Response(
+                                verb, resource, response.statusCode(), bytes.toString(UTF_8), retryAfter(response)))));
         try {
             var result = pendingResponse
                     .toCompletionStage()
@@ -167,6 +173,14 @@ public final class ApiServer {
         } catch (ExecutionException e) {
             throw handleNoResponse(verb, resource, "", e);
         }
+    }
+
+    /** Reads the Retry-After header of an overloaded server, which Kubernetes always specifies in seconds. */
+    private static Duration retryAfter(HttpClientResponse response) {
+        var seconds = response.getHeader("Retry-After");
+        return seconds != null && seconds.matches("\\d{1,18}")
+                ? Duration.ofSeconds(Math.min(Long.parseLong(seconds), MAX_RETRY_AFTER.toSeconds()))
+                : Duration.ZERO;
     }
 
     private JsonNode parse(String text) {

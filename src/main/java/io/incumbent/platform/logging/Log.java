@@ -19,6 +19,9 @@ public final class Log {
     private static final List<String> GROUPING_PACKAGES =
             List.of(ROOT_PACKAGE + "election.", ROOT_PACKAGE + "platform.", ROOT_PACKAGE + "webhook.");
 
+    /** Logs changes of leadership under the documented category {@code io.incumbent.coordinator}. */
+    private static final String LEADERSHIP_LOG_PACKAGE = ROOT_PACKAGE + "election.monitoring";
+
     private final Logger logger;
 
     private Log(String name) {
@@ -41,6 +44,9 @@ public final class Log {
      * levels by category, so the documented categories must not change.
      */
     public static String category(String name) {
+        if (name.startsWith(LEADERSHIP_LOG_PACKAGE)) {
+            return ROOT_PACKAGE + "coordinator" + name.substring(LEADERSHIP_LOG_PACKAGE.length());
+        }
         for (var prefix : GROUPING_PACKAGES) {
             if (name.startsWith(prefix)) {
                 return ROOT_PACKAGE + name.substring(prefix.length());

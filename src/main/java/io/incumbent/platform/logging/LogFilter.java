@@ -24,7 +24,7 @@ import org.jboss.logmanager.formatters.PatternFormatter;
  *   <li>Noisy library warnings are dropped or deduplicated. During an outage, libraries log a stack trace for every
  *       connection and call, while {@link OutageLog} reports the cause once. Records without a rule are kept, such as
  *       an uncaught exception, whose stack trace points to a bug.
- *   <li>Every record is reduced to a single line by {@link LogRecordSanitizer}.
+ *   <li>Every record is redacted and reduced to a single line by {@link LogRecordSanitizer}.
  *   <li>The fields of a {@link LogMessage} are copied to the MDC, which the JSON log shows as {@code fields}.
  * </ul>
  */
@@ -109,7 +109,7 @@ public final class LogFilter implements Filter {
     private static void copyFieldsToMdc(ExtLogRecord record) {
         var parameters = record.getParameters();
         if (parameters != null && parameters.length == 1 && parameters[0] instanceof LogMessage message) {
-            message.fields().forEach(record::putMdc);
+            message.fields().forEach((key, value) -> record.putMdc(key, LogText.withoutCredentials(value)));
         }
     }
 
@@ -140,7 +140,7 @@ public final class LogFilter implements Filter {
         }
         if (thrown.isPresent()) {
             record.setThrown(null);
-            replaceMessage(record, LogText.detail(text));
+            replaceMessage(record, LogText.detail(LogText.withoutCredentials(text)));
         }
         return true;
     }

@@ -6,8 +6,8 @@ import org.jboss.logmanager.ExtLogRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes line breaks and other unprintable characters from a log record. Many records contain text from clients or
- * other systems, which could otherwise forge a log line or send escape sequences to a terminal.
+ * Removes credentials, line breaks and other unprintable characters from a log record. Many records contain text from
+ * clients or other systems, which could otherwise forge a log line or send escape sequences to a terminal.
  */
 final class LogRecordSanitizer {
 
@@ -23,11 +23,12 @@ final class LogRecordSanitizer {
                     .toArray());
         }
         var message = String.valueOf(record.getMessage());
-        if (!LogText.isPrintable(message)) {
+        var sanitized = sanitize(message);
+        if (!sanitized.equals(message)) {
             if (record instanceof ExtLogRecord extended) {
-                extended.setMessage(LogText.oneLine(message), extended.getFormatStyle());
+                extended.setMessage(sanitized, extended.getFormatStyle());
             } else {
-                record.setMessage(LogText.oneLine(message));
+                record.setMessage(sanitized);
             }
         }
         var thrown = record.getThrown();
@@ -37,12 +38,18 @@ final class LogRecordSanitizer {
     }
 
     /**
-     * Sanitizes a format argument. A printable argument keeps its type, so that specifiers such as {@code %d} still
+     * Sanitizes a format argument. An unchanged argument keeps its type, so that specifiers such as {@code %d} still
      * work.
      */
     private static @Nullable Object sanitizeArgument(@Nullable Object argument) {
         var text = String.valueOf(argument);
-        return LogText.isPrintable(text) ? argument : LogText.oneLine(text);
+        var sanitized = sanitize(text);
+        return sanitized.equals(text) ? argument : sanitized;
+    }
+
+    private static String sanitize(String text) {
+        var redacted = LogText.withoutCredentials(text);
+        return LogText.isPrintable(redacted) ? redacted : LogText.oneLine(redacted);
     }
 
     /** A copy of a throwable that prints the same stack trace, but with each message on a single line. */
@@ -59,11 +66,11 @@ final class LogRecordSanitizer {
          */
         SanitizedThrowable(Throwable error, int maxDepth) {
             super(
-                    LogText.oneLine(Causes.message(error)),
+                    sanitize(Causes.message(error)),
                     error.getCause() == null || maxDepth == 0
                             ? null
                             : new SanitizedThrowable(error.getCause(), maxDepth - 1));
-            text = LogText.oneLine(error.toString());
+            text = sanitize(error.toString());
             setStackTrace(error.getStackTrace());
             if (maxDepth > 0) {
                 Arrays.stream(error.getSuppressed())

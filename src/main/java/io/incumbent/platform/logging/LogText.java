@@ -1,5 +1,6 @@
 package io.incumbent.platform.logging;
 
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -29,18 +30,9 @@ public final class LogText {
     private static final Pattern WHITESPACE_OR_UNPRINTABLE =
             Pattern.compile("[" + UNPRINTABLE + "\\p{IsWhite_Space}]+");
 
-    private static final String HOST = "(?:\\[[0-9A-Fa-f:.%]+]|[\\w.~-]*)(?::\\d*)?";
-
-    /**
-     * Matches the user information of a URI, which is everything in the authority up to the last {@code @}. If the
-     * authority is not a list of hosts and ports, the password was not percent-encoded, so the match extends to the
-     * last {@code @} of the whole URI. The host list uses a possessive quantifier because a long list would otherwise
-     * overflow the stack.
-     */
-    private static final Pattern USER_INFO =
-            Pattern.compile("(?<=//)(?:[^/?#\\s]*|(?!" + HOST + "(?:," + HOST + ")*+[/?#])\\S*)(?=@)");
-
-    private static final Pattern PASSWORD = Pattern.compile("(?<=(?i:password)=)[^&\\s\"]*");
+    /** Matches a URL or a password parameter up to the next whitespace, without a closing quotation mark or comma. */
+    private static final Pattern URL_IN_TEXT =
+            Pattern.compile("(?:(?<![\\w+.-])[\\w+.-]++://|(?i:password)=)(?:\\S*[^\\s\"',])?");
 
     private LogText() {}
 
@@ -106,19 +98,21 @@ public final class LogText {
         return length >= minLength && length <= maxLength && text.codePoints().noneMatch(LogText::isControlOrSurrogate);
     }
 
-    /** Redacts the usernames and passwords of all URIs in the text. Call this before truncating the text. */
+    /** Redacts the {@link KnownSecrets} and the credentials of all URLs. Call this before truncating the text. */
     public static String withoutCredentials(String text) {
-        return PASSWORD.matcher(USER_INFO.matcher(text).replaceAll("***")).replaceAll("***");
+        return URL_IN_TEXT
+                .matcher(KnownSecrets.redact(text))
+                .replaceAll(url -> Matcher.quoteReplacement(UrlCredentials.redact(url.group())));
     }
 
-    /** Returns whether {@link #withoutCredentials} would change the text. */
-    public static boolean hasCredentials(String text) {
-        return !withoutCredentials(text).equals(text);
+    /** Returns whether a URL contains user information or a password. */
+    public static boolean hasCredentials(String url) {
+        return !UrlCredentials.redact(url).equals(url);
     }
 
-    /** Redacts the credentials of a single URI and removes its query parameters, any of which may be a secret. */
-    public static String withoutParameters(String uri) {
-        return withoutCredentials(uri).replaceFirst("\\?.*", "");
+    /** Redacts the credentials of a single URL and removes its query parameters, any of which may be a secret. */
+    public static String withoutParameters(String url) {
+        return UrlCredentials.redact(url).replaceFirst("(?s)\\?.*", "");
     }
 
     private static boolean isControlOrSurrogate(int codePoint) {

@@ -9,8 +9,10 @@ import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -34,13 +36,31 @@ final class KeyStores {
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
-    static X509ExtendedKeyManager keyManager(PrivateKey key, List<X509Certificate> chain)
+    static X509ExtendedKeyManager keyManager(PrivateKey key, List<X509Certificate> certificates)
             throws GeneralSecurityException, IOException {
         var store = emptyStore();
-        store.setKeyEntry("client", key, NO_PASSWORD, chain.toArray(Certificate[]::new));
+        store.setKeyEntry("client", key, NO_PASSWORD, chainOfFirst(certificates).toArray(Certificate[]::new));
         var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, NO_PASSWORD);
         return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
+    }
+
+    /**
+     * Returns the first certificate, followed by its issuers. A key store rejects any other order, but files often
+     * contain a whole CA bundle.
+     */
+    private static List<X509Certificate> chainOfFirst(List<X509Certificate> certificates) {
+        var chain = new ArrayList<X509Certificate>();
+        var next = Optional.of(certificates.getFirst());
+        while (next.isPresent()) {
+            chain.add(next.get());
+            var issuer = next.get().getIssuerX500Principal();
+            next = certificates.stream()
+                    .filter(candidate -> candidate.getSubjectX500Principal().equals(issuer))
+                    .filter(candidate -> !chain.contains(candidate))
+                    .findFirst();
+        }
+        return chain;
     }
 
     /** Returns whether the certificate verifies a signature made with the key. */

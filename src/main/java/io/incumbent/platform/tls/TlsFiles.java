@@ -27,6 +27,21 @@ public record TlsFiles(TlsSettingNames names, Optional<Path> ca, Optional<Path> 
     }
 
     /**
+     * Returns a warning if files are configured although the client connects without TLS.
+     *
+     * @param plaintextUrl describes the {@code http://} URL to which the client connects
+     */
+    public Optional<String> unusedWarning(String plaintextUrl) {
+        var unused = Stream.of(ca.map(_ -> names.ca()), certificate.map(_ -> names.certificate()))
+                .flatMap(Optional::stream)
+                .toList();
+        return unused.isEmpty()
+                ? Optional.empty()
+                : Optional.of("%s does not use TLS, despite %s. Use an https:// URL."
+                        .formatted(plaintextUrl, String.join(" and ", unused)));
+    }
+
+    /**
      * Loads the files.
      *
      * @throws IOException if a file cannot be used. The message names the setting, the path, and the problem.

@@ -10,8 +10,16 @@ public sealed interface ProgramCommand {
     /** Counts the recent terms in which the program failed shortly after it started. */
     record CountFailures(Term term) implements ProgramCommand {}
 
-    /** Checks whether the program has just run on any instance. */
-    record CheckRecentRun(Term term) implements ProgramCommand {}
+    /** Checks the job's runs and, unless one is in the way, records a new one in the same fenced transaction. */
+    record RecordRun() implements ProgramCommand {}
+
+    /** Checks the job's runs while another instance is the leader. */
+    record ReadRuns() implements ProgramCommand {}
+
+    record RecordResult(Term term, RunResult result) implements ProgramCommand {}
+
+    /** Reports that the job's previous run has no result. */
+    record ReportUnknownOutcome(RecordedRun run) implements ProgramCommand {}
 
     /** Makes drains and the release of the term wait until {@link UnblockRelease}. */
     record BlockRelease() implements ProgramCommand {}
@@ -43,13 +51,10 @@ public sealed interface ProgramCommand {
     record ReportHistoryTimeout(Duration waited) implements ProgramCommand {}
 
     /** Records the program's exit code, steps down, and exits with that code. */
-    record StepDownAndExit(int exitCode) implements ProgramCommand {}
+    record StepDownAndExit(Term term, int exitCode) implements ProgramCommand {}
 
-    /** Exits because another instance is running the {@code --once} job or has just run it. */
-    record Skip() implements ProgramCommand {}
-
-    /** Exits because there was no leader to run the {@code --once} job. */
-    record GiveUp(Duration waited) implements ProgramCommand {}
+    /** Reports why a {@code --once} invocation ends, and exits with the matching code. */
+    record EndJob(JobEnding ending) implements ProgramCommand {}
 
     /** Exits immediately without releasing the term, because the program cannot be killed. */
     record Abandon() implements ProgramCommand {}

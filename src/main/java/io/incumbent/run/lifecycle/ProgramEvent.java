@@ -34,8 +34,14 @@ public sealed interface ProgramEvent {
     /** The response to {@link ProgramCommand.CountFailures}. */
     record FailuresCounted(Term term, int failures) implements ProgramEvent {}
 
-    /** The response to {@link ProgramCommand.CheckRecentRun}. */
-    record RecentRunChecked(Term term, boolean ranRecently) implements ProgramEvent {}
+    /** The response to {@link ProgramCommand.RecordRun} or {@link ProgramCommand.ReadRuns}. */
+    record RunsChecked(RunDecision decision) implements ProgramEvent {}
+
+    /** The runs could not be checked. An attempt to record a run may have taken effect nevertheless. */
+    record CheckFailed(String cause) implements ProgramEvent {}
+
+    /** The response to {@link ProgramCommand.RecordResult}. */
+    record ResultRecorded() implements ProgramEvent {}
 
     /**
      * All of the program's processes are gone, or the program could not be started.

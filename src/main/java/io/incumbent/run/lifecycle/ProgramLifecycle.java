@@ -5,7 +5,6 @@ import io.incumbent.platform.time.Deadline;
 import io.incumbent.run.lifecycle.ProgramEvent.Exited;
 import io.incumbent.run.lifecycle.ProgramEvent.FailuresCounted;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
-import io.incumbent.run.lifecycle.ProgramEvent.RecentRunChecked;
 import io.incumbent.run.lifecycle.ProgramEvent.Requested;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
 import io.incumbent.run.lifecycle.ProgramState.Abandoned;
@@ -24,17 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Computes the next state of the program's lifecycle from the current state, an event and the time.
- *
- * <p>The caller delivers an {@link Observed} event after every other event, whenever leadership may have changed, and
- * at {@link #wakeAt}. Decisions to start or stop the program are made only on that event, so they are never based on
- * an outdated snapshot.
- */
-public final class ProgramLifecycle {
-
-    /** The result of applying one event: the new state and the commands to execute, in order. */
-    public record Step(ProgramState state, List<ProgramCommand> commands) {}
+/** The lifecycle of a daemon, which runs whenever this instance is the leader. */
+public final class ProgramLifecycle implements Lifecycle {
 
     private record Transition(Phase phase, List<ProgramCommand> commands) {
 
@@ -50,55 +40,47 @@ public final class ProgramLifecycle {
         this.policy = policy;
     }
 
+    @Override
     public ProgramState initialState(long now) {
-        return new ProgramState(idle(now), Goal.RUN);
+        return new ProgramState(new Idle(), Goal.RUN);
     }
 
+    @Override
     public Step step(ProgramState state, ProgramEvent event, long now) {
         var phase = state.phase();
-        var goal = event instanceof Requested(var requested) ? nextGoal(state.goal(), requested) : state.goal();
+        var goal = state.goal().after(event);
         var transition =
                 switch (event) {
                     case Requested _ -> to(phase);
                     case Observed observed -> onObserved(phase, goal, observed, now);
                     case FailuresCounted(var term, int failures) ->
                         isReadingHistory(phase, term) ? startAfterBackoff(term, failures, now) : to(phase);
-                    case RecentRunChecked(var term, boolean ranRecently) ->
-                        isReadingHistory(phase, term) ? startUnlessDone(term, ranRecently) : to(phase);
+                    case ProgramEvent.RunsChecked _, ProgramEvent.CheckFailed _, ProgramEvent.ResultRecorded _ ->
+                        to(phase);
                     case Exited exited -> phase instanceof Active active ? onExited(active, exited, now) : to(phase);
                 };
         return new Step(new ProgramState(transition.phase(), goal), transition.commands());
     }
 
-    /** Returns when the next {@link Observed} event is due, or empty if no timer is running. */
+    @Override
     public Optional<Deadline> wakeAt(ProgramState state, long now) {
         return switch (state.phase()) {
-            case Idle idle -> policy.once() ? Optional.of(idle.giveUpAt()) : Optional.empty();
             case ReadingHistory reading -> Optional.of(reading.timeoutAt());
             case BackingOff backingOff -> Optional.of(backingOff.startAt());
             case Starting _ -> Optional.of(new Deadline(now));
             case Running running -> Optional.of(running.terminateAt());
             case Terminating terminating -> Optional.of(terminating.killAt());
             case Killing killing -> Optional.of(killing.retryAt());
-            case Finished _, Abandoned _ -> Optional.empty();
+            case Idle _, Finished _, Abandoned _, JobPhase _ -> Optional.empty();
         };
     }
 
-    private static Goal nextGoal(Goal current, Goal requested) {
-        return current.isPermanent() && requested != Goal.KILL ? current : requested;
-    }
-
     private Transition onObserved(Phase phase, Goal goal, Observed observed, long now) {
-        // Do not start a program that would receive SIGTERM immediately.
-        var startable = observed.trust()
-                .filter(trust ->
-                        goal == Goal.RUN && policy.timeUntilSigterm(trust).isPositive());
+        var startable = policy.startable(observed, goal);
         return switch (phase) {
             case Idle _ when goal.isPermanent() -> to(new Finished());
-            case Idle idle ->
-                startable
-                        .map(trust -> readHistory(trust.term(), now))
-                        .orElseGet(() -> keepWaiting(idle, observed, now));
+            case Idle _ ->
+                startable.map(trust -> readHistory(trust.term(), now)).orElseGet(() -> to(phase));
             case ReadingHistory(var term, var _) when !isIn(term, startable) -> cancelStart(goal, observed, now);
             case ReadingHistory(var term, var timeoutAt) ->
                 timeoutAt.hasPassed(now)
@@ -123,7 +105,7 @@ public final class ProgramLifecycle {
                         .map(trust -> to(phase, new ProgramCommand.ExtendDeadline(trust.until())))
                         .orElseGet(() -> kill(1, now));
             case Killing(int attempts, var retryAt) -> retryAt.hasPassed(now) ? kill(attempts + 1, now) : to(phase);
-            case Finished _, Abandoned _ -> to(phase);
+            case Finished _, Abandoned _, JobPhase _ -> to(phase);
         };
     }
 
@@ -131,32 +113,14 @@ public final class ProgramLifecycle {
         return trust.map(Trust::term).equals(Optional.of(term));
     }
 
-    /** Stays idle, unless {@code --once} has nothing left to wait for. */
-    private Transition keepWaiting(Idle idle, Observed observed, long now) {
-        if (!policy.once() || observed.trust().isPresent()) {
-            return to(idle(now));
-        }
-        if (observed.otherLeader()) {
-            return to(new Finished(), new ProgramCommand.Skip());
-        }
-        return idle.giveUpAt().hasPassed(now)
-                ? to(new Finished(), new ProgramCommand.GiveUp(policy.leaderTimeout()))
-                : to(idle);
-    }
-
-    /** A job is started by its own schedule, so its earlier failures do not delay it. */
-    private Transition readHistory(Term term, long now) {
+    private static Transition readHistory(Term term, long now) {
         return to(
                 new ReadingHistory(term, Deadline.after(ProgramPolicy.HISTORY_TIMEOUT, now)),
-                policy.once() ? new ProgramCommand.CheckRecentRun(term) : new ProgramCommand.CountFailures(term));
+                new ProgramCommand.CountFailures(term));
     }
 
     private static boolean isReadingHistory(Phase phase, Term term) {
         return phase instanceof ReadingHistory reading && reading.term().equals(term);
-    }
-
-    private static Transition startUnlessDone(Term term, boolean ranRecently) {
-        return ranRecently ? to(new Finished(), new ProgramCommand.Skip()) : prepareStart(term, 0);
     }
 
     private static Transition startAfterBackoff(Term term, int failures, long now) {
@@ -175,7 +139,7 @@ public final class ProgramLifecycle {
 
     /** Returns to the idle phase and applies the snapshot there, because it may already show a new term. */
     private Transition cancelStart(Goal goal, Observed observed, long now) {
-        return onObserved(idle(now), goal, observed, now);
+        return onObserved(new Idle(), goal, observed, now);
     }
 
     private Transition start(Starting starting, Trust trust, long now) {
@@ -211,23 +175,19 @@ public final class ProgramLifecycle {
     private Transition onExited(Active phase, Exited exited, long now) {
         var next = phase instanceof Running running && !exited.deadlineExpired()
                 ? onExitedOnItsOwn(running, exited.exitCode(), now)
-                : to(idle(now));
+                : to(new Idle());
         return next.precededBy(new ProgramCommand.UnblockRelease());
     }
 
     private Transition onExitedOnItsOwn(Running running, int exitCode, long now) {
         if (!policy.restart()) {
-            return to(new Finished(), new ProgramCommand.StepDownAndExit(exitCode));
+            return to(new Finished(), new ProgramCommand.StepDownAndExit(running.term(), exitCode));
         }
         int failures = running.stableAt().hasPassed(now) ? 1 : running.failures() + 1;
         var delay = ProgramPolicy.restartDelay(failures);
         return to(
                 new BackingOff(running.term(), failures, Deadline.after(delay, now)),
                 new ProgramCommand.ReportRestart(exitCode, delay));
-    }
-
-    private Idle idle(long now) {
-        return new Idle(Deadline.after(policy.leaderTimeout(), now));
     }
 
     private static Transition to(Phase phase, ProgramCommand... commands) {

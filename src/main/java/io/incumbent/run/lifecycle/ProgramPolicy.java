@@ -1,18 +1,17 @@
 package io.incumbent.run.lifecycle;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The options and time limits that govern the program's lifecycle.
  *
- * @param once whether the program is a job that runs on only one of several instances
  * @param restart whether to restart the program on this instance when it exits on its own
  * @param stopTimeout how long the program has to exit after SIGTERM
  * @param trustPeriod the full length of the leadership validity period
  * @param worstCaseFailover the longest time without a leader after a crash
  */
-public record ProgramPolicy(
-        boolean once, boolean restart, Duration stopTimeout, Duration trustPeriod, Duration worstCaseFailover) {
+public record ProgramPolicy(boolean restart, Duration stopTimeout, Duration trustPeriod, Duration worstCaseFailover) {
 
     /** A run that lasts this long resets the restart backoff. */
     static final Duration STABLE_RUN_TIME = Duration.ofMinutes(1);
@@ -52,6 +51,13 @@ public record ProgramPolicy(
     /** Returns how long the program may run before it receives SIGTERM, which leaves it a quarter of the period. */
     Duration timeUntilSigterm(ProgramEvent.Trust trust) {
         return trust.remaining().minus(trustPeriod.dividedBy(4));
+    }
+
+    /** Returns the validity period if the program may start, which it may not if it would receive SIGTERM at once. */
+    Optional<ProgramEvent.Trust> startable(ProgramEvent.Observed observed, ProgramState.Goal goal) {
+        return observed.trust()
+                .filter(trust ->
+                        goal == ProgramState.Goal.RUN && timeUntilSigterm(trust).isPositive());
     }
 
     /** Returns the backoff after one or more consecutive failures. */

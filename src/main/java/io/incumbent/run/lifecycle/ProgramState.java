@@ -25,19 +25,23 @@ public record ProgramState(Phase phase, Goal goal) {
         boolean isPermanent() {
             return this == STOP || this == KILL;
         }
+
+        /** Returns the goal that applies after an event. */
+        Goal after(ProgramEvent event) {
+            return event instanceof ProgramEvent.Requested(var requested) && (!isPermanent() || requested == KILL)
+                    ? requested
+                    : this;
+        }
     }
 
-    public sealed interface Phase {}
+    public sealed interface Phase
+            permits Idle, ReadingHistory, BackingOff, Starting, Active, Finished, Abandoned, JobPhase {}
 
     /** A phase in which processes of the program may exist. */
     public sealed interface Active extends Phase {}
 
-    /**
-     * Waiting to become the leader, or to be resumed.
-     *
-     * @param giveUpAt when {@code --once} stops waiting for a leader
-     */
-    public record Idle(Deadline giveUpAt) implements Phase {}
+    /** Waiting to become the leader, or to be resumed. */
+    public record Idle() implements Phase {}
 
     /** Waiting to learn how the program exited in earlier terms. */
     public record ReadingHistory(Term term, Deadline timeoutAt) implements Phase {}
@@ -73,6 +77,16 @@ public record ProgramState(Phase phase, Goal goal) {
 
     /** The program could not be killed, and Incumbent is exiting without releasing the term. */
     public record Abandoned() implements Phase {}
+
+    /** Returns whether processes of the program may exist. */
+    public boolean isActive() {
+        return (phase instanceof JobPhase.InRun run ? run.program() : phase) instanceof Active;
+    }
+
+    /** Returns whether the program is waiting for leadership, which is the time to prepare its supervisor. */
+    public boolean isWaiting() {
+        return phase instanceof Idle || phase instanceof JobPhase.Waiting;
+    }
 
     /** Returns whether no event can change the phase anymore. */
     public boolean isFinal() {

@@ -1,6 +1,7 @@
 /**
  * Decides when the program starts and stops. This package is a pure state machine without I/O, threads or logging, so
- * its tests run in virtual time. Start with {@link io.incumbent.run.lifecycle.ProgramLifecycle}.
+ * its tests run in virtual time. Start with {@link io.incumbent.run.lifecycle.ProgramLifecycle} for a daemon, and
+ * {@link io.incumbent.run.lifecycle.JobLifecycle} for a job.
  *
  * <p>The state machine guarantees the following:
  *
@@ -10,6 +11,7 @@
  *   <li>The program never starts while a drain or a stop is in effect.
  *   <li>The release is unblocked only when all of the program's processes are gone. If they cannot be killed, the
  *       release stays blocked and Incumbent exits.
+ *   <li>A job starts only under the term that recorded its run, and only once.
  * </ul>
  */
 package io.incumbent.run.lifecycle;

@@ -20,8 +20,10 @@ public sealed interface Program {
      *
      * @param session the session of the main process
      * @param checkAt when to check for a daemon, or {@link State#NEVER} if the check is in progress
+     * @param exitCode the exit code of the last process that failed in the meantime, or 0. A later success does not
+     *     replace it, because the intermediate process of a double fork can be reaped after the daemon.
      */
-    record Detaching(int session, long checkAt) implements Program {}
+    record Detaching(int session, long checkAt, int exitCode) implements Program {}
 
     /**
      * The program has daemonized.

@@ -120,11 +120,16 @@ public final class Supervision {
             when program instanceof Finished -> {
                 boolean mayHaveDaemonized = exitCode == 0 && !once;
                 yield mayHaveDaemonized
-                        ? Step.to(new Running(new Detaching(pid, now + DAEMONIZE_GRACE.toNanos()), state.deadline()))
+                        ? Step.to(new Running(new Detaching(pid, now + DAEMONIZE_GRACE.toNanos(), 0), state.deadline()))
                         : terminate(next, now);
             }
+            // This is not part of update(), because a background process that the supervisor stops has not failed.
+            case Event.ChildExited(var _, var exitCode)
+            when program instanceof Detaching(var session, var checkAt, var _) && exitCode != 0 ->
+                Step.to(new Running(new Detaching(session, checkAt, exitCode), state.deadline()));
+            // The daemon may have exited since it was found, so its exit code is carried over.
             case Event.DaemonChecked(var found) ->
-                found ? Step.to(new Running(new Daemon(0), state.deadline())) : terminate(next, now);
+                found ? Step.to(new Running(new Daemon(exitCodeOf(program)), state.deadline())) : terminate(next, now);
             case Event.SpawnFailed _ -> Step.to(new Exited(EXIT_SPAWN_FAILED));
             case Event.SpawnSkipped _ -> Step.to(new Exited(EXIT_DEADLINE_EXPIRED));
             case Event.NoChildrenLeft _ -> Step.to(new Exited(exitCodeOf(program)));
@@ -177,7 +182,7 @@ public final class Supervision {
             case Running(Detaching detaching, var deadline)
             when now < deadline ->
                 Step.to(
-                        new Running(new Detaching(detaching.session(), State.NEVER), deadline),
+                        new Running(new Detaching(detaching.session(), State.NEVER, detaching.exitCode()), deadline),
                         new Command.ArmDeadManSwitch(),
                         new Command.CheckForDaemon(detaching.session()));
             case Running running -> kill(running.program(), true, 0, now);
@@ -242,7 +247,7 @@ public final class Supervision {
                 switch (program) {
                     case Finished(var code) -> code;
                     case Daemon(var code) -> code;
-                    case Detaching _ -> 0;
+                    case Detaching detaching -> detaching.exitCode();
                     // The kernel did not report the exit of the main process, so do not claim that it succeeded.
                     case Spawning _, Foreground _ -> EXIT_REMAPPED;
                 };

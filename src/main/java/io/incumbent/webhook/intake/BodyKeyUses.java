@@ -2,6 +2,7 @@ package io.incumbent.webhook.intake;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,24 +40,7 @@ class BodyKeyUses {
         static final Use SENDER_KEY = new Use(0, 0);
     }
 
-    /**
-     * Finds the last use of each key and locks it if it has expired. A use that is more than one window in the future
-     * was stored before the clock was set back. Its real age is unknown, so it counts as expired.
-     */
-    private static final String SELECT_LAST_USES = """
-            SELECT i.place, coalesce(last.key_use, 0), coalesce(last.over, true)
-              FROM unnest(?::text[], ?::text[], ?::integer[]) WITH ORDINALITY AS i (source, key, span, place)
-              LEFT JOIN LATERAL (
-                  SELECT s.id, s.key_use,
-                         s.received_at NOT BETWEEN around.at - around.span AND around.at + around.span AS over
-                    FROM signals s, (SELECT clock_timestamp() AS at, make_interval(secs => i.span) AS span) AS around
-                   WHERE s.group_name = ? AND s.source = i.source AND s.key = i.key AND s.key_use > 0
-                   ORDER BY s.key_use DESC LIMIT 1
-              ) AS last ON true
-              LEFT JOIN LATERAL (
-                  SELECT FROM deliveries d WHERE d.signal = last.id AND last.over FOR KEY SHARE OF d
-              ) AS locked ON true
-            """;
+    private static final SqlStatement SELECT_LAST_USES = SqlStatement.load("webhook/intake.sql", "select_last_uses");
 
     private final InstanceIdentity identity;
     private final SignalsConfig config;
@@ -88,14 +72,12 @@ class BodyKeyUses {
                 rows,
                 Integer[]::new,
                 row -> windowSeconds(row.signal().key().window().orElseThrow()));
-        var uses = Sql.query(
-                connection,
-                SELECT_LAST_USES,
-                readUse,
-                SignalColumns.sources(rows),
-                SignalColumns.keys(rows),
-                windows,
-                identity.group());
+        var uses = SELECT_LAST_USES
+                .with("group_name", identity.group())
+                .with("sources", SignalColumns.sources(rows))
+                .with("keys", SignalColumns.keys(rows))
+                .with("window_seconds", windows)
+                .query(connection, readUse);
         return uses.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 

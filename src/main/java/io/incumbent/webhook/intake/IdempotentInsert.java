@@ -3,15 +3,14 @@ package io.incumbent.webhook.intake;
 import io.incumbent.election.FencedStatement;
 import io.incumbent.election.Term;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.PrimarySql;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.webhook.intake.BodyKeyUses.Use;
 import io.incumbent.webhook.intake.SignalKey.OnBodyMismatch;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -55,75 +54,12 @@ class IdempotentInsert {
         record DifferentBody(UUID id) implements Stored {}
     }
 
-    /**
-     * Enables synchronous commit for the transaction if the database has it turned off. A signal must not be
-     * acknowledged before its commit is durable.
-     */
-    private static final String FORCE_DURABLE_COMMIT = """
-            SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off' %s;
-            """.formatted(PrimarySql.ROUTE_TO_PRIMARY);
-
-    /** Inserts the new signals and their deliveries. {@link #insertParameters} supplies the parameters. */
-    private static final String INSERT_TEMPLATE = FORCE_DURABLE_COMMIT + """
-            WITH input AS (
-                SELECT id, source, key, digest, body, content_type, traceparent, tracestate, headers,
-                       coalesce(json, true) AS json, ordering_key, coalesce(last_use, 0) AS last_use,
-                       coalesce(key_use, 0) AS key_use, place
-                  FROM unnest(?::uuid[], ?::text[], ?::text[], ?::bytea[], ?::bytea[], ?::text[], ?::text[],
-                              ?::text[], ?::text[], ?::boolean[], ?::text[], ?::integer[], ?::integer[])
-                    WITH ORDINALITY AS t (id, source, key, digest, body, content_type, traceparent, tracestate,
-                                          headers, json, ordering_key, last_use, key_use, place)
-            ), stored AS (
-                INSERT INTO signals (id, group_name, source, key, key_use, body_digest, body, content_type,
-                                     traceparent, tracestate, headers, json, received_by, received_term)
-                SELECT id, ?, source, key, key_use, digest, body, content_type,
-                       traceparent, tracestate, headers, json, ?, ?::bigint
-                  FROM input i
-                 WHERE key_use = 0
-                    OR (SELECT coalesce(max(s.key_use), 0) FROM signals s
-                         WHERE s.group_name = ? AND s.source = i.source AND s.key = i.key AND s.key_use > 0)
-                       BETWEEN last_use AND key_use
-                 ORDER BY source COLLATE "C", key COLLATE "C", key_use, place
-                    ON CONFLICT (group_name, source, key, key_use) DO NOTHING
-                RETURNING id
-            )
-            INSERT INTO deliveries (signal, group_name, source, ordering_key, held)
-            SELECT i.id, ?, i.source, i.ordering_key, {held}
-              FROM input i JOIN stored USING (id)
-             ORDER BY i.place
-            RETURNING signal
-            """;
-
-    /**
-     * Marks a signal as blocked if an earlier signal with the same ordering key is neither completed nor dead-lettered.
-     * The earlier signal can be already stored or part of the same batch.
-     */
-    private static final String HELD_BY_ORDERING_KEY = """
-            i.ordering_key IS NOT NULL
-                AND (row_number() OVER (PARTITION BY i.source, i.ordering_key ORDER BY i.place) > 1
-                     OR EXISTS (SELECT 1 FROM deliveries d
-                                 WHERE d.group_name = ? AND d.source = i.source AND d.ordering_key = i.ordering_key
-                                   AND d.status IN ('QUEUED', 'FAILED', 'PROCESSING')))""";
-
-    private static final String INSERT_UNORDERED = INSERT_TEMPLATE.replace("{held}", "false");
-    private static final String INSERT_ORDERED = INSERT_TEMPLATE.replace("{held}", HELD_BY_ORDERING_KEY);
-
-    /**
-     * The insert for the common case, with a cached plan. PostgreSQL would otherwise plan it again for every small
-     * batch, which takes longer than executing it. Without ordering keys and body keys, the statement scans no table,
-     * so one plan suits all batches.
-     */
-    private static final String INSERT_WITH_CACHED_PLAN = """
-            SELECT set_config('plan_cache_mode', 'force_generic_plan', true) %s;
-            """.formatted(PrimarySql.ROUTE_TO_PRIMARY) + INSERT_UNORDERED;
-
-    private static final int MAX_INSERT_PARAMETERS = 19;
-
-    private static final String SELECT_EXISTING = """
-            SELECT i.place, s.id, s.body_digest
-              FROM unnest(?::text[], ?::text[], ?::integer[]) WITH ORDINALITY AS i (source, key, key_use, place)
-              JOIN signals s ON s.group_name = ? AND s.source = i.source AND s.key = i.key AND s.key_use = i.key_use
-            """;
+    private static final String FILE = "webhook/intake.sql";
+    private static final SqlStatement FORCE_DURABLE_COMMIT = SqlStatement.load(FILE, "force_durable_commit");
+    private static final SqlStatement FORCE_GENERIC_PLAN = SqlStatement.load(FILE, "force_generic_plan");
+    private static final SqlStatement INSERT_UNORDERED = SqlStatement.load(FILE, "insert_unordered");
+    private static final SqlStatement INSERT_ORDERED = SqlStatement.load(FILE, "insert_ordered");
+    private static final SqlStatement SELECT_EXISTING = SqlStatement.load(FILE, "select_existing");
 
     /**
      * Limits the retries after a race with {@link Retention}, so that storing always terminates. Retention can delete
@@ -203,7 +139,7 @@ class IdempotentInsert {
                         SQLSTATE_SERIALIZATION_FAILURE);
             }
             var uses = bodyKeys.findAndLock(connection, remaining);
-            buildInsert(remaining, uses, INSERT_UNORDERED)
+            buildInsert(remaining, uses, false)
                     .run(connection, term)
                     .forEach(id -> outcomes.put(id, new Stored.Inserted(id)));
             outcomes.putAll(findExisting(connection, excludeIds(remaining, outcomes.keySet()), uses));
@@ -223,52 +159,37 @@ class IdempotentInsert {
      * @param batch signals whose keys are not derived from their bodies
      */
     FencedStatement<UUID> insertNewStatement(List<SignalRow> batch) {
-        return buildInsert(batch, Map.of(), INSERT_WITH_CACHED_PLAN);
+        return buildInsert(batch, Map.of(), true);
     }
 
-    private FencedStatement<UUID> buildInsert(List<SignalRow> rows, Map<UUID, Use> uses, String unorderedSql) {
+    private FencedStatement<UUID> buildInsert(List<SignalRow> rows, Map<UUID, Use> uses, boolean preferGenericPlan) {
         boolean ordered =
                 rows.stream().anyMatch(row -> row.signal().orderingKey().isPresent());
-        return new FencedStatement<>(
-                ordered ? INSERT_ORDERED : unorderedSql,
-                term -> insertParameters(rows, uses, term, ordered),
-                _ -> result -> result.getObject(1, UUID.class));
-    }
-
-    /** Returns the parameters of the insert statement, in the order of its placeholders. */
-    private List<Object> insertParameters(
-            List<SignalRow> rows, Map<UUID, Use> uses, Optional<Term> term, boolean ordered) {
-        var parameters = new ArrayList<Object>(MAX_INSERT_PARAMETERS);
-
-        // The arguments of unnest.
-        parameters.add(SignalColumns.ids(rows));
-        parameters.add(SignalColumns.sources(rows));
-        parameters.add(SignalColumns.keys(rows));
-        parameters.add(SignalColumns.bodyDigests(rows));
-        parameters.add(SignalColumns.bodies(rows));
-        parameters.add(SignalColumns.contentTypes(rows));
-        parameters.add(SignalColumns.traceparents(rows));
-        parameters.add(SignalColumns.tracestates(rows));
-        parameters.add(SignalColumns.headers(rows));
-        parameters.add(SignalColumns.jsonFlags(rows));
-        parameters.add(SignalColumns.orderingKeys(rows));
-
-        // If the batch has no body keys, last_use and key_use are sent as empty arrays and default to 0.
+        var settings =
+                preferGenericPlan && !ordered ? FORCE_GENERIC_PLAN.then(FORCE_DURABLE_COMMIT) : FORCE_DURABLE_COMMIT;
+        // If the batch has no body keys, the uses are sent as empty arrays and default to 0.
         List<SignalRow> rowsWithUses = uses.isEmpty() ? List.of() : rows;
-        parameters.add(
-                Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses).last()));
-        parameters.add(
-                Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses).number()));
-
-        parameters.add(identity.group()); // signals.group_name
-        parameters.add(identity.instance()); // signals.received_by
-        parameters.add(term.map(Term::number)); // signals.received_term
-        parameters.add(identity.group()); // the subquery that checks the last use again
-        parameters.add(identity.group()); // deliveries.group_name
-        if (ordered) {
-            parameters.add(identity.group()); // the subquery in HELD_BY_ORDERING_KEY
-        }
-        return parameters;
+        var insert = (ordered ? INSERT_ORDERED : INSERT_UNORDERED)
+                .with("group_name", identity.group())
+                .with("instance", identity.instance())
+                .with("ids", SignalColumns.ids(rows))
+                .with("sources", SignalColumns.sources(rows))
+                .with("keys", SignalColumns.keys(rows))
+                .with("digests", SignalColumns.bodyDigests(rows))
+                .with("bodies", SignalColumns.bodies(rows))
+                .with("content_types", SignalColumns.contentTypes(rows))
+                .with("traceparents", SignalColumns.traceparents(rows))
+                .with("tracestates", SignalColumns.tracestates(rows))
+                .with("headers", SignalColumns.headers(rows))
+                .with("json_flags", SignalColumns.jsonFlags(rows))
+                .with("ordering_keys", SignalColumns.orderingKeys(rows))
+                .with("last_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)
+                        .last()))
+                .with("key_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)
+                        .number()));
+        return new FencedStatement<>(
+                term -> settings.then(insert.with("term", term.map(Term::number))),
+                _ -> result -> result.getObject(1, UUID.class));
     }
 
     /** Finds the stored signals that have the same keys as the given rows, and compares their bodies. */
@@ -286,16 +207,13 @@ class IdempotentInsert {
             boolean sameBody = Arrays.equals(storedDigest, row.signal().bodyDigest());
             return Map.entry(row.id(), sameBody ? new Stored.SameBody(storedId) : new Stored.DifferentBody(storedId));
         };
-        var useNumbers =
-                Sql.column(rows, Integer[]::new, row -> useOf(row, uses).number());
-        var outcomes = Sql.query(
-                connection,
-                SELECT_EXISTING,
-                compareBodies,
-                SignalColumns.sources(rows),
-                SignalColumns.keys(rows),
-                useNumbers,
-                identity.group());
+        var outcomes = SELECT_EXISTING
+                .with("group_name", identity.group())
+                .with("sources", SignalColumns.sources(rows))
+                .with("keys", SignalColumns.keys(rows))
+                .with("key_uses", Sql.column(rows, Integer[]::new, row -> useOf(row, uses)
+                        .number()))
+                .query(connection, compareBodies);
         return outcomes.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 

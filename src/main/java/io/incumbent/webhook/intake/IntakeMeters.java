@@ -72,6 +72,11 @@ class IntakeMeters {
         registry.gauge("incumbent.signals.waiting", admission, AdmissionLimit::requestsInProgress);
     }
 
+    /** Registers the counter for the skipped runs of a schedule. */
+    Counter skippedRuns(String schedule) {
+        return registry.counter("incumbent.schedules.skipped", "schedule", schedule);
+    }
+
     /** Counts a finished request. The result is null if the request failed with an unexpected exception. */
     void recordOutcome(@Nullable IntakeResult result) {
         Objects.requireNonNull(outcomeCounters.get(result == null ? "unexpected" : outcome(result)))

@@ -33,4 +33,11 @@ record NewSignal(
         return new NewSignal(
                 source, newKey, bodyDigest, orderingKey, contentType, trace, headers, json, standbyMayStore, body);
     }
+
+    /** Returns a signal with the given ordering key, unless this one already has an ordering key. */
+    NewSignal withDefaultOrderingKey(String defaultKey) {
+        var ordering = Optional.of(orderingKey.orElse(defaultKey));
+        return new NewSignal(
+                source, key, bodyDigest, ordering, contentType, trace, headers, json, standbyMayStore, body);
+    }
 }

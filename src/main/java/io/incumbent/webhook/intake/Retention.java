@@ -4,7 +4,7 @@ import io.incumbent.election.FenceException;
 import io.incumbent.election.Leadership;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.RetentionJob;
@@ -36,28 +36,8 @@ final class Retention implements RetentionJob {
     private static final Batch EMPTY_FINAL_BATCH = new Batch(0, 0, Optional.empty());
     private static final Duration MIN_PAUSE = Duration.ofMillis(20);
 
-    /** Deletes one batch. IDs are ordered by time, so only signals stored before the retention cutoff are scanned. */
-    private static final String DELETE_BATCH = """
-            WITH seen AS MATERIALIZED (
-                SELECT signal FROM deliveries WHERE signal > ? AND signal < ? ORDER BY signal LIMIT ?
-            ), old AS MATERIALIZED (
-                SELECT d.signal FROM seen JOIN deliveries d USING (signal)
-                 WHERE d.group_name = ?
-                   AND (d.status = 'COMPLETED'
-                           AND d.finished_at < clock_timestamp() - ?::bigint * interval '1 millisecond'
-                        OR d.status = 'DEAD'
-                            AND d.finished_at < clock_timestamp() - ?::bigint * interval '1 millisecond')
-                   FOR UPDATE OF d SKIP LOCKED
-            ), done AS (
-                DELETE FROM deliveries d USING old WHERE d.signal = old.signal RETURNING d.signal, d.status
-            ), gone AS (
-                DELETE FROM signals s USING done WHERE s.id = done.signal RETURNING done.status
-            )
-            SELECT (SELECT count(*) FROM gone WHERE status = 'COMPLETED') AS completed,
-                   (SELECT count(*) FROM gone WHERE status = 'DEAD') AS dead,
-                   (SELECT count(*) FROM seen) AS scanned,
-                   (SELECT signal FROM seen ORDER BY signal DESC LIMIT 1) AS last_scanned
-            """;
+    private static final SqlStatement DELETE_BATCH =
+            SqlStatement.load("webhook/maintenance.sql", "delete_expired_signals");
 
     private final Leadership leadership;
     private final InstanceIdentity identity;
@@ -144,16 +124,14 @@ final class Retention implements RetentionJob {
      * those that have outlived the retention period for their status.
      */
     private Batch deleteBatch(Connection connection, UUID after, UUID before, int batchSize) throws SQLException {
-        return Sql.queryOne(
-                connection,
-                DELETE_BATCH,
-                row -> readBatch(row, batchSize),
-                after,
-                before,
-                batchSize,
-                identity.group(),
-                config.retention(),
-                config.deadRetention()); // An unset period is bound as NULL, which matches no row.
+        return DELETE_BATCH
+                .with("group_name", identity.group())
+                .with("after", after)
+                .with("before", before)
+                .with("limit", batchSize)
+                .with("retention_ms", config.retention())
+                .with("dead_retention_ms", config.deadRetention())
+                .queryOne(connection, row -> readBatch(row, batchSize));
     }
 
     private static Batch readBatch(ResultSet row, int batchSize) throws SQLException {

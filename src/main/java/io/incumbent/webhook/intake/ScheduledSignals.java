@@ -16,10 +16,13 @@ import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.schedule.OccurrenceKey;
 import io.incumbent.webhook.intake.schedule.Schedule;
 import io.incumbent.webhook.intake.schedule.ScheduleTable;
+import io.incumbent.webhook.intake.schedule.ScheduleTable.UnfinishedRun;
 import io.incumbent.webhook.intake.schedule.SchedulesConfig;
+import io.incumbent.webhook.intake.schedule.SchedulesConfig.Concurrency;
 import io.incumbent.webhook.signal.LocalWakeup;
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.SignalIds;
+import io.micrometer.core.instrument.Counter;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
@@ -38,6 +41,9 @@ import java.util.Optional;
  * <p>The signal and the schedule's last fire time are written in one fenced transaction, so each occurrence fires
  * exactly once even if the leader changes. The signal's key includes the scheduled time, which preserves this guarantee
  * if the database clock is set back.
+ *
+ * <p>If a schedule forbids concurrent runs, the same transaction checks the queue for an unfinished run. The decision
+ * therefore survives a failover, and applies to push delivery and pull workers alike.
  */
 @Singleton
 class ScheduledSignals {
@@ -53,16 +59,27 @@ class ScheduledSignals {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /** A schedule and the template for its signals. Each occurrence appends its time to the template's key. */
-    private record ScheduleEntry(Schedule schedule, NewSignal signal) {}
+    private record ScheduleEntry(Schedule schedule, NewSignal signal, Counter skippedRuns) {}
 
     /**
      * The result of firing a schedule.
      *
      * @param state the state of the schedule at the start of the transaction
-     * @param times the occurrences that were fired
      * @param nextCheckDelay how long to wait before the schedule is checked again
      */
-    private record FireResult(ScheduleTable.State state, List<Instant> times, Duration nextCheckDelay) {}
+    private record FireResult(ScheduleTable.State state, Selection selection, Duration nextCheckDelay) {}
+
+    /**
+     * The due occurrences that one transaction handles, oldest first.
+     *
+     * @param unfinished the run that causes the skips, or empty if they give way to a more recent occurrence
+     */
+    private record Selection(List<Instant> skipped, List<Instant> fired, Optional<UnfinishedRun> unfinished) {
+
+        int size() {
+            return skipped.size() + fired.size();
+        }
+    }
 
     private final List<ScheduleEntry> entries;
     private final Leadership leadership;
@@ -94,7 +111,8 @@ class ScheduledSignals {
         this.entries = schedules.all().entrySet().stream()
                 .map(entry -> new ScheduleEntry(
                         Schedule.of(entry.getKey(), entry.getValue()),
-                        createSignal(entry.getKey(), entry.getValue(), signals.maxBodyBytes(), parser)))
+                        createSignal(entry.getKey(), entry.getValue(), signals.maxBodyBytes(), parser),
+                        meters.skippedRuns(entry.getKey())))
                 .toList();
         this.leadership = leadership;
         this.identity = identity;
@@ -116,7 +134,12 @@ class ScheduledSignals {
                             .formatted(name, body.length, maxBodyBytes));
         }
         try {
-            return parser.createInternalSignal(config.source().orElse(name), name, new SignalBody(body));
+            var signal = parser.createInternalSignal(config.source().orElse(name), name, new SignalBody(body));
+            return switch (config.concurrency()) {
+                case ALLOW -> signal;
+                // An operator can retry a finished run at any time. The ordering key keeps it from overlapping another.
+                case FORBID -> signal.withDefaultOrderingKey("schedule:" + name);
+            };
         } catch (InvalidRequestException e) {
             throw new ConfigurationException("incumbent.schedules." + name + ": " + e.getMessage(), e);
         }
@@ -160,8 +183,8 @@ class ScheduledSignals {
             var result = leadership.runFenced((connection, term) -> fire(connection, term, scheduled));
             meters.recordStoreSuccess();
             return switch (result) {
-                case FencedResult.Committed(var fired, var term) -> {
-                    var state = fired.state();
+                case FencedResult.Committed(var outcome, var term) -> {
+                    var state = outcome.state();
                     state.previousExpression()
                             .ifPresent(old -> LOG.warn(LogMessage.of("schedule changed")
                                     .with("name", scheduled.schedule().name())
@@ -169,14 +192,16 @@ class ScheduledSignals {
                                     .withQuoted("new", scheduled.schedule().expression())
                                     .with("from", state.now())
                                     .append(": missed runs of the old schedule are skipped")));
-                    fired.times()
+                    reportSkipped(scheduled, outcome.selection());
+                    outcome.selection()
+                            .fired()
                             .forEach(time -> LOG.debug(LogMessage.of("schedule fired")
                                     .with("key", occurrenceKey(scheduled, time))
                                     .with("term", term)));
-                    if (!fired.times().isEmpty()) {
+                    if (!outcome.selection().fired().isEmpty()) {
                         wakeup.notifySignalsDue();
                     }
-                    yield fired.nextCheckDelay();
+                    yield outcome.nextCheckDelay();
                 }
                 case FencedResult.NotLeader<FireResult> _, FencedResult.LostLeadership<FireResult> _ ->
                     LEADERSHIP_POLL_INTERVAL;
@@ -196,18 +221,48 @@ class ScheduledSignals {
         var dueTimes = state.firedUntil()
                 .map(until -> schedule.dueTimes(until, state.electedAt(), state.now()))
                 .orElse(List.of());
-        var batch = dueTimes.subList(0, Math.min(dueTimes.size(), batchSize(scheduled)));
-        if (!batch.isEmpty()) {
-            var rows = batch.stream().map(time -> createRow(scheduled, time)).toList();
+        var selection = select(connection, scheduled, dueTimes);
+        if (!selection.fired().isEmpty()) {
+            var rows = selection.fired().stream()
+                    .map(time -> createRow(scheduled, time))
+                    .toList();
             insert.store(connection, rows, Optional.of(term));
-            table.write(connection, schedule, batch.getLast());
+        }
+        if (selection.size() > 0) {
+            table.write(connection, schedule, dueTimes.get(selection.size() - 1));
         }
 
         var untilNext = schedule.timeUntilNext(state.now());
-        if (batch.size() < dueTimes.size()) {
-            return new FireResult(state, batch, Duration.ZERO); // Continue with the backlog immediately.
+        if (selection.size() < dueTimes.size()) {
+            return new FireResult(state, selection, Duration.ZERO); // Continue with the backlog immediately.
         }
-        return new FireResult(state, batch, untilNext.compareTo(MAX_WAIT) < 0 ? untilNext : MAX_WAIT);
+        return new FireResult(state, selection, untilNext.compareTo(MAX_WAIT) < 0 ? untilNext : MAX_WAIT);
+    }
+
+    private Selection select(Connection connection, ScheduleEntry scheduled, List<Instant> dueTimes)
+            throws SQLException {
+        if (dueTimes.isEmpty() || scheduled.schedule().concurrency() == Concurrency.ALLOW) {
+            var batch = dueTimes.subList(0, Math.min(dueTimes.size(), batchSize(scheduled)));
+            return new Selection(List.of(), batch, Optional.empty());
+        }
+        var unfinished = table.findUnfinishedRun(
+                connection, scheduled.schedule(), scheduled.signal().source());
+        return unfinished.isPresent()
+                ? new Selection(dueTimes, List.of(), unfinished)
+                : new Selection(dueTimes.subList(0, dueTimes.size() - 1), List.of(dueTimes.getLast()), unfinished);
+    }
+
+    private static void reportSkipped(ScheduleEntry scheduled, Selection selection) {
+        scheduled.skippedRuns().increment(selection.skipped().size());
+        for (var time : selection.skipped()) {
+            var message = LogMessage.of("scheduled run skipped").with("key", occurrenceKey(scheduled, time));
+            LOG.warn(selection
+                    .unfinished()
+                    .map(run -> message.with("signal", run.signal())
+                            .with("status", run.status())
+                            .append(": an earlier run has not finished"))
+                    .orElseGet(() -> message.append(": a more recent run is also due")));
+        }
     }
 
     private int batchSize(ScheduleEntry scheduled) {

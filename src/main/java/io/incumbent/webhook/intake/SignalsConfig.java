@@ -76,8 +76,8 @@ public interface SignalsConfig {
     StandbyPolicy standbyPolicy();
 
     /**
-     * The maximum size of a webhook body (the payload size limit). The limit cannot exceed 1/16 of the maximum heap
-     * size. If unset, the limit is 1/16 of the maximum heap size or 25 MB, whichever is smaller.
+     * The maximum size of a webhook body (the payload size limit), such as {@code 1MB}. The limit cannot exceed 1/16 of
+     * the maximum heap size. If unset, the limit is 1/16 of the maximum heap size or 25 MB, whichever is smaller.
      */
     Optional<MemorySize> maxBody();
 

@@ -3,6 +3,7 @@ package io.incumbent.webhook.query;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.incumbent.webhook.signal.SignalIds;
@@ -14,7 +15,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,75 +25,12 @@ import java.util.stream.Stream;
 @Singleton
 class PostgresSignalQueries implements SignalQueries {
 
-    private static final String SELECT_ENTRY_COLUMNS = """
-            SELECT s.id, s.source, s.key, d.ordering_key, d.status, s.received_at, s.received_by, s.received_term,
-                   d.due_at, d.attempt, d.finished_at, d.detail""";
-
-    private static final String SELECT_DETAILS = SELECT_ENTRY_COLUMNS + """
-            , s.content_type, s.traceparent, s.tracestate, s.headers, s.json, s.body, d.retried_at, d.retried_by,
-                   d.claimed_by, d.claimed_term, d.claimed_at, d.past
-              FROM signals s
-              JOIN deliveries d ON d.signal = s.id
-             WHERE s.id = ? AND s.group_name = ?
-            """;
-
-    private static final String SELECT_ENTRIES = SELECT_ENTRY_COLUMNS + """
-
-              FROM deliveries d
-              JOIN signals s ON s.id = d.signal
-             WHERE d.group_name = ? AND s.group_name = ?
-            """;
-
-    /**
-     * Filters by status. The status is inlined, and the redundant second condition repeats the predicates of the
-     * partial indexes. Both are needed for the planner to use those indexes instead of scanning finished deliveries.
-     */
-    private static final String STATUS_FILTER = " AND d.status = '{status}'"
-            + " AND (NOT d.held AND d.attempt = 0"
-            + " OR NOT d.held AND d.attempt > 0"
-            + " OR d.held AND d.ordering_key IS NOT NULL)";
-
-    /**
-     * Filters by key. The index is ordered by source and then by key, so the query does one index lookup per source.
-     * This is cheap because a group has few sources.
-     */
-    private static final String KEY_FILTER = """
-               AND d.signal = ANY (ARRAY(
-                   WITH RECURSIVE k (group_name, key, source) AS (
-                       SELECT a.*, (SELECT min(source) FROM signals i WHERE i.group_name = a.group_name)
-                         FROM (SELECT ?::text, ?::text) a (group_name, key)
-                       UNION ALL
-                       SELECT k.group_name, k.key,
-                              (SELECT min(source) FROM signals i
-                                WHERE i.group_name = k.group_name AND i.source > k.source)
-                         FROM k WHERE k.source IS NOT NULL)
-                   SELECT i.id FROM k JOIN signals i USING (group_name, source, key)))
-            """;
-
-    private static final String SELECT_TIME_SINCE_QUEUED = """
-            SELECT (1000 * extract(epoch FROM clock_timestamp() - greatest(s.received_at, d.retried_at)))::bigint
-              FROM signals s
-              JOIN deliveries d ON d.signal = s.id
-             WHERE s.id = ? AND s.group_name = ?
-            """;
-
-    /**
-     * Counts recent signals by source and minute. The first 48 bits (12 hexadecimal digits) of a signal ID are its
-     * timestamp in milliseconds, so the query finds the newest deliveries by primary key and never reads the
-     * {@code signals} table.
-     */
-    private static final String SELECT_TRAFFIC = """
-            SELECT coalesce(json_agg(m), '[]') FROM (
-                SELECT source,
-                       to_timestamp(('x' || left(replace(signal::text, '-', ''), 12))::bit(48)::bigint / 60000 * 60)
-                           AS minute,
-                       count(*) AS received, count(*) FILTER (WHERE status = 'COMPLETED') AS completed,
-                       count(*) - count(finished_at) AS open,
-                       max(finished_at) FILTER (WHERE status = 'COMPLETED') AS "completedAt",
-                       max(claimed_at) FILTER (WHERE status IN ('FAILED', 'DEAD')) AS "failedAt"
-                  FROM (SELECT * FROM deliveries WHERE group_name = ? AND signal > ? ORDER BY signal DESC LIMIT 50000) d
-                 GROUP BY 1, 2 ORDER BY 2, 1) m
-            """;
+    private static final String FILE = "webhook/queries.sql";
+    private static final SqlStatement SELECT_ENTRIES =
+            SqlStatement.load(FILE, "select_entries").uncached();
+    private static final SqlStatement SELECT_DETAILS = SqlStatement.load(FILE, "select_details");
+    private static final SqlStatement SELECT_TIME_SINCE_QUEUED = SqlStatement.load(FILE, "select_time_since_queued");
+    private static final SqlStatement SELECT_TRAFFIC = SqlStatement.load(FILE, "select_traffic");
 
     private final QueryRunner runner;
 
@@ -104,50 +41,39 @@ class PostgresSignalQueries implements SignalQueries {
     @Override
     public String recentTrafficJson() {
         var since = SignalIds.lowerBound(Instant.now().minus(Duration.ofHours(1)));
-        return runner.query(SELECT_TRAFFIC, row -> row.getString(1), runner.group(), since)
-                .getFirst();
+        var query = SELECT_TRAFFIC.with("group_name", runner.group()).with("since", since);
+        return runner.query(query, row -> row.getString(1)).getFirst();
     }
 
     @Override
     public Optional<Duration> timeSinceQueued(UUID id) {
-        return runner
-                .query(SELECT_TIME_SINCE_QUEUED, row -> Duration.ofMillis(row.getLong(1)), id, runner.group())
-                .stream()
+        var query = SELECT_TIME_SINCE_QUEUED.with("group_name", runner.group()).with("id", id);
+        return runner.query(query, row -> Duration.ofMillis(row.getLong(1))).stream()
                 .findFirst();
     }
 
     @Override
     public Optional<Details> findById(UUID id) {
-        return runner.query(SELECT_DETAILS, PostgresSignalQueries::readDetails, id, runner.group()).stream()
-                .findFirst();
+        var query = SELECT_DETAILS.with("group_name", runner.group()).with("id", id);
+        return runner.query(query, PostgresSignalQueries::readDetails).stream().findFirst();
     }
 
     @Override
     public QueueCounts counts() {
-        return runner.query(QueueCounts.SQL, QueueCounts::fromRow, QueueCounts.parameters(runner.group()))
+        return runner.query(QueueCounts.statement(runner.group()), QueueCounts::fromRow)
                 .getFirst();
     }
 
     @Override
     public List<Entry> findNewest(Filter filter, int limit) {
-        var sql = new StringBuilder(SELECT_ENTRIES);
-        var parameters = new ArrayList<Object>(List.of(runner.group(), runner.group()));
-        filter.status().ifPresent(status -> sql.append(STATUS_FILTER.replace("{status}", status.name())));
-        filter.source().ifPresent(source -> {
-            sql.append("   AND s.source = ?\n");
-            parameters.add(source);
-        });
-        filter.key().ifPresent(key -> {
-            sql.append(KEY_FILTER);
-            parameters.addAll(List.of(runner.group(), key));
-        });
-        filter.before().ifPresent(id -> {
-            sql.append("   AND d.signal < ?\n");
-            parameters.add(id);
-        });
-        sql.append(" ORDER BY d.signal DESC LIMIT ?");
-        parameters.add(limit);
-        return runner.query(sql.toString(), PostgresSignalQueries::readEntry, parameters.toArray());
+        var query = SELECT_ENTRIES
+                .with("group_name", runner.group())
+                .with("status", filter.status().map(Enum::name))
+                .with("source", filter.source())
+                .with("key", filter.key())
+                .with("before", filter.before())
+                .with("limit", limit);
+        return runner.query(query, PostgresSignalQueries::readEntry);
     }
 
     private static Entry readEntry(ResultSet row) throws SQLException {

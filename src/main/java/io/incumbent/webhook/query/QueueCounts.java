@@ -1,6 +1,6 @@
 package io.incumbent.webhook.query;
 
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -36,43 +36,14 @@ public record QueueCounts(
 
     private static final double MILLIS_PER_SECOND = 1000;
 
-    /** Each subquery scans an index in order and stops at a limit, so the cost does not grow with the tables. */
-    static final String SQL = """
-            WITH asked AS MATERIALIZED (SELECT clock_timestamp() AS at),
-            first AS MATERIALIZED (
-                SELECT status, due_at FROM deliveries
-                 WHERE group_name = ? AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held AND attempt = 0
-                 ORDER BY due_at, arrival LIMIT {limit}),
-            again AS MATERIALIZED (
-                SELECT status, due_at FROM deliveries
-                 WHERE group_name = ? AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held AND attempt > 0
-                 ORDER BY due_at, arrival LIMIT {limit}),
-            ordered AS MATERIALIZED (
-                SELECT held FROM deliveries
-                 WHERE group_name = ? AND ordering_key IS NOT NULL AND status IN ('QUEUED', 'FAILED', 'PROCESSING')
-                 ORDER BY source, ordering_key, arrival LIMIT {limit}),
-            dead AS MATERIALIZED (
-                SELECT 1 FROM deliveries WHERE group_name = ? AND status = 'DEAD' ORDER BY signal LIMIT {limit}),
-            waiting AS MATERIALIZED (
-                SELECT w.*, w.due_at <= asked.at AS due FROM (TABLE first UNION ALL TABLE again) AS w CROSS JOIN asked)
-            SELECT (SELECT count(*) FROM waiting WHERE status = 'QUEUED') AS queued,
-                   (SELECT count(*) FROM waiting WHERE status = 'FAILED') AS failed,
-                   (SELECT count(*) FROM waiting WHERE status = 'PROCESSING' AND NOT due) AS processing,
-                   (SELECT count(*) FROM waiting WHERE status = 'PROCESSING' AND due) AS expired_claims,
-                   (SELECT count(*) FROM ordered WHERE held) AS held,
-                   (SELECT count(*) FROM dead) AS dead,
-                   (SELECT coalesce(greatest(0, 1000 * extract(epoch FROM asked.at - (SELECT min(due_at)
-                                                                                        FROM waiting))), 0)
-                      FROM asked)::bigint AS oldest_due_millis
-            """.replace("{limit}", Integer.toString(MAX_COUNT));
+    private static final SqlStatement COUNT_QUEUE = SqlStatement.load("webhook/queries.sql", "count_queue");
 
     public static QueueCounts read(Connection connection, String group) throws SQLException {
-        return Sql.queryOne(connection, SQL, QueueCounts::fromRow, parameters(group));
+        return statement(group).queryOne(connection, QueueCounts::fromRow);
     }
 
-    /** Returns the parameters of {@link #SQL}. Each of its four index scans filters by group. */
-    static Object[] parameters(String group) {
-        return new Object[] {group, group, group, group};
+    static SqlStatement statement(String group) {
+        return COUNT_QUEUE.with("group_name", group);
     }
 
     static QueueCounts fromRow(ResultSet row) throws SQLException {

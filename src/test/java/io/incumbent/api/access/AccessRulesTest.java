@@ -13,8 +13,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.incumbent.MostlyWaits;
 import io.incumbent.api.http.Problem;
-import io.incumbent.election.coordinator.LogCapture;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.webhook.dispatch.delivery.http.CertificateFiles;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig.Authentication;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -278,9 +278,7 @@ class AccessRulesTest {
                             "incumbent.access.issuer", "https://issuer",
                             "incumbent.access.audience", "incumbent",
                             "incumbent.access.viewers", "everybody"));
-            Awaitility.await("the advice is logged")
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> log.lines().stream().anyMatch(line -> line.contains("Set incumbent.access.ca")));
+            log.awaitLine("Set incumbent.access.ca");
 
             Files.writeString(ca, Files.readString(CertificateFiles.file("here.crt")));
 

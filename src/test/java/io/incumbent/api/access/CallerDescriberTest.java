@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.hamcrest.Matchers.is;
 
 import io.incumbent.api.http.RouteServer;
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.platform.auth.Sha256;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig.Authentication;
 import java.util.HexFormat;
 import java.util.List;

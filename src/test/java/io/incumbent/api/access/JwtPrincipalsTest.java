@@ -3,7 +3,7 @@ package io.incumbent.api.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.platform.logging.LogCapture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,7 +3,7 @@ package io.incumbent.api.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quarkus.runtime.configuration.ConfigurationException;

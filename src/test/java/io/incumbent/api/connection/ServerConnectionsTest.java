@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.api.http.NoStoresProfile;
 import io.incumbent.api.intake.StubIntake;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.quarkus.test.common.http.TestHTTPResource;

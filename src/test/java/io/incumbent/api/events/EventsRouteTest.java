@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.api.http.RouteServer;
 import io.incumbent.election.LeadershipState;
-import io.incumbent.election.coordinator.LeadershipNotifier;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
+import io.incumbent.election.loop.LeadershipNotifier;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URI;
 import java.time.Duration;

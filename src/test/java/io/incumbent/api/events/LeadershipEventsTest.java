@@ -9,7 +9,7 @@ import io.incumbent.Extended;
 import io.incumbent.api.http.NoStoresProfile;
 import io.incumbent.api.http.Problem;
 import io.incumbent.election.LeadershipState.PublicRole;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
 import io.incumbent.stores.NeedsServers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.test.common.http.TestHTTPResource;

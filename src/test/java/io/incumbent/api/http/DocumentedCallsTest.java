@@ -10,7 +10,7 @@ import io.incumbent.api.status.TestLeadershipQueries;
 import io.incumbent.documentation.CurlCommand;
 import io.incumbent.documentation.Document;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.quarkus.test.common.http.TestHTTPResource;

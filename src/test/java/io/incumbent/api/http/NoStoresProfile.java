@@ -4,11 +4,14 @@ import io.incumbent.api.intake.StubIntake;
 import io.incumbent.api.operator.TestOperatorService;
 import io.incumbent.api.queue.TestQueue;
 import io.incumbent.api.status.TestLeadershipQueries;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
+import io.incumbent.election.loop.LeadershipNotifier;
+import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.stores.LeaseStoreType;
+import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.time.Ticker;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.test.junit.QuarkusTestProfile;
 import io.smallrye.config.ConfigMappings;
 import io.smallrye.config.ConfigMappings.ConfigClass;
@@ -41,7 +44,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                 TestQueue.class,
                 TestOperatorService.class,
                 StubIntake.class,
-                TimingProducer.class);
+                ElectionProducer.class);
     }
 
     @Override
@@ -53,38 +56,24 @@ public class NoStoresProfile implements QuarkusTestProfile {
                 String.join(
                         ",",
                         "io.incumbent.api.operator.PostgresOperatorService",
+                        "io.incumbent.api.operator.DatabaseOnlyOperator",
                         "io.incumbent.app.CheckCommand",
+                        "io.incumbent.app.HealthCommand",
                         "io.incumbent.app.MigrateCommand",
                         "io.incumbent.app.ServiceLifecycle",
                         "io.incumbent.app.StatusCommand",
                         "io.incumbent.api.status.DatabaseOnlyStatus",
                         "io.incumbent.check.**",
-                        "io.incumbent.election.coordinator.CommandExecutor",
-                        "io.incumbent.election.coordinator.Coordinator",
-                        "io.incumbent.election.coordinator.CoordinatorBeans",
-                        "io.incumbent.election.coordinator.ElectionConfig",
-                        "io.incumbent.election.coordinator.ElectionLoop",
-                        "io.incumbent.election.coordinator.ElectionDriver",
-                        "io.incumbent.election.coordinator.HandoverRoleListener",
-                        "io.incumbent.election.coordinator.LeaderChangeLog",
-                        "io.incumbent.election.coordinator.LeaderlessMonitor",
-                        "io.incumbent.election.coordinator.LeadershipLogConfig",
-                        "io.incumbent.election.coordinator.LeaseBeans",
-                        "io.incumbent.election.coordinator.HistoryRetentionJob",
-                        "io.incumbent.election.coordinator.Registrar",
+                        "io.incumbent.election.wiring.**",
+                        "io.incumbent.election.monitoring.LeadershipLogConfig",
+                        "io.incumbent.election.history.HistoryRetentionJob",
                         "io.incumbent.metrics.Sampler",
                         "io.incumbent.run.ProgramService",
-                        "io.incumbent.election.coordinator.TermConfirmation",
-                        "io.incumbent.election.application.**",
-                        "io.incumbent.election.checks.**",
-                        "io.incumbent.election.state.**",
-                        "io.incumbent.election.stores.BestEffortCalls",
+                        "io.incumbent.election.eligibility.**",
+                        "io.incumbent.election.history.HistoryRetention",
                         "io.incumbent.election.fence.**",
-                        "io.incumbent.election.handover.**",
                         "io.incumbent.election.postgres.**",
                         "io.incumbent.election.redis.**",
-                        "io.incumbent.election.restart.**",
-                        "io.incumbent.election.tasks.**",
                         "io.incumbent.platform.database.**",
                         "io.incumbent.webhook.dispatch.DispatchService",
                         "io.incumbent.webhook.dispatch.queue.LowWaterMarks",
@@ -92,6 +81,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.webhook.dispatch.queue.PostgresManualRetry",
                         "io.incumbent.webhook.dispatch.queue.QueueMaintenance",
                         "io.incumbent.election.routing.Routing",
+                        "io.incumbent.election.routing.KubernetesWriters",
                         "io.incumbent.platform.database.query.QueryRunner",
                         "io.incumbent.election.history.PostgresLeadershipQueries",
                         "io.incumbent.webhook.query.PostgresSignalQueries",
@@ -132,7 +122,21 @@ public class NoStoresProfile implements QuarkusTestProfile {
     /** Provides the election settings and the clock in place of the excluded producers. */
     @Alternative
     @ApplicationScoped
-    public static class TimingProducer {
+    public static class ElectionProducer {
+        @Produces
+        @Alternative
+        @Singleton
+        LeadershipNotifier notifier() {
+            return new LeadershipNotifier();
+        }
+
+        @Produces
+        @Alternative
+        @Singleton
+        SplitBrainLog splitBrains(MeterRegistry meters) {
+            return new SplitBrainLog(meters);
+        }
+
         @Produces
         @Alternative
         @Singleton

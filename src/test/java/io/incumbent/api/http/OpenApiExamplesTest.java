@@ -14,7 +14,7 @@ import io.incumbent.api.operator.TestOperatorService;
 import io.incumbent.api.queue.TestQueue;
 import io.incumbent.api.status.TestLeadershipQueries;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.quarkus.test.junit.QuarkusTest;

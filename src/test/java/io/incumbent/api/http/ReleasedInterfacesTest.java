@@ -151,9 +151,10 @@ class ReleasedInterfacesTest {
     void chartValuesAreBackwardCompatible() throws IOException {
         collectValues("", new JsonObject(Files.readString(HELM_SCHEMA)));
 
-        // The current pattern for database URLs accepts everything that the released one did.
+        // The current patterns for database URLs and variable names accept everything that the released ones did.
         var entries = currentEntries.stream()
-                .map(entry -> entry.replace("((jdbc:postgresql:|postgres(ql)?://).*)", "(jdbc:postgresql:.*)"));
+                .map(entry -> entry.replace("((jdbc:postgresql:|postgres(ql)?://).*)", "(jdbc:postgresql:.*)"))
+                .map(entry -> entry.replaceFirst("\\|\\^incumbent.*", ""));
 
         assertThat(entries).containsAll(releasedEntries("chart"));
     }

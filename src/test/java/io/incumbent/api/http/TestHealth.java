@@ -1,6 +1,6 @@
 package io.incumbent.api.http;
 
-import io.incumbent.election.coordinator.LoopHealth;
+import io.incumbent.election.loop.LoopHealth;
 import io.incumbent.platform.database.connection.PoolState;
 import io.incumbent.platform.database.connection.PoolStates;
 import io.incumbent.platform.database.schema.DatabaseReadiness;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.api.status.TestLeadershipQueries;
 import io.incumbent.stores.NeedsServers;
+import io.quarkus.test.junit.QuarkusMock;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.vertx.core.json.JsonObject;
@@ -46,6 +47,8 @@ class UnexpectedErrorTest {
 
     @BeforeEach
     void listen() {
+        // Use a new rate limit, because another test class may have caused an unexpected error in the last minute.
+        QuarkusMock.installMockForType(new ErrorHandler(), ErrorHandler.class);
         logger.addHandler(logHandler);
     }
 

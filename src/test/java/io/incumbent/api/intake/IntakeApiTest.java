@@ -15,7 +15,7 @@ import io.incumbent.api.http.NoStoresProfile;
 import io.incumbent.api.http.Problem;
 import io.incumbent.api.http.RouteServer;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.InvalidRequest;

@@ -9,10 +9,10 @@ import io.incumbent.api.operator.OperatorService.Command;
 import io.incumbent.api.operator.OperatorService.Outcome;
 import io.incumbent.election.Term;
 import io.incumbent.election.TermWork;
-import io.incumbent.election.coordinator.ElectionTestBed;
-import io.incumbent.election.coordinator.TestConfig;
-import io.incumbent.election.coordinator.TestCoordinator;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.election.wiring.ElectionTestBed;
+import io.incumbent.election.wiring.TestCoordinator;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -78,7 +78,7 @@ class OperatorServiceTest {
         assertThat(testBed.awaitLeader()).isNotEqualTo(leader);
         await("the former leader is in its cooldown")
                 .atMost(TIMEOUT)
-                .until(() -> leader.operators().ineligibilityReason().isPresent());
+                .until(() -> !leader.leadership().state().allowedByOperator());
     }
 
     @Test
@@ -114,7 +114,11 @@ class OperatorServiceTest {
         var instance = startCluster(2);
         // A slow clock extends the service's one-second wait, which a stalled machine could otherwise exceed.
         var service = new PostgresOperatorService(
-                instance.connections(), instance.operators(), instance.identity(), () -> System.nanoTime() / 10);
+                instance.connections(),
+                instance.poller(),
+                instance.operators(),
+                instance.identity(),
+                () -> System.nanoTime() / 10);
 
         for (var action : List.of("pause", "resume", "pause")) {
             service.pauseOrResume(new Command(action, Optional.empty(), Optional.empty(), "somebody"));
@@ -181,6 +185,7 @@ class OperatorServiceTest {
     private OperatorService operatorService(TestCoordinator instance) {
         return new PostgresOperatorService(
                 instance.connections(),
+                instance.poller(),
                 instance.operators(),
                 instance.identity(),
                 () -> System.nanoTime() + clockOffsetNanos.get());

@@ -3,7 +3,7 @@ package io.incumbent.api.queue;
 import static io.incumbent.api.http.Requests.post;
 import static io.incumbent.api.http.Requests.problem;
 
-import io.incumbent.election.coordinator.LeaderProfile;
+import io.incumbent.election.wiring.LeaderProfile;
 import io.incumbent.stores.NeedsServers;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;

@@ -10,7 +10,7 @@ import static org.hamcrest.Matchers.empty;
 import static org.hamcrest.Matchers.is;
 import static org.hamcrest.Matchers.nullValue;
 
-import io.incumbent.election.coordinator.LeadershipStoreProfile;
+import io.incumbent.election.wiring.LeadershipStoreProfile;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;

@@ -8,7 +8,7 @@ import static org.hamcrest.Matchers.nullValue;
 
 import io.incumbent.api.http.NoStoresProfile;
 import io.incumbent.api.http.TestHealth;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
 import io.incumbent.platform.database.connection.PoolState;
 import io.incumbent.platform.database.schema.DatabaseStatus;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;

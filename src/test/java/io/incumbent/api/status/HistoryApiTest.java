@@ -11,7 +11,7 @@ import static org.hamcrest.Matchers.nullValue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.api.http.NoStoresProfile;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
@@ -189,7 +189,8 @@ class HistoryApiTest {
                         [{"instance": "web-1-77aa01fe", "hostname": "web-1", "version": "0.1.0",
                           "startedAt": "2026-01-02T03:00:00Z", "lastHeartbeat": "2026-01-02T03:05:10Z",
                           "leader": true, "stale": false, "secondsSinceHeartbeat": 1.25,
-                          "name": "web-1", "candidacy": "standing", "mayTakeOver": false, "ttlMillis": 9000,
+                          "name": "web-1", "candidacy": "standing", "priority": 0, "mayTakeOver": false,
+                          "ttlMillis": 9000,
                           "marginMillis": 1000, "heartbeatMillis": 3000, "address": null,
                           "role": "leader", "roleLabel": "Leader", "actions": ["cordon"]}]
                         """));

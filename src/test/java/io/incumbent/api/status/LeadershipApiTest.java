@@ -13,7 +13,7 @@ import static org.hamcrest.Matchers.nullValue;
 import io.incumbent.api.http.NoStoresProfile;
 import io.incumbent.api.http.TestHealth;
 import io.incumbent.election.LeadershipState.PublicRole;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.DeadSignals;
 import io.incumbent.webhook.dispatch.queue.Outcome;

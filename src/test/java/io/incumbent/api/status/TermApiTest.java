@@ -7,7 +7,7 @@ import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.is;
 
 import io.incumbent.api.http.NoStoresProfile;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
 import io.incumbent.election.history.LeadershipQueries.LatestTerm;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.stores.NeedsServers;

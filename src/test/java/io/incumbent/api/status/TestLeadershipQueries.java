@@ -3,6 +3,7 @@ package io.incumbent.api.status;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
+import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.LeadershipQueries;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
@@ -35,7 +36,9 @@ public class TestLeadershipQueries implements LeadershipQueries {
                     "web-1-77aa01fe",
                     Instant.parse("2026-01-02T03:04:45Z"),
                     null,
-                    null),
+                    null,
+                    null,
+                    false),
             termEntry(
                     7,
                     "web-0-1c9e04ab",
@@ -55,6 +58,7 @@ public class TestLeadershipQueries implements LeadershipQueries {
             Duration.ofSeconds(30),
             true,
             "standing",
+            0,
             true,
             false,
             Optional.empty(),
@@ -115,6 +119,11 @@ public class TestLeadershipQueries implements LeadershipQueries {
     }
 
     @Override
+    public List<JobRun> runs(long lastTerm, int limit) {
+        return returnOrThrow(List.of());
+    }
+
+    @Override
     public Optional<LatestTerm> latestTerm() {
         return returnOrThrow(latestTerm);
     }
@@ -147,7 +156,9 @@ public class TestLeadershipQueries implements LeadershipQueries {
                 null,
                 null,
                 null,
-                null);
+                null,
+                null,
+                false);
     }
 
     private <T> T returnOrThrow(T rows) {

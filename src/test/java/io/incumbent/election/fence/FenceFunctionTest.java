@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.EndReason;
-import io.incumbent.election.postgres.FenceLockSql;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
 import io.incumbent.election.protocol.TermResponse.Granted;
@@ -85,7 +84,7 @@ class FenceFunctionTest {
         try (var claim = PostgresServer.connect(store.url);
                 var statement = claim.createStatement()) {
             claim.setAutoCommit(false);
-            statement.execute("SELECT " + FenceLockSql.exclusive("'orders'"));
+            statement.execute(LeadershipStoreFixture.lockFenceSql("orders"));
             var blockedFenceCall = CompletableFuture.runAsync(
                     () -> assertRejected(() -> execute(FENCE_SQL), "b is the leader in term 2"));
             awaitLockWaiter();

@@ -13,14 +13,14 @@ import io.incumbent.election.FenceException;
 import io.incumbent.election.FencedResult;
 import io.incumbent.election.FencedStatement;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.TestConfig;
-import io.incumbent.election.postgres.FenceLockSql;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.TermResponse.Granted;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolConfig;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -127,7 +127,7 @@ class FenceTest {
         try (var claim = PostgresServer.connect(store.url);
                 var lock = claim.createStatement()) {
             claim.setAutoCommit(false);
-            lock.execute("SELECT " + FenceLockSql.exclusive("'orders'"));
+            lock.execute(LeadershipStoreFixture.lockFenceSql("orders"));
             var blockedWrite = runAsync(() -> fence.run(bid, term, statement(INSERT)));
             await().until(() -> !store.rows("SELECT 1 FROM pg_stat_activity WHERE datname = current_database()"
                             + " AND wait_event_type = 'Lock' AND wait_event = 'advisory'")
@@ -150,7 +150,7 @@ class FenceTest {
     }
 
     private static FencedStatement<Integer> statement(String sql) {
-        return new FencedStatement<>(sql + "; SELECT 1", _ -> List.of(), _ -> row -> row.getInt(1));
+        return new FencedStatement<>(_ -> SqlStatement.of(sql + "; SELECT 1"), _ -> row -> row.getInt(1));
     }
 
     @Test
@@ -213,7 +213,7 @@ class FenceTest {
         try (var claim = PostgresServer.connect(store.url);
                 var statement = claim.createStatement()) {
             claim.setAutoCommit(false);
-            statement.execute("SELECT " + FenceLockSql.exclusive("'orders'"));
+            statement.execute(LeadershipStoreFixture.lockFenceSql("orders"));
             var blockedWrite = CompletableFuture.supplyAsync(this::fencedInsert);
             await().until(() -> !store.rows("SELECT 1 FROM pg_stat_activity WHERE datname = current_database()"
                             + " AND wait_event_type = 'Lock' AND wait_event = 'advisory'")

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.election.FencedResult;
 import io.incumbent.election.FencedStatement;
-import io.incumbent.election.postgres.FenceLockSql;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Pgpool;
 import io.incumbent.stores.PostgresServer;
@@ -92,7 +92,8 @@ class PgpoolFenceTest {
             var url = pgpool.url(servers.store.url);
             // The locking clause makes Pgpool-II send this query to the primary.
             var showLimit = new FencedStatement<>(
-                    "SELECT current_setting('lock_timeout') FOR UPDATE", _ -> List.of(), _ -> row -> row.getString(1));
+                    _ -> SqlStatement.of("SELECT current_setting('lock_timeout') FOR UPDATE"),
+                    _ -> row -> row.getString(1));
 
             assertThat(servers.runFenced(url, (_, _) -> isClaimBlocked()))
                     .isInstanceOfSatisfying(FencedResult.Committed.class, result -> assertThat(result.value())
@@ -129,7 +130,7 @@ class PgpoolFenceTest {
     /** Returns whether a transaction on the primary holds the lock that a claim needs. */
     private static boolean isClaimBlocked() {
         try {
-            servers.store.execute("SET lock_timeout = '10ms'", "SELECT " + FenceLockSql.exclusive("'orders'"));
+            servers.store.execute("SET lock_timeout = '10ms'", LeadershipStoreFixture.lockFenceSql("orders"));
             return false;
         } catch (IllegalStateException e) {
             assertThat(e).hasMessageContaining("lock timeout");

@@ -7,10 +7,10 @@ import io.incumbent.election.FenceException;
 import io.incumbent.election.FencedStatement;
 import io.incumbent.election.FencedWork;
 import io.incumbent.platform.database.connection.PostgresFailure;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
-import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,7 @@ class StandbyFenceTest {
 
     @Test
     void fencedStatementFails() {
-        assertFailsOnStandby(new FencedStatement<>("SELECT 1", _ -> List.of(), _ -> row -> row.getInt(1)));
+        assertFailsOnStandby(new FencedStatement<>(_ -> SqlStatement.of("SELECT 1"), _ -> row -> row.getInt(1)));
     }
 
     private static void assertFailsOnStandby(FencedWork<?> work) {

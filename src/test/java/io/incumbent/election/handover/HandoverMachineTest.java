@@ -16,6 +16,7 @@ import io.incumbent.election.handover.HandoverCommand.MarkSteppingDown;
 import io.incumbent.election.handover.HandoverCommand.PrepareClaim;
 import io.incumbent.election.handover.HandoverCommand.Publish;
 import io.incumbent.election.handover.HandoverCommand.Reply;
+import io.incumbent.election.handover.HandoverCommand.Resend;
 import io.incumbent.election.handover.HandoverCommand.ResumeWork;
 import io.incumbent.election.handover.HandoverCommand.StepDown;
 import io.incumbent.election.handover.HandoverCommand.StopElection;
@@ -23,15 +24,20 @@ import io.incumbent.election.handover.HandoverCommand.WriteHeartbeat;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.stores.ActiveCommands;
-import io.incumbent.election.stores.Notification;
-import io.incumbent.election.stores.Standbys;
+import io.incumbent.election.store.ActiveCommands;
+import io.incumbent.election.store.Notification;
+import io.incumbent.election.store.Notification.HandoverMessage;
+import io.incumbent.election.store.Notification.HandoverMessage.Kind;
+import io.incumbent.election.store.Standbys;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the decisions of the handover in virtual time. */
@@ -46,12 +52,13 @@ class HandoverMachineTest {
     private static final Deadline FAR = Deadline.after(Duration.ofDays(1), START);
     private static final Bid BID = new Bid("self", 1);
     private static final Term TERM = new Term(7);
+    private static final HandoverMessage NOMINATION = message(Kind.NOMINATED, "self", 2);
     private static final Role.Leader LEADER = leader(TERM, FAR);
     private static final Role STANDBY = new Role.Standby(BID, FAR, FAR, Optional.empty(), 0);
     private static final Role BIDDING = new Role.Bidding(BID, FAR, Optional.empty(), false, FAR, 0);
     private static final Role STOPPED = new Role.Stopped(BID);
     private static final StepDownRequest OPERATOR =
-            StepDownRequest.fromCommand(new ActiveCommands.StepDown(1, TERM, Optional.empty()));
+            StepDownRequest.fromCommand(new ActiveCommands.StepDown(1, TERM, Optional.empty(), false));
     private static final StepDownRequest SHUTDOWN = StepDownRequest.shutdown(Duration.ZERO, Optional.empty());
     private static final StepDownRequest PATIENT_SHUTDOWN =
             StepDownRequest.shutdown(Duration.ZERO, Optional.of(seconds(60)));
@@ -63,8 +70,9 @@ class HandoverMachineTest {
     @Test
     void operatorHandoverDrainsNominatesStepsDownAndResumes() {
         assertThat(request(1, OPERATOR)).containsExactly(new MarkSteppingDown(true), new ListStandbys(TERM, now));
-        assertThat(listed("a")).containsExactly(new DrainWork());
-        assertThat(drained()).containsExactly(new Publish(new Notification.Nominated("a", TERM)));
+        assertThat(listed("a")).containsExactly(new Publish(message(Kind.PREPARE, "a", 1)));
+        assertThat(reply(Kind.PREPARED)).containsExactly(new DrainWork());
+        assertThat(drained()).containsExactly(new Publish(message(Kind.NOMINATED, "a", 2)));
         assertThat(accepted("a")).containsExactly(stepDown(EndReason.STEPPED_DOWN, Optional.of("a")));
         assertThat(become(STANDBY)).containsExactly(new ResumeWork(), new MarkSteppingDown(false), success(1));
         assertThat(now).isEqualTo(START);
@@ -76,6 +84,7 @@ class HandoverMachineTest {
                 .containsExactly(new MarkShuttingDown(), new MarkSteppingDown(true));
         assertThat(elapse(seconds(2))).containsExactly(new ListStandbys(TERM, now));
         listed("a");
+        reply(Kind.PREPARED);
         drained();
         assertThat(accepted("a"))
                 .containsExactly(new StepDown(new Event.StopRequested(Optional.of("a")), Optional.of("a")));
@@ -100,7 +109,7 @@ class HandoverMachineTest {
         assertThat(send(new HandoverEvent.StandbysListed(now, Optional.empty())))
                 .containsExactly(new Publish(new Notification.StepDownAnnounced(BID)));
         assertThat(elapse(Duration.ofMillis(75))).containsExactly(new ListStandbys(TERM, now));
-        assertThat(listed("a")).containsExactly(new DrainWork());
+        assertThat(listed("a")).containsExactly(new Publish(message(Kind.PREPARE, "a", 1)));
     }
 
     @Test
@@ -115,7 +124,8 @@ class HandoverMachineTest {
     void ignoresResponseToEarlierQuery() {
         request(1, OPERATOR);
         elapse(seconds(3));
-        assertThat(send(new HandoverEvent.StandbysListed(START, Optional.of(new Standbys(List.of(), List.of())))))
+        assertThat(send(new HandoverEvent.StandbysListed(
+                        START, Optional.of(new Standbys(List.of(), List.of(), Map.of())))))
                 .isEmpty();
     }
 
@@ -127,7 +137,7 @@ class HandoverMachineTest {
 
     @Test
     void transferIgnoresOtherStandbys() {
-        request(1, StepDownRequest.fromCommand(new ActiveCommands.StepDown(1, TERM, Optional.of("b"))));
+        request(1, StepDownRequest.fromCommand(new ActiveCommands.StepDown(1, TERM, Optional.of("b"), false)));
         assertThat(listed("a")).endsWith(failure(1, "b did not confirm that it is available as a standby"));
     }
 
@@ -164,6 +174,7 @@ class HandoverMachineTest {
     void failedDrainKeepsLeadership() {
         request(1, OPERATOR);
         listed("a");
+        reply(Kind.PREPARED);
         assertThat(send(new HandoverEvent.DrainFinished(false)))
                 .containsExactly(
                         new ResumeWork(),
@@ -172,30 +183,75 @@ class HandoverMachineTest {
     }
 
     @Test
-    void failedNominationResumesWorkAndPrefersAnotherStandby() {
+    void failedNominationResumesWorkAndTriesAnotherStandby() {
         nominate();
-        assertThat(elapse(Duration.ofMillis(200))).containsExactly(new Publish(new Notification.Nominated("a", TERM)));
-        assertThat(elapse(Duration.ofMillis(800))).endsWith(new ResumeWork(), new ListStandbys(TERM, now));
-        listed("a", "b");
-        assertThat(drained()).containsExactly(new Publish(new Notification.Nominated("b", TERM)));
-        assertThat(accepted("a")).isEmpty();
+
+        assertThat(elapse(Duration.ofMillis(200))).containsExactly(new Resend(message(Kind.NOMINATED, "a", 2)));
+        assertThat(elapse(Duration.ofMillis(1_800))).endsWith(new ResumeWork(), new ListStandbys(TERM, now));
+        assertThat(listed("a", "b")).containsExactly(new Publish(message(Kind.PREPARE, "b", 3)));
+        assertThat(notified(message(Kind.ACCEPTED, "a", 2))).isEmpty();
     }
 
     @Test
-    void handsOverToFailedNomineeIfItIsTheOnlyStandby() {
+    void rejectsStepDownIfOnlyStandbyDoesNotAccept() {
         nominate();
-        elapse(seconds(1));
+        elapse(machine.acceptanceTimeout());
+
+        assertThat(listed("a")).endsWith(failure(1, "a did not respond"));
+    }
+
+    @Test
+    void replyToEarlierNominationDoesNotCount() {
+        nominate();
+        reply(Kind.DECLINED);
         listed("a");
-        assertThat(drained()).containsExactly(stepDown(EndReason.STEPPED_DOWN, Optional.of("a")));
+        request(2, OPERATOR);
+        listed("a");
+        reply(Kind.PREPARED);
+        drained();
+
+        assertThat(notified(message(Kind.ACCEPTED, "a", 2))).isEmpty();
+        assertThat(notified(message(Kind.READY, "a", 2))).isEmpty();
+        assertThat(notified(message(Kind.ACCEPTED, "a", 0))).isEmpty();
+        assertThat(notified(message(Kind.ACCEPTED, "a", 4))).singleElement().isInstanceOf(StepDown.class);
+    }
+
+    @Test
+    void standbyOfEarlierReleaseIsNominatedInItsOwnFormat() {
+        request(1, OPERATOR);
+        var standbys = new Standbys(List.of("a"), List.of("a"), Map.of());
+
+        assertThat(send(new HandoverEvent.StandbysListed(now, Optional.of(standbys))))
+                .containsExactly(new DrainWork());
+        assertThat(drained())
+                .containsExactly(new Publish(Notification.parse("nominated a 7").orElseThrow()));
+        assertThat(notified(Notification.parse("accepted a 7").orElseThrow()))
+                .containsExactly(stepDown(EndReason.STEPPED_DOWN, Optional.of("a")));
+    }
+
+    @Test
+    void nomineeRepliesToEarlierReleaseInItsOwnFormat() {
+        become(STANDBY);
+        var nomination =
+                (HandoverMessage) Notification.parse("nominated self 7").orElseThrow();
+        notified(nomination);
+
+        assertThat(send(new HandoverEvent.ClaimPrepared(nomination, true)))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Publish.class,
+                        sent -> assertThat(sent.notification().text()).isEqualTo("accepted self 7"));
+        assertThat(notified(nomination)).containsExactly(new PrepareClaim(nomination));
     }
 
     @Test
     void readinessReportMayOvertakeAcceptance() {
         machine = new HandoverMachine("self", TIMING, seconds(2));
         nominate();
-        assertThat(notified(new Notification.ReportedReady("a", new Term(6)))).isEmpty();
-        assertThat(notified(new Notification.ReportedReady("a", TERM)))
-                .containsExactly(stepDown(EndReason.STEPPED_DOWN, Optional.of("a")));
+
+        assertThat(notified(new HandoverMessage(Kind.READY, "a", new Term(6), 2)))
+                .isEmpty();
+        assertThat(reply(Kind.READY)).containsExactly(stepDown(EndReason.STEPPED_DOWN, Optional.of("a")));
     }
 
     @Test
@@ -217,7 +273,7 @@ class HandoverMachineTest {
     @Test
     void queuedRequestsStartAfterCurrentOne() {
         nominate();
-        assertThat(request(2, StepDownRequest.unhealthy())).isEmpty();
+        assertThat(request(2, StepDownRequest.unhealthy(TERM))).isEmpty();
         assertThat(request(3, SHUTDOWN)).containsExactly(new MarkShuttingDown());
         accepted("a");
         assertThat(become(STANDBY)).containsSubsequence(new ResumeWork(), success(1), success(2), new DrainWork());
@@ -236,8 +292,21 @@ class HandoverMachineTest {
     @Test
     void programExitEndsTermWhoseValidityHasLapsed() {
         become(leader(TERM, new Deadline(now)));
-        assertThat(request(1, StepDownRequest.exited())).endsWith(new DrainWork());
+        assertThat(request(1, StepDownRequest.exited(TERM))).endsWith(new DrainWork());
         assertThat(drained()).containsExactly(stepDown(EndReason.EXITED, Optional.empty()));
+    }
+
+    @Test
+    void endOfSessionReleasesTermWithoutSuccessor() {
+        assertThat(request(1, StepDownRequest.detached(TERM))).endsWith(new DrainWork());
+        assertThat(drained()).containsExactly(stepDown(EndReason.DETACHED, Optional.empty()));
+    }
+
+    @Test
+    void endOfSessionCutsTheStepDownDelayShort() {
+        request(1, StepDownRequest.shutdown(seconds(60), Optional.empty()));
+
+        assertThat(request(2, StepDownRequest.detached(TERM))).containsExactly(new DrainWork());
     }
 
     @Test
@@ -286,18 +355,21 @@ class HandoverMachineTest {
     @Test
     void declinesNominationIfShutdownBeginsDuringPreparation() {
         become(STANDBY);
-        assertThat(notified(new Notification.Nominated("self", TERM))).containsExactly(new PrepareClaim(TERM));
-        assertThat(notified(new Notification.Nominated("self", TERM))).isEmpty();
+        assertThat(notified(NOMINATION)).containsExactly(new PrepareClaim(NOMINATION));
+        assertThat(notified(NOMINATION)).isEmpty();
         request(1, SHUTDOWN);
-        assertThat(send(new HandoverEvent.ClaimPrepared(TERM, true))).isEmpty();
+
+        assertThat(send(new HandoverEvent.ClaimPrepared(NOMINATION, true)))
+                .containsExactly(new Publish(NOMINATION.reply(Kind.DECLINED)));
     }
 
     @Test
     void lateNominationDoesNotReplaceNewerOne() {
         acceptNomination();
-        notified(new Notification.Nominated("self", new Term(6)));
-        assertThat(send(new HandoverEvent.ClaimPrepared(new Term(6), true))).isEmpty();
-        assertThat(state.nominee().accepted()).map(Nominee.Accepted::leaderTerm).contains(TERM);
+
+        assertThat(notified(new HandoverMessage(Kind.NOMINATED, "self", new Term(6), 9)))
+                .isEmpty();
+        assertThat(state.nominee().accepted()).map(Nominee.Accepted::nomination).contains(NOMINATION);
     }
 
     @Test
@@ -308,22 +380,27 @@ class HandoverMachineTest {
         assertThat(state.nominee().accepted()).isEmpty();
     }
 
-    @Test
-    void warmUpCoversWholeHandover() {
-        assertThat(HandoverWarmUp.run(TIMING, LEADER, STOPPED, now)).isTrue();
-    }
-
     private void nominate() {
         request(1, OPERATOR);
         listed("a");
+        reply(Kind.PREPARED);
         drained();
     }
 
     private void acceptNomination() {
         become(STANDBY);
-        notified(new Notification.Nominated("self", TERM));
-        assertThat(send(new HandoverEvent.ClaimPrepared(TERM, true)))
-                .containsExactly(new Publish(new Notification.Accepted("self", TERM)));
+        notified(NOMINATION);
+        assertThat(send(new HandoverEvent.ClaimPrepared(NOMINATION, true)))
+                .containsExactly(new Publish(NOMINATION.reply(Kind.ACCEPTED)));
+    }
+
+    private static HandoverMessage message(Kind kind, String successor, long number) {
+        return new HandoverMessage(kind, successor, TERM, number);
+    }
+
+    /** Replies to the request that the leader is waiting for. */
+    private List<HandoverCommand> reply(Kind kind) {
+        return notified(((Phase.AwaitingReply) state.phase()).request().reply(kind));
     }
 
     private List<HandoverCommand> request(long id, StepDownRequest request) {
@@ -331,8 +408,9 @@ class HandoverMachineTest {
     }
 
     private List<HandoverCommand> listed(String... standbys) {
-        return send(
-                new HandoverEvent.StandbysListed(now, Optional.of(new Standbys(List.of(standbys), List.of(standbys)))));
+        var priorities = Stream.of(standbys).collect(Collectors.toMap(standby -> standby, _ -> 0));
+        return send(new HandoverEvent.StandbysListed(
+                now, Optional.of(new Standbys(List.of(standbys), List.of(standbys), priorities))));
     }
 
     private List<HandoverCommand> drained() {
@@ -340,7 +418,7 @@ class HandoverMachineTest {
     }
 
     private List<HandoverCommand> accepted(String successor) {
-        return notified(new Notification.Accepted(successor, TERM));
+        return notified(message(Kind.ACCEPTED, successor, 2));
     }
 
     private List<HandoverCommand> notified(Notification notification) {

@@ -3,10 +3,10 @@ package io.incumbent.election.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.incumbent.election.coordinator.LeadershipStoreProfile;
 import io.incumbent.election.status.InstanceStatus;
 import io.incumbent.election.status.Outage;
 import io.incumbent.election.status.StatusReader;
+import io.incumbent.election.wiring.LeadershipStoreProfile;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -169,8 +169,8 @@ class HistoryAndInstancesTest {
             assertThat(entry.seconds()).isEqualTo(90.0);
             assertThat(entry.from()).hasToString("2026-01-01T00:00:00Z");
             assertThat(entry.to()).hasToString("2026-01-01T00:01:30Z");
-            assertThat(entry.whyGained()).isEqualTo("elected");
-            assertThat(entry.whyLost()).isEqualTo("stepped_down");
+            assertThat(entry.gainedReason()).isEqualTo("elected");
+            assertThat(entry.lostReason()).isEqualTo("stepped_down");
         });
     }
 
@@ -182,8 +182,8 @@ class HistoryAndInstancesTest {
                 """);
 
         assertThat(queries.history(UNFILTERED, 10)).singleElement().satisfies(entry -> {
-            assertThat(entry.whyGained()).isEqualTo("transferred");
-            assertThat(entry.whyLost()).isEqualTo("proven_dead");
+            assertThat(entry.gainedReason()).isEqualTo("transferred");
+            assertThat(entry.lostReason()).isEqualTo("proven_dead");
         });
     }
 
@@ -207,7 +207,7 @@ class HistoryAndInstancesTest {
 
         assertThat(queries.history(UNFILTERED, 10)).singleElement().satisfies(entry -> {
             assertThat(entry.to()).isNull();
-            assertThat(entry.whyLost()).isNull();
+            assertThat(entry.lostReason()).isNull();
             assertThat(entry.seconds()).isBetween(60.0, 120.0);
         });
     }

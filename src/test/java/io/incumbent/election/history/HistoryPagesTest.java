@@ -2,9 +2,9 @@ package io.incumbent.election.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.LeadershipStoreProfile;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.LeadershipQueries.Position;
+import io.incumbent.election.wiring.LeadershipStoreProfile;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -78,8 +78,8 @@ class HistoryPagesTest {
             assertThat(gap.seconds()).isEqualTo(10);
             assertThat(gap.cause()).isEqualTo("expired");
             assertThat(gap.lastRenewed()).isEqualTo(startOfTerm(10).plusSeconds(40));
-            assertThat(gap.whyGained()).isNull();
-            assertThat(gap.whyLost()).isNull();
+            assertThat(gap.gainedReason()).isNull();
+            assertThat(gap.lostReason()).isNull();
         });
     }
 

@@ -45,7 +45,7 @@ class InstanceTableTest {
     }
 
     private static String nonceRow(String instance, String nonce) {
-        return instance + " " + FrequentHeartbeats.NONCE_PREFIX + nonce;
+        return instance + " " + InstanceTable.FREQUENT_HEARTBEATS_PREFIX + nonce;
     }
 
     private static String databaseId() {

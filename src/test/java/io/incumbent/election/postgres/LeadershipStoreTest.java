@@ -10,13 +10,13 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.FencedResult;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.LeadershipStoreProfile;
 import io.incumbent.election.fence.Fence;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.status.StatusReader;
+import io.incumbent.election.wiring.LeadershipStoreProfile;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.schema.DatabaseSetup;
@@ -226,7 +226,8 @@ class LeadershipStoreTest {
     }
 
     private static void assertFails(Callable<?> call) {
-        assertThatThrownBy(() -> onVirtualThread(call)).isInstanceOf(LeadershipStore.LeadershipStoreException.class);
+        assertThatThrownBy(() -> onVirtualThread(call))
+                .isInstanceOf(ElectionConnections.LeadershipStoreException.class);
     }
 
     private static int backendPid(AgroalDataSource pool) throws SQLException {

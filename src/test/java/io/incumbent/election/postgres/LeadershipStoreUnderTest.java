@@ -5,7 +5,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
-import io.incumbent.election.stores.Standbys;
+import io.incumbent.election.store.Standbys;
 import java.time.Duration;
 import java.util.Optional;
 

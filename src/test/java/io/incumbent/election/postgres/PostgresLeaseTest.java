@@ -12,14 +12,14 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.TestCoordinator;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.LeaseResponse.Granted;
 import io.incumbent.election.protocol.LeaseResponse.Rejected;
 import io.incumbent.election.redis.LeaseContract;
 import io.incumbent.election.redis.LeaseUnderTest;
-import io.incumbent.election.stores.Notification;
+import io.incumbent.election.store.Notification;
+import io.incumbent.election.wiring.TestCoordinator;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
@@ -145,6 +145,44 @@ class PostgresLeaseTest implements LeaseContract {
         assertThat(fresh.recordedCommitModes()).containsExactly("off", "off", "off", "off", "off", "remote_apply");
     }
 
+    /** The other session waits for a synchronous replica during its commit, and holds the notification lock. */
+    @Test
+    void releasesWhileAnotherApplicationBlocksNotifications() throws SQLException {
+        try (var server = PostgresServer.start()) {
+            var fresh = LeadershipStoreFixture.on(server);
+            PostgresServer.execute(server.url(), "ALTER SYSTEM SET synchronous_standby_names = 'missing'");
+            server.restart();
+            var _ = CompletableFuture.runAsync(
+                    () -> fresh.execute("SET synchronous_commit = on", "CREATE TABLE other (); NOTIFY other"),
+                    Thread::startVirtualThread);
+            await("the commit hangs").atMost(TIMEOUT).until(() -> !fresh.rows(
+                            "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+                    .isEmpty());
+
+            var table = new LeaseTable(GROUP, TTL, RESERVATION);
+            try (var connection = PostgresServer.connect(fresh.url + "?socketTimeout=30")) {
+                table.acquire(connection, OUR_BID, NO_LEADER_RECORD);
+                assertThat(table.release(connection, OUR_BID, Optional.empty(), "channel"))
+                        .isTrue();
+                assertThat(table.readNotifications(connection).messages()).containsExactly(OUR_BID.toString());
+            }
+        }
+    }
+
+    @Test
+    void connectionRemainsUsableIfNotificationHangs() throws SQLException {
+        var fresh = LeadershipStoreFixture.create();
+        fresh.execute("CREATE OR REPLACE FUNCTION pg_catalog.pg_notify(text, text) RETURNS void LANGUAGE sql"
+                + " AS 'SELECT pg_sleep(600)'");
+        var table = new LeaseTable(GROUP, TTL, RESERVATION);
+        try (var connection = PostgresServer.connect(fresh.url)) {
+            connection.setNetworkTimeout(Runnable::run, 30_000);
+
+            assertThat(table.publish(connection, "message", "channel")).isTrue();
+            assertThat(table.readNotifications(connection).messages()).containsExactly("message");
+        }
+    }
+
     @Test
     void rejectsBidsAndProbesWhileAnotherBidHoldsTheTerm() {
         var instance = database.instance("with-redis");
@@ -223,7 +261,8 @@ class PostgresLeaseTest implements LeaseContract {
         assertThat(initial.since(afterRelease)).as("after lost commits").isEmpty();
 
         var later = IntStream.rangeClosed(1, LeaseTable.KEPT_NOTIFICATIONS)
-                .mapToObj(term -> new Notification.Nominated("b", new Term(term)))
+                .mapToObj(term -> new Notification.HandoverMessage(
+                        Notification.HandoverMessage.Kind.NOMINATED, "b", new Term(term), 0))
                 .toList();
         later.forEach(notification -> lease.publish(notification, TIMEOUT));
 

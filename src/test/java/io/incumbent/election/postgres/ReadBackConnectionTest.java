@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.election.Bid;
+import io.incumbent.election.store.ClaimPreparation;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,14 +23,18 @@ class ReadBackConnectionTest {
     private static final Bid FIRST_BID = new Bid("ours", 1);
     private static final Bid SECOND_BID = new Bid("ours", 2);
 
+    private final AtomicLong clock = new AtomicLong();
     private final List<Connection> openedConnections = new ArrayList<>();
     private final ReadBackConnection readBack = new ReadBackConnection(
             () -> {
+                assertThat(openedConnections)
+                        .as("earlier connections are closed")
+                        .allMatch(ReadBackConnectionTest::isClosed);
                 var connection = PostgresServer.connect(PostgresServer.shared().url());
                 openedConnections.add(connection);
                 return connection;
             },
-            System::nanoTime);
+            clock::get);
 
     @Test
     void opensOneConnectionPerBidAndUsesItOnce() throws SQLException {
@@ -45,7 +51,7 @@ class ReadBackConnectionTest {
 
     @Test
     void usesPreopenedConnectionOnlyForNextBid() throws SQLException {
-        readBack.openInAdvance(Connection::isClosed);
+        readBack.openInAdvance(_ -> true);
         readBack.open(FIRST_BID);
         readBack.open(SECOND_BID);
 
@@ -75,5 +81,36 @@ class ReadBackConnectionTest {
                 System::nanoTime);
 
         assertThatThrownBy(() -> unreachable.open(FIRST_BID)).isSameAs(failure);
+    }
+
+    @Test
+    void replacesPreopenedConnectionThatIsTooOldOrBroken() throws SQLException {
+        readBack.openInAdvance(_ -> true);
+        readBack.openInAdvance(_ -> true);
+        assertThat(openedConnections).hasSize(1);
+
+        openedConnections.getFirst().close();
+        assertThat(readBack.openInAdvance(Connection::getAutoCommit)).isTrue();
+        clock.addAndGet(ClaimPreparation.LIFETIME.toNanos());
+        readBack.open(FIRST_BID);
+        assertThat(openedConnections).hasSize(3);
+    }
+
+    @Test
+    void closesConnectionsThatNoBidWillUse() throws SQLException {
+        readBack.openInAdvance(_ -> false);
+        readBack.openInAdvance(_ -> true);
+        readBack.closeUnassigned();
+        readBack.close(FIRST_BID);
+        readBack.open(FIRST_BID);
+        assertThat(openedConnections).hasSize(3).allMatch(ReadBackConnectionTest::isClosed);
+    }
+
+    private static boolean isClosed(Connection connection) {
+        try {
+            return connection.isClosed();
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }

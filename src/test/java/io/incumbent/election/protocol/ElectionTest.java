@@ -281,7 +281,7 @@ class ElectionTest {
         var standby =
                 (Standby) ELECTION.next(notified, leaseRejected(OUR_BID), NOW).role();
 
-        assertThat(standby.bidAt().remaining(NOW)).isBetween(Timing.MIN_INTERVAL_IF_NOTIFIED, duration("0.06s"));
+        assertThat(standby.bidAt().remaining(NOW)).isBetween(Timing.MIN_INTERVAL_IF_NOTIFIED, duration("0.07s"));
     }
 
     @Test

@@ -90,7 +90,7 @@ class ReservationTest {
         var role = (Standby)
                 ELECTION.next(notified, leaseReserved(OUR_BID, "2s"), NOW).role();
 
-        assertThat(role.bidAt().remaining(NOW)).isBetween(duration("0.05s"), duration("0.06s"));
+        assertThat(role.bidAt().remaining(NOW)).isBetween(duration("0.06s"), duration("0.07s"));
     }
 
     @Test

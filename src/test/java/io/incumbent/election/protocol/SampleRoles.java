@@ -27,7 +27,7 @@ import java.util.SplittableRandom;
  */
 public final class SampleRoles {
 
-    static final Timing TIMING = timing(RedisOutage.STEP_DOWN);
+    public static final Timing TIMING = timing(RedisOutage.STEP_DOWN);
     static final Election ELECTION = new Election(TIMING, new SplittableRandom(1));
     static final Election RIDE_THROUGH_ELECTION =
             new Election(timing(RedisOutage.RIDE_THROUGH), new SplittableRandom(1));

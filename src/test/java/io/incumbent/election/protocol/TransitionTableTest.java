@@ -89,7 +89,7 @@ class TransitionTableTest {
         transition(BIDDING, leaseGranted(OUR_BID, NOW, 6), "0s", Claiming.class, ClaimTerm.class);
         transition(BIDDING, leaseGranted(OUR_BID, NOW, 6), "9s", SteppingDown.class, ReleaseLease.class);
         transition(BIDDING, leaseRejected(OUR_BID), "0s", Standby.class, ReadTerm.class);
-        transition(BIDDING, leaseReserved(OUR_BID, "2s"), "0s", Standby.class);
+        transition(BIDDING, leaseReserved(OUR_BID, "2s"), "0s", Standby.class, Command.ReadTerm.class);
         transition(BIDDING, termRead(OUR_BID), "0s", Bidding.class);
         addIgnoredEvents(BIDDING, leaseRead(OUR_BID), termReadFailed(OUR_BID));
         transition(BIDDING, new ReleaseNotified(), "0s", Bidding.class);

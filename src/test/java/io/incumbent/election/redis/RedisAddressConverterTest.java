@@ -24,6 +24,13 @@ class RedisAddressConverterTest {
                 .hasMessageNotContaining("%26");
     }
 
+    /** The client would connect to a host that is a part of the password, or to localhost. */
+    @ParameterizedTest
+    @ValueSource(strings = {"redis://:Tiger@Zebra#Koala@h", "redis://:12345#Zebra@h", "redis://u:12/x?y=z@h:6379"})
+    void rejectsPasswordThatIsNotEncoded(String address) {
+        assertThatThrownBy(() -> converter.convert(address)).hasMessageContaining("Percent-encode");
+    }
+
     @Test
     void explainsThatHostMustNotContainUnderscore() {
         assertThatThrownBy(() -> converter.convert("redis://:secret@my_redis:6379/1"))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.incumbent.election.Bid;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.RedisServer;
 import io.incumbent.webhook.dispatch.delivery.http.CertificateFiles;
@@ -83,7 +83,7 @@ class RedisConnectionErrorTest {
                     .returns(RedisFailure.CONNECTION_CLOSED, Failure::kind)
                     .extracting(Failure::message)
                     .asString()
-                    .contains("maxclients has not been reached");
+                    .contains("maxclients has not been reached", "quarkus.redis.protocol-negotiation=false");
         }
     }
 

@@ -8,8 +8,8 @@ import io.incumbent.MostlyWaits;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.RedisServer;
@@ -206,7 +206,7 @@ class RedisErrorMessageTest {
     @CsvSource({
         "LOADING Redis is loading the dataset in memory, Redis is loading its data; retrying",
         "MOVED 3999 127.0.0.1:6381, quarkus.redis.client-type=cluster",
-        "DENIED Redis is running in protected mode, CONFIG SET protected-mode no",
+        "DENIED Redis is running in protected mode, Set a password in Redis",
         "ERR unknown command `EVAL`, Redis returned an error; retrying. Check the Redis log"
     })
     void suggestsFixForSimulatedErrors(String error, String advice) {

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.tls.NeedsOpenssl;
 import io.incumbent.platform.tls.TestCa;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.RedisServer;
+import io.quarkus.redis.runtime.client.VertxRedisClientFactory;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.PemTrustOptions;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Redis;
 import io.vertx.redis.client.RedisOptions;
@@ -18,14 +22,19 @@ import io.vertx.redis.client.Request;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests Incumbent's own TLS settings against a Redis server that requires client certificates. */
 @NeedsServers
@@ -34,6 +43,10 @@ class RedisTlsTest {
 
     private final Vertx vertx = Vertx.vertx();
     private final Map<String, String> settings = new HashMap<>();
+
+    /** The options that Quarkus builds for a rediss:// address. */
+    private final NetClientOptions network = new NetClientOptions().setSsl(true).setHostnameVerificationAlgorithm("");
+
     private final int port = Ports.free();
 
     @TempDir
@@ -100,14 +113,78 @@ class RedisTlsTest {
         assertThatThrownBy(this::connect).hasMessageContaining("does not start with rediss://");
     }
 
+    @Test
+    void usesQuarkusCaDespiteTrustAll() throws Exception {
+        useOnlyQuarkusSettings();
+        server.withClient(redis -> redis.configSet("tls-auth-clients", "no"));
+        var otherCa = TestCa.create(directory, "other").certificate().toString();
+        network.setTrustAll(true).setTrustOptions(new PemTrustOptions().addCertPath(otherCa));
+
+        assertThat(RedisFailure.of(catchThrowable(() -> ping(connect()))))
+                .isEqualTo(RedisFailure.CERTIFICATE_UNTRUSTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            redis://h          | incumbent.redis.verify-hostname=true               | despite incumbent.redis.verify
+            redis://h          | quarkus.redis.tls.trust-certificate-pem.certs=ca   | despite quarkus.redis.tls.*
+            redis://h          | incumbent.redis.hosts=rediss://h                   | address in quarkus.redis.hosts
+            redis://h?ssl=true | incumbent.redis.verify-hostname=false              | TLS parameters
+            rediss://h         | quarkus.redis.tls.trust-certificate-jks.path=ca    | is not enabled
+            rediss://h         | quarkus.redis.tls.enabled=true                     | issued for any host
+            """)
+    void warnsAboutSettingWithoutEffect(String address, String setting, String expected) {
+        useOnlyQuarkusSettings();
+        settings.put("incumbent.redis.hosts", address);
+        settings.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
+
+        assertThat(warnings(address)).anyMatch(line -> line.contains(expected));
+    }
+
+    @Test
+    void warnsIfTrustAllDefeatsHostVerification() {
+        assertThat(warnings("rediss://h")).isEmpty();
+        useOnlyQuarkusSettings();
+        settings.put("incumbent.redis.verify-hostname", "true");
+        network.setTrustAll(true);
+
+        assertThat(warnings("rediss://h")).singleElement().asString().contains("trust-all", "verify-hostname");
+    }
+
+    @Test
+    void warnsAboutTrustAll() {
+        useOnlyQuarkusSettings();
+        network.setTrustAll(true);
+        assertThat(warnings("rediss://h")).singleElement().asString().contains("accepts any Redis certificate");
+    }
+
+    private void useOnlyQuarkusSettings() {
+        settings.keySet().retainAll(Set.of("incumbent.redis.hosts"));
+    }
+
+    private List<String> warnings(String address) {
+        try (var log = new LogCapture(RedisTlsWarnings.class)) {
+            var _ = configure(List.of(address));
+            return log.lines();
+        }
+    }
+
     private RedisConfig config() {
         return TestConfig.of(RedisConfig.class, settings);
     }
 
     private Redis connect() {
-        var options = new RedisOptions().setEndpoints(config().hosts());
-        RedisTls.configure(options.getNetClientOptions().setSsl(true), config(), Optional.empty(), vertx);
-        return ClientOptions.createClient(vertx, options, RedisCredentials.forRedis(config(), Optional.empty()));
+        return ClientOptions.createClient(
+                vertx, configure(config().hosts()), RedisCredentials.forRedis(config(), Optional.empty()));
+    }
+
+    private RedisOptions configure(List<String> addresses) {
+        var options = new RedisOptions().setEndpoints(addresses).setNetClientOptions(new NetClientOptions(network));
+        var quarkus = TestConfig.of(io.quarkus.redis.runtime.client.config.RedisConfig.class, settings);
+        var legacy = Objects.requireNonNull(quarkus.clients().get(VertxRedisClientFactory.DEFAULT_CLIENT))
+                .tls();
+        RedisTls.configure(options, config(), legacy, Optional.empty(), vertx);
+        return options;
     }
 
     private static String ping(Redis client) throws Exception {

@@ -3,7 +3,7 @@ package io.incumbent.election.restart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.time.TestTicker;
 import java.io.IOException;
 import java.io.UncheckedIOException;

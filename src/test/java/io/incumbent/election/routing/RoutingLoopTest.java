@@ -2,16 +2,18 @@ package io.incumbent.election.routing;
 
 import static io.incumbent.election.routing.TestApiServer.htmlResponse;
 import static io.incumbent.election.routing.TestApiServer.status;
+import static io.incumbent.election.routing.TestApiServer.tooManyRequests;
 import static io.incumbent.election.routing.TestApiServer.truncatedResponse;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.DURATION;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.MostlyWaits;
-import io.incumbent.election.coordinator.LeadershipNotifier;
-import io.incumbent.election.coordinator.LogCapture;
-import io.incumbent.election.coordinator.TestLeadership;
+import io.incumbent.election.TestLeadership;
+import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.kubernetes.ApiServer;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.stores.NeedsServers;
@@ -20,6 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -155,6 +159,47 @@ class RoutingLoopTest {
                     .startsWith("WARN")
                     .contains("get endpointslices failed with HTTP 500");
         }
+    }
+
+    @Test
+    void waitsForRetryAfterBeforeUpdatingRouting() {
+        var _ = startLoop(Duration.ofHours(1));
+        var delay = injectOverload();
+
+        leadership.becomeLeader(7);
+
+        assertThat(delay).succeedsWithin(TIMEOUT, DURATION).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+        awaitRouted(7);
+    }
+
+    @Test
+    void waitsForRetryAfterDuringShutdown() throws Exception {
+        var stopping = startLoop(Duration.ofHours(1));
+        leadership.becomeLeader(7);
+        awaitRouted(7);
+        api.delete("endpointslices", SLICE_NAME);
+        var delay = injectOverload();
+
+        stopping.stop();
+
+        // On a stalled machine, the shutdown can time out before the retry.
+        assertThat(delay.getNow(TIMEOUT)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+    }
+
+    /** Requests a delay of one second, and returns the time until the next request arrives. */
+    private CompletableFuture<Duration> injectOverload() {
+        var rejectedNanos = new AtomicLong();
+        var delay = new CompletableFuture<Duration>();
+        api.injectFaults(
+                exchange -> {
+                    rejectedNanos.set(System.nanoTime());
+                    tooManyRequests("1").apply(exchange);
+                },
+                exchange -> {
+                    delay.complete(Duration.ofNanos(System.nanoTime() - rejectedNanos.get()));
+                    tooManyRequests("not a number").apply(exchange);
+                });
+        return delay;
     }
 
     @Test

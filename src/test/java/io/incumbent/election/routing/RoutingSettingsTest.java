@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.election.routing.RoutingConfig.Mode;
+import io.incumbent.platform.config.TestConfig;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.LogCapture;
 import io.incumbent.platform.kubernetes.ApiException;
 import io.incumbent.platform.kubernetes.KubernetesFailure;
+import io.incumbent.platform.logging.LogCapture;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -116,6 +116,14 @@ public final class TestApiServer implements TestNamespace {
         return exchange -> send(exchange, status, TestObjects.status(status, message));
     }
 
+    /** Returns a fault that responds as an overloaded server does. */
+    static Fault tooManyRequests(String retryAfter) {
+        return exchange -> {
+            exchange.getResponseHeaders().set("Retry-After", retryAfter);
+            status(429, "Too many requests, please try again later.").apply(exchange);
+        };
+    }
+
     /** Returns a fault that never responds. */
     Fault hang() {
         return _ -> closed.await();

@@ -22,7 +22,7 @@ final class ApplicationFaults {
     ApplicationFaults(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed).split();
-        this.enabled = seed % 12 == 10;
+        this.enabled = seed % 12 == 10 || simulation.setup().isPresent();
     }
 
     /** Returns whether the instances in this run have an application with a health check. */

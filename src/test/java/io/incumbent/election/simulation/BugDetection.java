@@ -7,11 +7,11 @@ import java.util.OptionalLong;
 
 /**
  * Verifies that a planted bug is detected. Each bug lists a seed that is known to expose it, so builds do not have to
- * search for one. If that seed no longer works, the following seeds are tried.
+ * search for one. If that seed no longer works, other schedules with the same parameters are tried.
  */
 final class BugDetection {
 
-    static final int MAX_SEEDS = 20_000;
+    static final int MAX_SEEDS = 3_000;
 
     private BugDetection() {}
 

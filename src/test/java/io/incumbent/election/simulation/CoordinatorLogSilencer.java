@@ -1,6 +1,5 @@
 package io.incumbent.election.simulation;
 
-import io.incumbent.platform.logging.Log;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Disables the coordinator's log while open, because thousands of fault-injection runs would flood the output. */
 final class CoordinatorLogSilencer implements AutoCloseable {
 
-    private final Logger logger = Logger.getLogger(Log.category("io.incumbent.election.coordinator"));
+    private final Logger logger = Logger.getLogger("io.incumbent");
     private final @Nullable Level previousLevel = logger.getLevel();
 
     private CoordinatorLogSilencer() {

@@ -1,8 +1,8 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.Extended;
-import io.incumbent.election.coordinator.LogCapture;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
+import io.incumbent.platform.logging.LogCapture;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -22,49 +22,49 @@ class CoreMutantTest {
                         "Deadline.after(timing.trust(), sentAt)",
                         "Deadline.after(timing.ttl(), sentAt)",
                         Invariant.P1_AT_MOST_ONE_LEADER,
-                        389),
+                        14),
                 new CoreMutant(
                         "uses the later of the lease and term deadlines",
                         "protocol/ElectionDeadlines",
                         "case STEP_DOWN -> lease.earlier(term)",
                         "case STEP_DOWN -> lease.later(term)",
                         Invariant.P1_AT_MOST_ONE_LEADER,
-                        1393),
+                        4),
                 new CoreMutant(
                         "accepts renewals sent before a clock jump",
                         "protocol/ElectionDeadlines",
                         "return sentAfterJump ? current.later(trust(sentAt)) : current",
                         "return current.later(trust(sentAt))",
                         Invariant.P1_AT_MOST_ONE_LEADER,
-                        11740),
+                        92),
                 new CoreMutant(
                         "remains leader after a clock jump",
                         "protocol/LeaderTransitions",
                         "case Event.ClockJumped() -> Step.to(revokeTrust(role, now))",
                         "case Event.ClockJumped() -> Step.to(role)",
                         Invariant.P1_AT_MOST_ONE_LEADER,
-                        199),
+                        11),
                 new CoreMutant(
                         "remains leader after PostgreSQL rejects the renewal",
                         "protocol/LeaderTransitions",
                         "case TermResponse.Rejected _ -> onContradicted(role, now)",
                         "case TermResponse.Rejected _ -> Step.to(scheduleRetry(role, now))",
                         Invariant.P6_LEADER_AVAILABLE,
-                        23),
+                        6),
                 new CoreMutant(
                         "renews one store while the other is unresponsive",
                         "protocol/LeaderTransitions",
                         "if (unresponsive.postgresql() || !unresponsive.redis() || ridesThroughRedisOutage())",
                         "if (true)",
                         Invariant.P6_LEADER_AVAILABLE,
-                        88),
+                        3_000_088),
                 new CoreMutant(
                         "renews after the validity period has ended",
                         "protocol/LeaderTransitions",
                         "trusted || !unresponsive.postgresql()",
                         "true || !unresponsive.postgresql()",
                         Invariant.P6_LEADER_AVAILABLE,
-                        4),
+                        59_000_004),
                 new CoreMutant(
                         "bids although it is not eligible",
                         "protocol/Election",
@@ -78,21 +78,21 @@ class CoreMutantTest {
                         "when record.equals(Optional.of(verifying.record()))",
                         "when record.isPresent() || record.isEmpty()",
                         Invariant.VERIFIED_BEFORE_TRUSTED,
-                        142),
+                        39_000_142),
                 new CoreMutant(
                         "becomes leader before the term is stored in Redis",
                         "protocol/CandidateTransitions",
                         "role.stored() && role.verified()",
                         "role.verified()",
                         Invariant.P3_TERMS_INCREASE,
-                        2914),
+                        541_002_914),
                 new CoreMutant(
                         "retries the claim indefinitely without a delay",
                         "protocol/CandidateTransitions",
                         "deadlines.afterExpiry(remaining, now).later(earliest)",
                         "deadlines.afterExpiry(remaining, now)",
                         Invariant.P6_NO_BUSY_LOOP,
-                        918),
+                        16_000_918),
                 new CoreMutant(
                         "steps down without releasing the lease",
                         "protocol/StepDownTransitions",
@@ -100,34 +100,35 @@ class CoreMutantTest {
                         "case RELEASING_TERM -> role.stopping() ? Step.to(new Stopped(role.bid())) :"
                                 + " Step.to(toStandby(role, now))",
                         Invariant.P6_LEADER_AVAILABLE,
-                        4),
+                        10_000_004),
                 new CoreMutant(
                         "steps down before the drain has finished",
-                        "handover/HandoverTransition",
-                        "phase = new Phase.Draining(successor, Optional.of(after(LONG_DRAIN)))",
-                        "proceedAfterDrain(successor)",
+                        "handover/DraftStep",
+                        "phase = new Phase.Draining(search, successor, Optional.of(after(LONG_DRAIN)))",
+                        "if (leadership().isPresent()) stepDown(leadership().get().term(), Optional.empty());"
+                                + " else phase = new Phase.Draining(search, successor, Optional.empty())",
                         Invariant.DRAINED_BEFORE_STEP_DOWN,
-                        9),
+                        1),
                 new CoreMutant(
                         "treats a failed standby query as proof that there is no standby",
-                        "handover/HandoverTransition",
-                        "new SuccessorChoice(Optional.empty(), false)",
-                        "new SuccessorChoice(Optional.empty(), true)",
+                        "handover/SuccessorTransitions",
+                        "new Search.Choice(Optional.empty(), false)",
+                        "new Search.Choice(Optional.empty(), true)",
                         Invariant.FAILED_QUERY_IS_RETRIED,
-                        53),
+                        2_000_053),
                 new CoreMutant(
                         "does not resume the work after a failed nomination",
-                        "handover/HandoverTransition",
-                        "failedNominees.add(nominating.successor());",
-                        "failedNominees.add(nominating.successor()); startSearch(); if (true) return;",
+                        "handover/SuccessorTransitions",
+                        "if (awaiting.isDrained()) {\n            draft.emit(",
+                        "if (false) { draft.emit(",
                         Invariant.WORK_RESUMED,
-                        77),
+                        1_000_077),
                 new CoreMutant(
                         "does not resume the work after stepping down",
                         "handover/HandoverTransition",
-                        "when !holds(steppingDown.term()) -> onTermEnded();",
-                        "when !holds(steppingDown.term()) -> {"
-                                + " if (request().isShutdown()) leave(); else finish(\"\"); }",
+                        "when !draft.holds(steppingDown.term()) -> onTermEnded();",
+                        "when !draft.holds(steppingDown.term()) -> {"
+                                + " if (draft.request().isShutdown()) leave(); else draft.finish(\"\"); }",
                         Invariant.WORK_RESUMED,
                         25));
     }

@@ -6,14 +6,12 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.Term;
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
-import io.incumbent.election.stores.ActiveCommands;
-import io.incumbent.election.stores.ActiveCommands.StepDown;
-import io.incumbent.election.stores.IneligibilityReasons;
-import io.incumbent.election.stores.IneligibilityReasons.IneligibilityReason;
-import io.incumbent.election.stores.Standbys;
+import io.incumbent.election.store.ActiveCommands;
+import io.incumbent.election.store.Standbys;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,8 +36,8 @@ final class FakeLeadershipStore {
     private final PlantedBug bug;
     private final List<Commit> commits = new ArrayList<>();
     private final Map<Bid, Long> releaseTimes = new HashMap<>();
-    /** The ineligibility reason that each instance reported in its last heartbeat, if any. */
-    private final Map<String, Optional<IneligibilityReason>> ineligibilityByInstance = new LinkedHashMap<>();
+    /** The candidacy that each instance reported in its last heartbeat. */
+    private final Map<String, String> candidacies = new LinkedHashMap<>();
 
     private final Map<String, Confirmation> confirmations = new LinkedHashMap<>();
     /** When the last term of each instance expired, unless the instance released that term. */
@@ -48,7 +46,6 @@ final class FakeLeadershipStore {
     private final Set<String> cordonedInstances = new HashSet<>();
 
     private @Nullable Row row;
-    private final List<StepDown> stepDownCommands = new ArrayList<>();
     /** The real time at which the election was paused. */
     private Optional<Long> pausedAt = Optional.empty();
     /** The real time at which the holder last changed. Only the invariant checks read it. */
@@ -145,11 +142,11 @@ final class FakeLeadershipStore {
         return pausedAt.isEmpty() || !hasUnreleasedTerm() || (row != null && row.isHeldBy(bid));
     }
 
-    private boolean hasUnreleasedTerm() {
+    boolean hasUnreleasedTerm() {
         return row != null && !row.released;
     }
 
-    private boolean isReservedFor(Bid bid) {
+    boolean isReservedFor(Bid bid) {
         return Optional.ofNullable(row).filter(current -> current.released).flatMap(Row::reservation).stream()
                 .anyMatch(reservation -> reservation.isReservedFor(bid, clock.nanos()));
     }
@@ -166,26 +163,12 @@ final class FakeLeadershipStore {
         }
     }
 
-    /** Stores a step-down command for the leader of a term. */
-    void addCommand(StepDown command) {
-        stepDownCommands.add(command);
+    Optional<ActiveCommands.Pause> pause() {
+        return pausedAt.map(_ -> new ActiveCommands.Pause(Instant.EPOCH, Optional.empty()));
     }
 
-    void rejectCommand(long commandId) {
-        stepDownCommands.removeIf(command -> command.commandId() == commandId);
-    }
-
-    ActiveCommands readCommands(String reader) {
-        boolean isLeader = row != null && !row.released && row.record.instance().equals(reader);
-        return new ActiveCommands(
-                pausedAt.map(_ -> new ActiveCommands.Pause(Instant.EPOCH, Optional.empty())),
-                cordonedInstances.contains(reader),
-                Duration.ZERO,
-                stepDownCommands.stream()
-                        .filter(command -> isLeader
-                                && (command.term().equals(latestTerm()) || bug == PlantedBug.COMMAND_IGNORES_TERM))
-                        .map(command -> new StepDown(command.commandId(), latestTerm(), command.successor()))
-                        .toList());
+    Optional<String> latestHolder() {
+        return Optional.ofNullable(row).map(current -> current.record.instance());
     }
 
     /** Renews the term. This succeeds even after the term has expired, unless another bid has claimed a new one. */
@@ -201,7 +184,7 @@ final class FakeLeadershipStore {
         if (bug != PlantedBug.NOT_CAPPED_ON_READ) {
             capExpiry(ttl, clock.nanos(), realTime);
         }
-        ineligibilityByInstance.putIfAbsent(reader, Optional.empty());
+        candidacies.putIfAbsent(reader, Eligibility.STANDING);
         activeRow()
                 .filter(current -> !isStandby(current.record.instance()))
                 .filter(_ -> eligible && isStandby(reader))
@@ -212,17 +195,13 @@ final class FakeLeadershipStore {
         return activeRow().isPresent() ? ReadResponse.HELD : ReadResponse.FREE;
     }
 
-    void heartbeat(String instance, Optional<IneligibilityReason> reason) {
-        boolean ignoreUnhealthy = bug == PlantedBug.UNHEALTHY_SUCCESSOR_ACCEPTED
-                && reason.equals(Optional.of(IneligibilityReason.UNHEALTHY));
-        ineligibilityByInstance.put(instance, ignoreUnhealthy ? Optional.empty() : reason);
+    void heartbeat(String instance, String candidacy) {
+        boolean ignoreUnhealthy = bug == PlantedBug.UNHEALTHY_SUCCESSOR_ACCEPTED && candidacy.equals("unhealthy");
+        candidacies.put(instance, ignoreUnhealthy ? Eligibility.STANDING : candidacy);
     }
 
     private boolean isStandby(String instance) {
-        return !cordonedInstances.contains(instance)
-                && ineligibilityByInstance
-                        .getOrDefault(instance, Optional.empty())
-                        .isEmpty();
+        return candidacy(instance).equals(Eligibility.STANDING);
     }
 
     /** A standby's confirmation that it can succeed the leader of a term. The standby may have died since then. */
@@ -250,9 +229,10 @@ final class FakeLeadershipStore {
         });
         return new Standbys(
                 confirmed,
-                ineligibilityByInstance.keySet().stream()
+                candidacies.keySet().stream()
                         .filter(instance -> isStandby(instance) && !instance.equals(leader))
-                        .toList());
+                        .toList(),
+                Map.of());
     }
 
     void release(Bid bid, Optional<Reservation> successor, long realTime) {
@@ -303,9 +283,7 @@ final class FakeLeadershipStore {
         if (cordonedInstances.contains(instance)) {
             return "cordoned";
         }
-        var reasons = new IneligibilityReasons();
-        ineligibilityByInstance.getOrDefault(instance, Optional.empty()).ifPresent(reason -> reasons.set(reason, true));
-        return reasons.candidacy();
+        return candidacies.getOrDefault(instance, Eligibility.STANDING);
     }
 
     /** Returns the latest term as the status query reads it. The time of a release is not simulated. */
@@ -336,8 +314,6 @@ final class FakeLeadershipStore {
         releaseTimes.values().removeIf(at -> at > since);
         row = commits.isEmpty() ? null : commits.getLast().row;
         pausedAt = pausedAt.filter(at -> at <= since);
-        // A command commits after its term is claimed, so discarding a term also discards its commands.
-        stepDownCommands.removeIf(command -> command.term().isGreaterThan(latestTerm()));
         holderChangedAt = realTime;
     }
 

@@ -2,13 +2,13 @@ package io.incumbent.election.simulation;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.Term;
+import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.postgres.LeadershipStoreContract;
 import io.incumbent.election.postgres.LeadershipStoreUnderTest;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
-import io.incumbent.election.stores.IneligibilityReasons.IneligibilityReason;
-import io.incumbent.election.stores.Standbys;
+import io.incumbent.election.store.Standbys;
 import io.incumbent.platform.time.TestTicker;
 import java.time.Duration;
 import java.util.List;
@@ -51,12 +51,12 @@ class FakeLeadershipStoreTest implements LeadershipStoreContract {
 
             @Override
             public void markShuttingDown(String instance) {
-                store.heartbeat(instance, Optional.of(IneligibilityReason.SHUTTING_DOWN));
+                store.heartbeat(instance, new Ineligibility.ShuttingDown().candidacy());
             }
 
             @Override
             public Standbys standbys(String leader, Term term) {
-                store.heartbeat(leader, Optional.of(IneligibilityReason.STEPPING_DOWN));
+                store.heartbeat(leader, new Ineligibility.SteppingDown().candidacy());
                 return store.standbys(leader, term);
             }
 

@@ -50,7 +50,8 @@ final class FaultSchedule {
             case 11 -> takeDown(Store.POSTGRESQL);
             case 12, 13, 14 -> slowDown(victim);
             case 15 -> slowDownThenPartition(victim);
-            case 16 -> simulation.publishRelease(victim.leaseStore()); // A spurious release notification.
+            case 16 ->
+                simulation.publishRelease(victim.leaseStore(), Optional.empty()); // A spurious release notification.
             default -> injectStoreFault();
         }
     }

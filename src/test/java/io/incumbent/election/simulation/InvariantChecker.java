@@ -64,6 +64,9 @@ final class InvariantChecker {
     void onStep(SimulatedInstance instance, Role before, Event event, Step step) {
         var after = step.role();
         simulation.log(instance.toString(), () -> Trace.formatStep(before, event, step, instance.now()));
+        if (step.commands().stream().anyMatch(Command.Verify.class::isInstance)) {
+            verificationSentAt.putIfAbsent(after.bid(), simulation.scheduler().now());
+        }
         if (after instanceof Role.Leader leader) {
             if (before instanceof Role.Leader previous) {
                 onRemainedLeader(instance, previous, leader);
@@ -177,11 +180,6 @@ final class InvariantChecker {
             case Event.StepDownRequested _, Event.HolderMismatch _ -> {}
             case Event.LeaseRead _, Event.TermRead _, Event.ClockJumped _ -> {}
         }
-    }
-
-    void onVerificationSent(SimulatedInstance instance) {
-        verificationSentAt.putIfAbsent(
-                instance.role().bid(), simulation.scheduler().now());
     }
 
     /** Returns a simulated verification response that assumes the granted claim is valid. */

@@ -48,13 +48,18 @@ final class LeaseModes {
     LeaseModes(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(Long.reverseBytes(~seed)).split();
-        this.mode = drawMode(simulation.parameters(), random);
-        this.notifications = mode == Mode.REDIS || random.nextBoolean()
-                ? Notifications.LISTEN
-                : random.nextBoolean() ? Notifications.POLLING : Notifications.NONE;
+        this.mode = simulation.setup().map(Setup::mode).orElseGet(() -> drawMode(simulation.parameters(), random));
+        this.notifications = simulation.setup().map(Setup::notifications).orElseGet(this::drawNotifications);
         this.ttlNanos = simulation.parameters().timing().ttl().toNanos();
         this.startsMixed = random.nextInt(3) == 0;
         this.target = randomStore();
+    }
+
+    private Notifications drawNotifications() {
+        if (mode == Mode.REDIS || random.nextBoolean()) {
+            return Notifications.LISTEN;
+        }
+        return random.nextBoolean() ? Notifications.POLLING : Notifications.NONE;
     }
 
     private static Mode drawMode(SimulationParameters parameters, RandomGenerator random) {
@@ -136,7 +141,7 @@ final class LeaseModes {
         if (recipient.leaseStore() != store) {
             return;
         }
-        Runnable send = () -> simulation.network().transmit(recipient, () -> recipient.deliver(onNotification));
+        Runnable send = () -> simulation.network().notify(recipient, onNotification);
         switch (store == Store.REDIS ? Notifications.LISTEN : notifications) {
             case LISTEN -> send.run();
             case POLLING -> {
@@ -164,7 +169,7 @@ final class LeaseModes {
      */
     boolean hasConfirmingStandby(SimulatedInstance leader) {
         return simulation.instances().stream()
-                .filter(instance -> instance != leader && instance.isRunning())
+                .filter(instance -> instance != leader && instance.isRunning() && !instance.isInBackoff())
                 .filter(standby -> !missesNotifications()
                         || standby.timing()
                                         .renewInterval()

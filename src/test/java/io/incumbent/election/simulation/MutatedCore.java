@@ -1,5 +1,7 @@
 package io.incumbent.election.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import javax.tools.DiagnosticCollector;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaFileManager;
@@ -44,19 +47,26 @@ final class MutatedCore {
 
     /** Runs {@link SeedRunner#findViolatingSeed} against the mutated classes. */
     OptionalLong findViolatingSeed(InvariantViolation.Invariant invariant, long from) {
+        return (OptionalLong) call(MutatedCore.class, "find", invariant.name(), Long.toString(from));
+    }
+
+    /** Calls a static method, whose parameters are all strings, in a class loader that contains the mutant. */
+    Object call(Class<?> type, String methodName, String... arguments) {
         try {
-            var method = Class.forName(MutatedCore.class.getName(), true, new MutantClassLoader(mutatedClasses))
-                    .getDeclaredMethod("find", String.class, long.class);
+            var parameterTypes = Stream.of(arguments).map(_ -> String.class).toArray(Class<?>[]::new);
+            var method = Class.forName(type.getName(), true, new MutantClassLoader(mutatedClasses))
+                    .getDeclaredMethod(methodName, parameterTypes);
             method.setAccessible(true);
-            return (OptionalLong) method.invoke(null, invariant.name(), from);
+            return requireNonNull(method.invoke(null, (Object[]) arguments));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e instanceof InvocationTargetException i ? i.getCause() : e);
         }
     }
 
     /** Called reflectively, inside the class loader that contains the mutant. */
-    static OptionalLong find(String invariant, long from) {
-        return new SeedRunner(PlantedBug.NONE).findViolatingSeed(InvariantViolation.Invariant.valueOf(invariant), from);
+    static OptionalLong find(String invariant, String from) {
+        return new SeedRunner(PlantedBug.NONE)
+                .findViolatingSeed(InvariantViolation.Invariant.valueOf(invariant), Long.parseLong(from));
     }
 
     private static Map<String, byte[]> compile(String file, String source) throws IOException {

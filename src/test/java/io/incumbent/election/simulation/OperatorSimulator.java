@@ -4,8 +4,7 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
-import io.incumbent.election.stores.ActiveCommands.StepDown;
-import io.incumbent.election.stores.Notification;
+import io.incumbent.election.store.Notification;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +39,7 @@ final class OperatorSimulator {
     OperatorSimulator(Simulation simulation, long seed) {
         this.simulation = simulation;
         this.random = new SplittableRandom(~seed).split();
-        this.enabled = seed % 4 == 1;
+        this.enabled = seed % 4 == 1 || simulation.setup().isPresent();
     }
 
     /** Returns whether operator commands are simulated in this run. */
@@ -72,7 +71,7 @@ final class OperatorSimulator {
         }
     }
 
-    private void setPaused(boolean paused) {
+    void setPaused(boolean paused) {
         simulation.log("operator", () -> paused ? "pauses the election" : "resumes the election");
         simulation
                 .stores()
@@ -90,13 +89,19 @@ final class OperatorSimulator {
         if (!simulation.healed() && Collections.frequency(termsWithCommands, term) >= MAX_COMMANDS_PER_TERM) {
             return;
         }
+        issueStepDown(term, successor, Duration.ZERO);
+    }
+
+    /** Issues a step-down command, and returns its ID. */
+    long issueStepDown(Term term, Optional<SimulatedInstance> successor, Duration cooldown) {
         simulation
                 .stores()
-                .leadershipStore()
-                .addCommand(new StepDown(++lastCommandId, term, successor.map(SimulatedInstance::toString)));
+                .peers()
+                .addCommand(++lastCommandId, term, successor.map(SimulatedInstance::toString), cooldown);
         termsWithCommands.add(term);
         simulation.log("operator", () -> "requests step-down of term " + term + ", successor " + successor);
         publishCommand();
+        return lastCommandId;
     }
 
     /** Publishes through the instance that received the command, which in a mixed group can use either store. */

@@ -26,6 +26,10 @@ enum PlantedBug {
     LEASE_VALUE_NOT_UNIQUE,
     /** A renewal that arrives after the release of the same bid acquires the lease again. */
     RENEWAL_RETAKES_AFTER_RELEASE,
+    /** Standbys defer to an instance of higher priority that is known to be ineligible. */
+    INELIGIBLE_INSTANCE_PREFERRED,
+    /** An instance of equal priority counts as preferred, so two instances fail back to each other. */
+    EQUAL_PRIORITY_PREFERRED,
     /** A granted claim is accepted without reading the term back. */
     VERIFICATION_SKIPPED,
     /** An overlong expiry is capped to the TTL of the rejected caller instead of the TTL of the holder. */

@@ -7,7 +7,7 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
-import io.incumbent.election.stores.StoreCalls;
+import io.incumbent.election.store.StoreCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +41,7 @@ final class RecoveryCheck {
             // A leader that is shutting down and finds no successor waits until its timeout, which is up to 2.5 TTLs.
             runFor(parameters.longestTtl().multipliedBy(3));
         }
+        simulation.priorities().awaitFailbacks(this);
         simulation.statusChecker().setRecovered(true);
         checkStableLeader(3);
         simulation.statusChecker().setRecovered(false);
@@ -54,7 +55,12 @@ final class RecoveryCheck {
             simulation.operators().checkCommands(this, renewIntervals(1));
             return;
         }
-        switch (simulation.random().nextInt(8)) {
+        if (simulation.priorities().isEnabled()) {
+            checkPriorities();
+            return;
+        }
+        switch (simulation.random().nextInt(9)) {
+            case 7 -> checkStoreOutage();
             case 0 -> checkCrash();
             case 1 -> checkStepDown();
             case 2 -> checkPartition();
@@ -87,8 +93,10 @@ final class RecoveryCheck {
 
     private void checkStableLeader(int ttlCount) {
         var leader = requireLeaderRecord("after healing");
+        var former = leader();
         runFor(ttlCount * parameters.longestTiming().ttl().toNanos());
-        if (!requireLeaderRecord("after settling").equals(leader)) {
+        if (!requireLeaderRecord("after settling").equals(leader)
+                && !simulation.priorities().isLateFailback(former, leader())) {
             throw new InvariantViolation(Invariant.P6_LEADER_AVAILABLE, leader + " lost leadership without a fault");
         }
     }
@@ -163,6 +171,30 @@ final class RecoveryCheck {
         runFor(modes.mixedGroupDelay());
     }
 
+    private void checkPriorities() {
+        if (runningInstances().size() > 1) {
+            crashLeaderAndWait();
+            simulation.priorities().requireHighestPriority(this, "after a crash");
+            simulation.recordCoverage(CoverageScenario.TAKEOVER_BY_PRIORITY_MEASURED);
+        }
+    }
+
+    /** Checks that the leader resumes its term after an outage of one store. */
+    private void checkStoreOutage() {
+        var before = requireLeaderRecord("after settling");
+        var store = simulation.random().nextBoolean() ? leader().leaseStore() : Store.POSTGRESQL;
+        var duration = Duration.ofNanos(
+                simulation.random().nextLong(3 * parameters.longestTtl().toNanos()));
+        simulation.log(store.toString(), "is down after healing");
+        simulation.network().scheduleOutage(store, duration);
+        runFor(duration.plus(parameters.longestTtl().multipliedBy(2)));
+        // A standby with a shorter renew interval does not wait long enough, and one with another store sees no outage.
+        if (!requireLeaderRecord("after an outage").equals(before) && !parameters.mixedTimings() && !modes.isMixed()) {
+            throw new InvariantViolation(Invariant.PREVIOUS_LEADER_RESUMES, before + " did not resume after an outage");
+        }
+        simulation.recordCoverage(CoverageScenario.RESUMPTION_AFTER_OUTAGE_MEASURED);
+    }
+
     private void checkStepDown() {
         if (runningInstances().size() < 2) {
             return;
@@ -195,7 +227,7 @@ final class RecoveryCheck {
 
     /**
      * Runs until the term has been replaced, for at most the extra time that a handover needs without prompt
-     * notifications: a standby must confirm, fail to accept its nomination, and then notice the release.
+     * notifications: a standby must confirm, notice the request to prepare, and then notice the release.
      */
     void awaitSlowHandover(LeaderRecord before) {
         long limit = simulation.scheduler().now()
@@ -277,7 +309,7 @@ final class RecoveryCheck {
     private void checkStandbysBackOff() {
         runFor(RECOVERY_NANOS);
         for (var instance : simulation.instances()) {
-            if (instance.isRunning() && instance.requestRate().countInLastSecond(StoreCalls.Store.REDIS) > 5) {
+            if (instance.isRunning() && instance.requestRate().countInLastSecond(StoreCalls.Target.LEASE) > 5) {
                 throw new InvariantViolation(
                         Invariant.P6_NO_BUSY_LOOP, instance + " keeps polling Redis for a reserved lease");
             }

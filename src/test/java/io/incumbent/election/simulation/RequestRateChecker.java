@@ -3,8 +3,8 @@ package io.incumbent.election.simulation;
 import static java.util.Objects.requireNonNull;
 
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
-import io.incumbent.election.stores.StoreCalls.CallKind;
-import io.incumbent.election.stores.StoreCalls.Store;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.election.store.StoreCalls.Target;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,7 +28,7 @@ final class RequestRateChecker {
     private final Supplier<String> instanceId;
     private final VirtualTimeScheduler scheduler;
     private final int operatorAllowance;
-    private final Map<Store, Deque<Request>> requests = new EnumMap<>(Store.class);
+    private final Map<Target, Deque<Request>> requests = new EnumMap<>(Target.class);
     private long notifiedAt = -2 * NANOS_PER_SECOND;
 
     private record Request(CallKind target, long at) {}
@@ -37,7 +37,7 @@ final class RequestRateChecker {
         this.operatorAllowance = hasOperators ? MAX_REQUESTS_PER_SECOND : 0;
         this.instanceId = instanceId;
         this.scheduler = scheduler;
-        for (var store : Store.values()) {
+        for (var store : Target.values()) {
             requests.put(store, new ArrayDeque<>());
         }
     }
@@ -47,7 +47,7 @@ final class RequestRateChecker {
     }
 
     /** Returns the number of requests sent to the store in the last second. */
-    long countInLastSecond(Store store) {
+    long countInLastSecond(Target store) {
         return requireNonNull(requests.get(store)).stream()
                 .filter(request -> request.at() > scheduler.now() - NANOS_PER_SECOND)
                 .count();
@@ -55,7 +55,7 @@ final class RequestRateChecker {
 
     void recordRequest(CallKind callKind, Supplier<String> role) {
         long now = scheduler.now();
-        var recent = requireNonNull(requests.get(callKind.store()));
+        var recent = requireNonNull(requests.get(callKind.target()));
         recent.addLast(new Request(callKind, now));
         while (recent.getFirst().at() <= now - NANOS_PER_SECOND) {
             recent.removeFirst();

@@ -38,10 +38,11 @@ final class SeedRunner {
         }
     }
 
-    /** Returns the first seed, starting at {@code from}, that violates the given invariant. */
+    /** Returns the first seed with the parameters of {@code from}, starting there, that violates the invariant. */
     OptionalLong findViolatingSeed(Invariant invariant, long from) {
         try (var _ = CoordinatorLogSilencer.silence()) {
-            return LongStream.range(from, from + BugDetection.MAX_SEEDS)
+            return LongStream.iterate(from, seed -> seed + Simulation.SCHEDULE_STEP)
+                    .limit(BugDetection.MAX_SEEDS)
                     .filter(seed -> run(seed)
                             .filter(failure -> failure.invariant() == invariant)
                             .isPresent())

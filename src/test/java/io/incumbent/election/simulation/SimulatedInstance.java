@@ -1,43 +1,43 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.LeaderRecord;
-import io.incumbent.election.coordinator.ElectionShell;
-import io.incumbent.election.protocol.Command;
+import io.incumbent.election.Term;
+import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
-import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.restart.RestartFile;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
-import io.incumbent.election.stores.IneligibilityReasons;
-import io.incumbent.election.stores.LeaseStore;
-import io.incumbent.election.stores.Notification;
-import io.incumbent.election.stores.StoreCalls;
-import io.incumbent.election.stores.TermStore;
-import io.incumbent.election.stores.Threads;
+import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.election.store.Threads;
+import io.incumbent.election.wiring.ElectionComponents;
+import io.incumbent.election.wiring.ElectionFactory;
+import io.incumbent.election.wiring.ElectionSettings;
+import io.incumbent.election.wiring.Environment;
+import io.incumbent.election.wiring.TestCoordinator;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.time.Ticker;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
-import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jboss.logging.Logger.Level;
 
 /**
- * A simulated process that runs the production {@link ElectionShell} on its own clock, and queues messages while it is
+ * A simulated process that runs the production election on its own clock, and queues messages while it is
  * paused.
  */
-final class SimulatedInstance implements ElectionShell.Environment {
+final class SimulatedInstance {
 
     /**
      * The suspension state of the machine. The monotonic clock keeps running during a {@code COUNTED} suspension. It
@@ -59,10 +59,13 @@ final class SimulatedInstance implements ElectionShell.Environment {
     private final RequestRateChecker requestRate;
     private final ShellBugInjector bugInjector;
     private final FencedWorker worker;
-    private final IneligibilityReasons ineligibilityReasons = new IneligibilityReasons();
+    private final Advertisement advertisement;
+    private final SimulatedLogin login;
     private final SimulatedThreads threads;
     private final SimulatedTermWork work;
-    private final ElectionShell shell;
+    private final ElectionComponents election;
+    private final Queue<Event> events = new ArrayDeque<>();
+    private boolean handlingEvents;
     private final Set<Store> partitionedFrom = EnumSet.noneOf(Store.class);
     private final Set<Store> timingOutStores = EnumSet.noneOf(Store.class);
     private final List<Runnable> inbox = new ArrayList<>();
@@ -99,13 +102,54 @@ final class SimulatedInstance implements ElectionShell.Environment {
         this.worker = new FencedWorker(simulation, this);
         this.threads = new SimulatedThreads(this, simulation.operators()::schedulingDelay);
         this.work = new SimulatedTermWork(simulation, this);
-        this.shell = new ElectionShell(
-                this,
+        this.login = new SimulatedLogin(simulation.scheduler());
+        this.advertisement = new Advertisement(
+                new Eligibility(this::now, this::handle, true),
+                simulation.priorities().draw());
+        this.election = ElectionFactory.create(settings(), environment());
+        election.handover().initialize(work, work.readinessTimeout());
+        scheduleWakeUp();
+    }
+
+    private ElectionSettings settings() {
+        return new ElectionSettings(
                 identity,
                 timing,
-                timing.renewInterval().multipliedBy(simulation.parameters().renewalsPerConsistencyCheck()));
-        shell.handover().initialize(work, work.readinessTimeout());
-        scheduleWakeUp();
+                leaseStore == Store.REDIS ? LeaseStoreType.REDIS : LeaseStoreType.POSTGRESQL,
+                simulation.priorities().failbackDelay(),
+                timing.ttl(),
+                timing.renewInterval().multipliedBy(simulation.parameters().renewalsPerConsistencyCheck()),
+                Optional.of(Level.TRACE));
+    }
+
+    private Environment environment() {
+        Callable<Optional<String>> healthCheck = () -> applicationHealthy ? Optional.empty() : Optional.of("503");
+        return new Environment(
+                new Environment.Clocks(
+                        this::now,
+                        () -> Instant.ofEpochSecond(0, simulation.scheduler().now() - wallClockLag)),
+                threads,
+                simulation.random(),
+                event -> {
+                    work.checkDrained(event);
+                    handle(event);
+                },
+                advertisement,
+                new Environment.Stores(
+                        new SimulatedStoreCalls(simulation, this, requestRate),
+                        new SimulatedLease(simulation, this),
+                        new SimulatedTermStore(simulation, this),
+                        (_, dispatcher) -> new SimulatedSubscription(dispatcher, this::now),
+                        () -> TestCoordinator.READY,
+                        worker::drain,
+                        _ -> Optional.empty()),
+                new Environment.Host(
+                        () -> directory.open(this, simulation.parameters().bug()),
+                        Optional.of(healthCheck)
+                                .filter(_ -> simulation.applicationFaults().isEnabled()),
+                        Optional.empty()),
+                new CompositeMeterRegistry(),
+                (before, event, step, _) -> simulation.checker().onStep(this, before, event, step));
     }
 
     /** Delivers a message to this process. A crashed process drops it, and a paused one handles it when it resumes. */
@@ -124,11 +168,23 @@ final class SimulatedInstance implements ElectionShell.Environment {
         simulation.scheduler().at(clock.realTimeAt(now() + delay.toNanos()), () -> deliver(action));
     }
 
+    /** Queues an event, and runs the election loop until the queue is empty. A due tick comes first. */
     void handle(Event event) {
-        if (event instanceof Event.ReleaseNotified) {
-            requestRate.onNotification();
+        events.add(event);
+        if (handlingEvents) {
+            return;
         }
-        shell.processEvent(bugInjector.rewriteEvent(event), now());
+        handlingEvents = true;
+        for (var next = events.poll(); next != null; next = events.poll()) {
+            if (next instanceof Event.ReleaseNotified) {
+                requestRate.onNotification();
+            }
+            if (election.driver().isTickDue(now())) {
+                election.driver().handle(new Event.Tick());
+            }
+            election.driver().handle(bugInjector.rewriteEvent(next));
+        }
+        handlingEvents = false;
         scheduleWakeUp();
     }
 
@@ -138,7 +194,7 @@ final class SimulatedInstance implements ElectionShell.Environment {
         work.onShutdownRequested(timeout);
         threads.execute(() -> {
             try {
-                shell.handover().shutDown(Duration.ZERO, Optional.of(timeout));
+                election.handover().shutDown(Duration.ZERO, Optional.of(timeout));
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
@@ -147,23 +203,34 @@ final class SimulatedInstance implements ElectionShell.Environment {
 
     /** Simulates a second SIGTERM. */
     void cancelWaits() {
-        shell.handover().cancelWaits();
+        election.handover().cancelWaits();
     }
 
     /** Simulates the exit of the supervised program. */
     void onProgramExit() {
         threads.execute(() -> {
             try {
-                shell.handover().onProgramExit();
+                election.handover()
+                        .onProgramExit(
+                                role() instanceof Role.Leader leader
+                                        ? leader.record().term()
+                                        : Term.NONE);
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
         });
     }
 
-    void onNotification(Notification notification) {
+    /** Receives the text of a notification. */
+    void onMessage(String text) {
         requestRate.onNotification();
-        shell.onNotification(notification);
+        ((SimulatedSubscription) election.subscription()).dispatcher().onMessage(text);
+    }
+
+    /** Returns whether a planted bug makes the release depend on a leader flag that has already been cleared. */
+    boolean skipsRelease() {
+        return simulation.parameters().bug() == PlantedBug.RELEASE_GUARDED_BY_A_FLAG
+                && verifiedRecord().isEmpty();
     }
 
     /** Terminates the threads of this instance at the end of the run. */
@@ -171,15 +238,11 @@ final class SimulatedInstance implements ElectionShell.Environment {
         threads.abortAll();
     }
 
-    @Override
-    public void onTransition(Role before, Event event, Step step) {
-        simulation.checker().onStep(this, before, event, step);
-    }
-
     /** Schedules the next tick, and invalidates any earlier timer. */
     private void scheduleWakeUp() {
         long generation = ++timerGeneration;
-        schedule(shell.waitTime(now()), () -> {
+        var driver = election.driver();
+        schedule(driver.isTickDue(now()) ? Duration.ZERO : driver.maxWait(now()), () -> {
             if (generation == timerGeneration) {
                 handle(new Event.Tick());
             }
@@ -295,7 +358,7 @@ final class SimulatedInstance implements ElectionShell.Environment {
         var trustedFor =
                 role() instanceof Role.Leader leader ? leader.trustedUntil().remaining(now()) : Duration.ZERO;
         if (saveToRestartFile) {
-            shell.recordTrust(trustedFor);
+            election.directory().recordValidityPeriod(trustedFor);
         }
         return clock.realTimeAt(now() + trustedFor.toNanos());
     }
@@ -330,7 +393,7 @@ final class SimulatedInstance implements ElectionShell.Environment {
     }
 
     Role role() {
-        return shell.role();
+        return election.currentRole().get();
     }
 
     ShellBugInjector bugInjector() {
@@ -368,89 +431,26 @@ final class SimulatedInstance implements ElectionShell.Environment {
                 && !(role() instanceof Role.SteppingDown steppingDown && steppingDown.stopping());
     }
 
-    @Override
-    public Ticker ticker() {
-        return this::now;
+    Eligibility eligibility() {
+        return advertisement.eligibility();
     }
 
-    @Override
-    public InstantSource wallClock() {
-        return () -> Instant.ofEpochSecond(0, simulation.scheduler().now() - wallClockLag);
+    /** Returns whether the instance is in a health check backoff, or PostgreSQL has not learned of its end yet. */
+    boolean isInBackoff() {
+        return Stream.of(advertisement.candidacy(), database.leadershipStore().candidacy(toString()))
+                .anyMatch(new Ineligibility.Backoff().candidacy()::equals);
     }
 
-    @Override
-    public RandomGenerator random() {
-        return simulation.random();
+    Advertisement advertisement() {
+        return advertisement;
     }
 
-    @Override
-    public StoreCalls calls() {
-        return new SimulatedStoreCalls(simulation, this, requestRate);
+    SimulatedLogin login() {
+        return login;
     }
 
-    @Override
-    public LeaseStore lease() {
-        return new SimulatedLease(simulation, this);
-    }
-
-    @Override
-    public TermStore terms() {
-        return new SimulatedTermStore(simulation, this);
-    }
-
-    @Override
-    public Callable<Optional<RestartFile>> runtimeDirectory() {
-        return () -> directory.open(this, simulation.parameters().bug());
-    }
-
-    @Override
-    public Optional<Callable<Optional<String>>> application() {
-        return simulation.applicationFaults().isEnabled()
-                ? Optional.of(() -> applicationHealthy ? Optional.empty() : Optional.of("503"))
-                : Optional.empty();
-    }
-
-    @Override
-    public boolean hasOperators() {
-        return simulation.operators().isEnabled();
-    }
-
-    @Override
-    public IneligibilityReasons ineligibilityReasons() {
-        return ineligibilityReasons;
-    }
-
-    @Override
-    public Threads threads() {
+    Threads threads() {
         return threads;
-    }
-
-    @Override
-    public BiConsumer<Duration, Runnable> drain() {
-        return worker::drain;
-    }
-
-    @Override
-    public UnaryOperator<Consumer<Command>> commands() {
-        return bugInjector::intercept;
-    }
-
-    @Override
-    public Consumer<Event> inbox() {
-        return this::handle;
-    }
-
-    @Override
-    public Consumer<Event> handoverInbox() {
-        return event -> {
-            work.checkDrained(event);
-            handle(event);
-        };
-    }
-
-    @Override
-    public StoreCalls handoverCalls() {
-        return work.interceptStandbyQueries(calls());
     }
 
     /** Returns the instance ID, which does not change after registration. */

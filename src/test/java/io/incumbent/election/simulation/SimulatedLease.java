@@ -3,8 +3,9 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.protocol.LeaseResponse;
-import io.incumbent.election.stores.LeaseStore;
-import io.incumbent.election.stores.Notification;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.store.LeaseStore;
+import io.incumbent.election.store.Notification;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ record SimulatedLease(Simulation simulation, SimulatedInstance self) implements 
 
     @Override
     public boolean release(Bid bid, Optional<String> successor, Duration timeout) {
-        boolean freed = simulation.stores().releaseLease(self, bid, successor);
+        boolean freed = !self.skipsRelease() && simulation.stores().releaseLease(self, bid, successor);
         simulation.checker().checkReleased(self, bid);
         return freed;
     }
@@ -30,6 +31,10 @@ record SimulatedLease(Simulation simulation, SimulatedInstance self) implements 
 
     @Override
     public LeaseResponse probe(Duration timeout) {
+        if (simulation.parameters().bug() == PlantedBug.RENEWS_PAST_TRUST
+                && self.role() instanceof Role.Leader leader) {
+            acquire(leader.bid(), Optional.of(leader.record()), timeout);
+        }
         return simulation.stores().probe(self);
     }
 }

@@ -14,10 +14,30 @@ final class SimulatedNetwork {
         POSTGRESQL
     }
 
+    /** What happens to one request or notification. */
+    enum Fate {
+        NORMAL,
+        LOST,
+        /** The request fails immediately, without reaching the store. */
+        REFUSED,
+        /** The request takes effect, but its response is lost. */
+        RESPONSE_LOST,
+        /** The message arrives after {@link #LATENESS}, which is longer than any timeout for it. */
+        LATE
+    }
+
+    /** Lets a test decide the fate of each request that an instance sends, and of each notification sent to it. */
+    interface Interceptor {
+        Fate onMessage(SimulatedInstance instance, boolean isRequest);
+    }
+
+    static final Duration LATENESS = Duration.ofMillis(2_500);
+
     private final Simulation simulation;
     private final RandomGenerator random;
     private final Set<Store> unavailableStores = EnumSet.noneOf(Store.class);
     private boolean healed;
+    private Interceptor interceptor = (_, _) -> Fate.NORMAL;
 
     SimulatedNetwork(Simulation simulation) {
         this.simulation = simulation;
@@ -28,6 +48,28 @@ final class SimulatedNetwork {
     void heal() {
         healed = true;
         unavailableStores.clear();
+    }
+
+    void intercept(Interceptor next) {
+        interceptor = next;
+    }
+
+    /** Makes a store unavailable for all instances, even after healing. */
+    void scheduleOutage(Store store, Duration duration) {
+        unavailableStores.add(store);
+        simulation.scheduler().after(duration.toNanos(), () -> unavailableStores.remove(store));
+    }
+
+    void notify(SimulatedInstance recipient, Runnable onNotification) {
+        send(interceptor.onMessage(recipient, false), recipient, () -> recipient.deliver(onNotification));
+    }
+
+    private void send(Fate fate, SimulatedInstance endpoint, Runnable message) {
+        switch (fate) {
+            case NORMAL, RESPONSE_LOST -> transmit(endpoint, message);
+            case LATE -> simulation.scheduler().after(LATENESS.toNanos(), message);
+            case LOST, REFUSED -> {}
+        }
     }
 
     void setDown(Store store, boolean isDown) {
@@ -52,11 +94,12 @@ final class SimulatedNetwork {
             Consumer<Consumer<R>> request,
             Consumer<R> onResponse,
             Runnable onFailure) {
+        var fate = interceptor.onMessage(from, true);
         var call = new Call<>(onResponse, onFailure);
         Runnable onArrival = () -> {
             if (canReach(from, store)) {
                 request.accept(response -> {
-                    if (!from.dropsResponsesFrom(store)) {
+                    if (!from.dropsResponsesFrom(store) && fate != Fate.RESPONSE_LOST) {
                         transmit(from, () -> {
                             if (canReach(from, store)) {
                                 from.deliver(() -> call.respond(response));
@@ -69,8 +112,8 @@ final class SimulatedNetwork {
                 transmit(from, () -> from.deliver(call::fail));
             }
         };
-        transmit(from, onArrival);
-        from.schedule(timeout, call::fail);
+        send(fate, from, onArrival);
+        from.schedule(fate == Fate.REFUSED ? Duration.ofMillis(1) : timeout, call::fail);
     }
 
     /** Sends one message from or to {@code endpoint}. The message may be duplicated or lost. */

@@ -47,8 +47,8 @@ final class SimulatedStatusEvidence {
     }
 
     /**
-     * Returns whether instances send a heartbeat every renew interval. They do so when they poll for operator commands.
-     * In runs without operators, they therefore behave like instances of an older release.
+     * Returns whether the status sees a heartbeat every renew interval. In runs without operators, it sees only the
+     * less frequent heartbeats of an older release.
      */
     boolean hasFrequentHeartbeats() {
         return simulation.operators().isEnabled();
@@ -78,6 +78,7 @@ final class SimulatedStatusEvidence {
                 NOW,
                 reporter.map(SimulatedStatusEvidence::localState),
                 partitioned ? Optional.empty() : Optional.of(snapshot()),
+                List.of(),
                 List.of(),
                 Optional.empty());
     }
@@ -123,6 +124,7 @@ final class SimulatedStatusEvidence {
                 bug == PlantedBug.STATUS_ASSUMES_FREQUENT_HEARTBEATS
                         || (bug != PlantedBug.STATUS_WAITS_UNTIL_STALE && hasFrequentHeartbeats()),
                 store.candidacy(id),
+                0,
                 true,
                 false,
                 store.termExpiredAt(id).map(this::toInstant),

@@ -4,7 +4,7 @@ import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
-import io.incumbent.election.stores.StoreCalls;
+import io.incumbent.election.store.StoreCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -29,9 +29,9 @@ final class SimulatedStoreCalls implements StoreCalls {
     @Override
     public <T> void submit(CallKind callKind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
         var store =
-                switch (callKind.store()) {
-                    case REDIS -> instance.leaseStore();
-                    case POSTGRES, READ_BACK -> SimulatedNetwork.Store.POSTGRESQL;
+                switch (callKind.target()) {
+                    case LEASE -> instance.leaseStore();
+                    case TERM, READ_BACK -> SimulatedNetwork.Store.POSTGRESQL;
                 };
         requestRate.recordRequest(callKind, () -> instance.role().toString());
         var handler = new ResponseHandler<>(callback);
@@ -83,10 +83,17 @@ final class SimulatedStoreCalls implements StoreCalls {
             lockHeld.lock()
                     .runExclusively(
                             lockHeld.timeout(), () -> execute(call, reply), () -> reply.accept(Optional.empty()));
+        } catch (CallFailed _) {
+            reply.accept(Optional.empty());
         } catch (InvariantViolation violation) {
             throw violation;
         } catch (Exception e) {
             throw new AssertionError("a simulated store may fail only by not responding", e);
         }
+    }
+
+    /** Thrown by a simulated store to fail a call immediately. */
+    static final class CallFailed extends RuntimeException {
+        private static final long serialVersionUID = 1;
     }
 }

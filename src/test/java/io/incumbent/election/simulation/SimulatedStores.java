@@ -9,7 +9,7 @@ import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.simulation.SimulationParameters.UnreliableStore;
-import io.incumbent.election.stores.Standbys;
+import io.incumbent.election.store.Standbys;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -32,6 +32,7 @@ final class SimulatedStores {
     private final FakePostgresLease postgresLease;
     private final FakeLeadershipStore leadershipStore;
     private final SimulatedFenceLock fenceLock;
+    private final FakePeers peers;
     private final SimulatedStatusEvidence statusEvidence;
     private final Map<String, String> noncesByInstanceId = new HashMap<>();
     private final Set<Bid> releasedBids = new HashSet<>();
@@ -49,6 +50,7 @@ final class SimulatedStores {
         this.leadershipStore = new FakeLeadershipStore(() -> databaseClock.readingAt(now()), parameters.bug());
         this.postgresLease = new FakePostgresLease(
                 () -> databaseClock.readingAt(now()), this::now, leadershipStore, parameters.bug());
+        this.peers = new FakePeers(leadershipStore, () -> databaseClock.readingAt(now()), parameters.bug());
         this.statusEvidence =
                 new SimulatedStatusEvidence(simulation, leadershipStore, () -> databaseClock.readingAt(now()));
         this.fenceLock = new SimulatedFenceLock(
@@ -122,7 +124,7 @@ final class SimulatedStores {
         lastReleasedBids.put(store, bid);
         if (freed) {
             leaseReleaseTimes.put(store, now());
-            simulation.publishRelease(store);
+            simulation.publishRelease(store, successor);
         }
         return freed;
     }
@@ -160,8 +162,8 @@ final class SimulatedStores {
     Standbys standbys(SimulatedInstance leader, Term term) {
         var found = leadershipStore.standbys(leader.toString(), term);
         return simulation.parameters().bug() == PlantedBug.SUCCESSOR_NOT_CONFIRMED
-                ? new Standbys(found.alive(), found.alive())
-                : found;
+                ? new Standbys(found.alive(), found.alive(), peers.priorities())
+                : new Standbys(found.confirmed(), found.alive(), peers.priorities());
     }
 
     TermResponse claim(Bid bid, Term highest, Duration ttl) {
@@ -169,6 +171,9 @@ final class SimulatedStores {
         var timeBeforeClaim = now() - 1;
         boolean mayClaim = leadershipStore.mayClaim(bid);
         var response = leadershipStore.claim(bid, highest, ttl, now());
+        if (response instanceof TermResponse.Granted(var record)) {
+            peers.onClaimed(record);
+        }
         if (response instanceof TermResponse.Granted && !mayClaim) {
             throw new InvariantViolation(
                     Invariant.NO_FAILOVER_WHILE_PAUSED, bid + " was granted a term during a pause");
@@ -190,9 +195,10 @@ final class SimulatedStores {
         var id = instance.toString();
         var owner = noncesByInstanceId.putIfAbsent(id, instance.identity().nonce());
         boolean idCollision = owner != null && !owner.equals(instance.identity().nonce());
-        leadershipStore.heartbeat(id, instance.ineligibilityReasons().highestPriority());
+        leadershipStore.heartbeat(id, instance.eligibility().candidacy());
         if (!idCollision) {
             statusEvidence.recordHeartbeat(instance);
+            peers.write(instance);
         }
         simulation.recordCoverage(CoverageScenario.ID_COLLISION, idCollision);
         return !idCollision || simulation.parameters().reusedIds();
@@ -243,6 +249,7 @@ final class SimulatedStores {
         simulation.recordCoverageIfLeaderExists(CoverageScenario.COMMITS_LOST_WHILE_LEADING);
         fenceLock.dropAllSessions();
         leadershipStore.discardCommitsAfter(since, now());
+        peers.discardLostTerms();
         if (simulation.leaseModes().mode() != LeaseModes.Mode.REDIS) {
             loseLeaseWrites(since);
         }
@@ -350,6 +357,10 @@ final class SimulatedStores {
 
     FakeLeadershipStore leadershipStore() {
         return leadershipStore;
+    }
+
+    FakePeers peers() {
+        return peers;
     }
 
     SimulatedFenceLock fenceLock() {

@@ -4,14 +4,17 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.ReadResponse;
+import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
-import io.incumbent.election.stores.ActiveCommands;
-import io.incumbent.election.stores.Standbys;
-import io.incumbent.election.stores.TermStore;
+import io.incumbent.election.store.GapCause;
+import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.Standbys;
+import io.incumbent.election.store.TermStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Connects one instance to the simulated PostgreSQL, using the TTL of that instance. */
 record SimulatedTermStore(Simulation simulation, SimulatedInstance self) implements TermStore {
@@ -21,12 +24,21 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
         return self.database().register(self);
     }
 
-    /** Does nothing. The call simulates opening a connection, so it can still fail in the simulated network. */
     @Override
-    public void prepareReadBack(Bid bid) {}
+    public void prepareReadBack(Bid bid) {
+        self.login().openForBid();
+    }
 
     @Override
-    public void prepareClaim() {}
+    public boolean prepareClaim() {
+        self.login().openInAdvance();
+        return !self.database().leadershipStore().candidacy(self.toString()).equals("cordoned");
+    }
+
+    @Override
+    public void discardPreparedClaim() {
+        self.login().discard();
+    }
 
     @Override
     public TermResponse claim(Bid bid, Term highest) {
@@ -55,18 +67,25 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public ReadResponse read() {
+        if (simulation.parameters().bug() == PlantedBug.RENEWS_PAST_TRUST
+                && self.role() instanceof Role.Leader leader) {
+            renew(leader.bid(), leader.record().term());
+        }
         return self.database()
                 .leadershipStore()
                 .read(
                         self.toString(),
-                        self.ineligibilityReasons().highestPriority().isEmpty(),
+                        self.eligibility().forSuccession().isEmpty(),
                         self.timing().ttl(),
                         simulation.scheduler().now());
     }
 
     @Override
     public void release(Bid bid, EndReason reason, Optional<String> successor) {
-        self.database().releaseTerm(self, bid, successor);
+        if (!self.skipsRelease()) {
+            self.database().releaseTerm(self, bid, successor);
+            self.database().peers().onReleased(bid, reason);
+        }
     }
 
     @Override
@@ -76,6 +95,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public Standbys announceStepDown(Term term) {
+        self.work().onStandbyQuery();
         writeHeartbeat();
         return self.database().standbys(self, term);
     }
@@ -93,21 +113,33 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     }
 
     @Override
-    public ActiveCommands readCommands() {
-        self.database().statusEvidence().recordHeartbeat(self);
-        return self.database().leadershipStore().readCommands(self.toString());
+    public Poll poll(Set<Long> rejectedCommands, Optional<String> nominee) {
+        if (self.database().statusEvidence().hasFrequentHeartbeats()) {
+            self.database().statusEvidence().recordHeartbeat(self);
+        }
+        var poll = self.database().peers().poll(self.toString(), rejectedCommands, nominee);
+        // A stored handover message stands in for its notification, so the same request limit applies.
+        poll.peers().handoverMessage().ifPresent(_ -> self.requestRate().onNotification());
+        return poll;
     }
 
     @Override
     public void rejectCommand(long commandId, String reason) {
-        self.database().leadershipStore().rejectCommand(commandId);
+        self.work().onRejection();
+        self.database().peers().reject(commandId);
     }
 
     @Override
     public void writeHeartbeat() {
+        self.database().peers().write(self);
         self.database().statusEvidence().recordHeartbeat(self);
         self.database()
                 .leadershipStore()
-                .heartbeat(self.toString(), self.ineligibilityReasons().highestPriority());
+                .heartbeat(self.toString(), self.eligibility().candidacy());
+    }
+
+    @Override
+    public int recordGapCause(GapCause cause) {
+        return 0;
     }
 }

@@ -1,15 +1,11 @@
 package io.incumbent.election.simulation;
 
+import io.incumbent.election.EndReason;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.protocol.Event;
-import io.incumbent.election.protocol.Role;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
-import io.incumbent.election.stores.StoreCalls;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,6 +27,10 @@ final class SimulatedTermWork implements TermWork {
     private boolean shutdownRequested;
     private boolean resumedInThisTerm;
     private boolean failNextQuery;
+    private boolean failRejections;
+    private long drainedAt;
+    private long firstQueryAt = Long.MAX_VALUE;
+    private int drains;
 
     SimulatedTermWork(Simulation simulation, SimulatedInstance instance) {
         this.simulation = simulation;
@@ -40,20 +40,65 @@ final class SimulatedTermWork implements TermWork {
 
     /** Returns a readiness timeout for this instance. No probe is simulated, so the wait always times out. */
     Duration readinessTimeout() {
-        return random.nextBoolean() ? Duration.ZERO : Duration.ofMillis(50);
+        return simulation.setup().isPresent() || random.nextBoolean() ? Duration.ZERO : Duration.ofMillis(50);
     }
 
     /** Takes up to one TTL while faults are being injected, and no time afterward. */
     @Override
     public void drain() throws InterruptedException {
+        if (status != Status.RUNNING) {
+            throw new InvariantViolation(Invariant.WORK_RESUMED, instance + " drained its work twice in a row");
+        }
         status = Status.DRAINING;
-        if (!simulation.healed() && random.nextInt(3) == 0) {
+        drains++;
+        if (simulation.setup().isPresent()) {
+            var _ = instance.threads().await(new CompletableFuture<>(), Setup.DRAIN_TIME);
+        } else if (!simulation.healed() && random.nextInt(3) == 0) {
             simulation.recordCoverage(CoverageScenario.SLOW_DRAIN);
             var duration =
                     Duration.ofNanos(random.nextLong(instance.timing().ttl().toNanos()));
             var _ = instance.threads().await(new CompletableFuture<>(), duration);
         }
         status = Status.DRAINED;
+        drainedAt = simulation.scheduler().now();
+    }
+
+    long firstQueryAt() {
+        return firstQueryAt;
+    }
+
+    boolean isRunning() {
+        return status == Status.RUNNING;
+    }
+
+    /** Returns how often the work has been interrupted. */
+    int drains() {
+        return drains;
+    }
+
+    /** Makes each attempt to record the rejection of a command fail. */
+    void failRejections(boolean fail) {
+        failRejections = fail;
+    }
+
+    void onRejection() {
+        if (failRejections) {
+            throw new SimulatedStoreCalls.CallFailed();
+        }
+    }
+
+    /** Checks that a leader that could have continued steps down only for a standby that has proved itself since. */
+    private void checkSuccessor(Event event) {
+        if (event instanceof Event.StepDownRequested(var reason, var _, var successor) && reason != EndReason.EXITED) {
+            boolean accepted = successor
+                    .map(instance.database().statusEvidence()::instance)
+                    .filter(nominee -> nominee.login().preparedAt() >= drainedAt)
+                    .isPresent();
+            if (!accepted && !simulation.parameters().reusedIds()) {
+                throw new InvariantViolation(
+                        Invariant.P7_SUCCESSOR_ACCEPTED, instance + " sent " + event + " without an acceptance");
+            }
+        }
     }
 
     @Override
@@ -74,9 +119,11 @@ final class SimulatedTermWork implements TermWork {
         }
     }
 
-    /** Checks an event that the handover sends to the election. All such events end the term. */
+    /** Checks an event that a component sends to the election. Only the handover sends those that end the term. */
     void checkDrained(Event event) {
-        if (status != Status.DRAINED) {
+        checkSuccessor(event);
+        if ((event instanceof Event.StepDownRequested || event instanceof Event.StopRequested)
+                && status != Status.DRAINED) {
             throw new InvariantViolation(
                     Invariant.DRAINED_BEFORE_STEP_DOWN, instance + " sent " + event + " while its work was " + status);
         }
@@ -93,28 +140,12 @@ final class SimulatedTermWork implements TermWork {
         failNextQuery = true;
     }
 
-    /** Wraps the store calls of the handover. A leader's only call of the kind {@code TERM} is the standby query. */
-    StoreCalls interceptStandbyQueries(StoreCalls calls) {
-        return new StoreCalls() {
-            @Override
-            public <T> void submit(CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
-                if (kind == CallKind.TERM && instance.role() instanceof Role.Leader) {
-                    checkRunningDuringSearch();
-                    if (failNextQuery) {
-                        failNextQuery = false;
-                        instance.schedule(Duration.ZERO, () -> callback.accept(Optional.empty()));
-                        return;
-                    }
-                }
-                calls.submit(kind, timeout, call, callback);
-            }
-        };
-    }
-
-    private void checkRunningDuringSearch() {
-        if (status != Status.RUNNING) {
-            throw new InvariantViolation(
-                    Invariant.WORK_RESUMED, instance + " searched for a standby while its work was " + status);
+    /** Called when a query for standbys reaches the store. */
+    void onStandbyQuery() {
+        firstQueryAt = Math.min(firstQueryAt, simulation.scheduler().now());
+        if (failNextQuery) {
+            failNextQuery = false;
+            throw new SimulatedStoreCalls.CallFailed();
         }
         simulation.recordCoverage(CoverageScenario.SEARCH_AFTER_FAILED_NOMINATION, resumedInThisTerm);
     }

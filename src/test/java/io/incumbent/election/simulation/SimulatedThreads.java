@@ -1,6 +1,6 @@
 package io.incumbent.election.simulation;
 
-import io.incumbent.election.stores.Threads;
+import io.incumbent.election.store.Threads;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.HashSet;

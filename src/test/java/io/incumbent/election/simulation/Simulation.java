@@ -1,13 +1,14 @@
 package io.incumbent.election.simulation;
 
-import io.incumbent.election.protocol.Event;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
-import io.incumbent.election.stores.Notification;
+import io.incumbent.election.store.Notification;
 import io.incumbent.platform.config.InstanceIdentity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -16,11 +17,16 @@ import java.util.random.RandomGenerator;
  * One simulation run, fully determined by its seed. It injects faults for a while, heals them, and then checks that the
  * election recovers.
  */
-final class Simulation {
+final class Simulation implements AutoCloseable {
+
+    /** Seeds that differ by a multiple of this number have the same parameters, but different faults and delays. */
+    static final long SCHEDULE_STEP = 1_000_000;
 
     private final RandomGenerator random;
     private final SimulationParameters parameters;
+    private final Optional<Setup> setup;
     private final Trace trace;
+    private final Priorities priorities;
     private final VirtualTimeScheduler scheduler = new VirtualTimeScheduler();
     private final LeaseModes leaseModes;
     private final SimulatedNetwork network;
@@ -39,12 +45,33 @@ final class Simulation {
     private boolean healed;
     private int startCount;
 
+    /** Creates a run whose parameters and faults are drawn from the seed. */
     Simulation(long seed, PlantedBug bug, Trace trace) {
-        this.random = new SplittableRandom(seed);
+        this(seed, bug, trace, Optional.empty());
+    }
+
+    /** Creates a group without faults, and runs it until the first instance is the leader and all have joined. */
+    static Simulation settled(Setup setup, long seed, PlantedBug bug, Trace trace) {
+        var simulation = new Simulation(seed, bug, trace, Optional.of(setup));
+        simulation.runFor(Duration.ofMillis(100));
+        while (simulation.instances.size() < setup.priorities().size()) {
+            simulation.startInstance();
+        }
+        simulation.runFor(Setup.TIMING.renewInterval().plusNanos(simulation.random.nextLong(3_000_000_000L)));
+        return simulation;
+    }
+
+    private Simulation(long runSeed, PlantedBug bug, Trace trace, Optional<Setup> setup) {
+        long seed = runSeed % SCHEDULE_STEP;
+        var scenarioRandom = new SplittableRandom(seed);
+        this.setup = setup;
+        this.random = runSeed == seed ? scenarioRandom : new SplittableRandom(runSeed);
         this.handoverRandom = new SplittableRandom(Long.reverse(seed)).split();
-        this.parameters = SimulationParameters.draw(random, bug);
+        this.parameters = setup.map(fixed -> fixed.parameters(bug))
+                .orElseGet(() -> SimulationParameters.draw(scenarioRandom, bug));
         this.trace = trace;
         this.leaseModes = new LeaseModes(this, seed);
+        this.priorities = new Priorities(this, seed);
         this.network = new SimulatedNetwork(this);
         this.stores = new SimulatedStores(this, newClock(), newClock());
         this.checker = new InvariantChecker(this);
@@ -52,7 +79,11 @@ final class Simulation {
         this.restarts = new RestartSimulator(this, seed);
         this.operators = new OperatorSimulator(this, seed);
         this.applications = new ApplicationFaults(this, seed);
-        for (int i = 0; i < parameters.instanceCount(); i++) {
+        if (setup.isPresent()) {
+            healed = true;
+            network.heal();
+        }
+        for (int i = 0; i < (setup.isPresent() ? 1 : parameters.instanceCount()); i++) {
             startInstance();
         }
         log("simulation", () -> leaseModes + " " + TraceFormat.of(parameters.toString(), 0));
@@ -67,8 +98,18 @@ final class Simulation {
         try {
             runPhases();
         } finally {
-            allInstances.forEach(SimulatedInstance::terminateThreads);
+            close();
         }
+    }
+
+    /** Terminates the threads of all instances. */
+    @Override
+    public void close() {
+        allInstances.forEach(SimulatedInstance::terminateThreads);
+    }
+
+    void runFor(Duration time) {
+        runUntil(scheduler.now() + time.toNanos());
     }
 
     private void runPhases() {
@@ -92,7 +133,9 @@ final class Simulation {
                 trace.printStores(scheduler.now(), leaseModes.mode(), stores);
             }
             checker.check();
-            statusChecker.checkIfDue();
+            if (setup.isEmpty()) {
+                statusChecker.checkIfDue();
+            }
         }
     }
 
@@ -173,10 +216,11 @@ final class Simulation {
      * Notifies the instances that the lease was released. An instance that misses the notification detects the release
      * on its next bid.
      */
-    void publishRelease(Store store) {
+    void publishRelease(Store store, Optional<String> successor) {
+        var text = "released" + successor.map(" "::concat).orElse("");
         for (var instance : instances) {
             if (healed || random.nextInt(4) > 0) {
-                leaseModes.sendNotification(store, instance, () -> instance.handle(new Event.ReleaseNotified()));
+                leaseModes.sendNotification(store, instance, () -> instance.onMessage(text));
             }
         }
     }
@@ -187,11 +231,11 @@ final class Simulation {
      */
     void publish(Store store, Notification notification) {
         if (Notification.parse(notification.text()).isEmpty()) {
-            publishRelease(store);
+            publishRelease(store, Optional.empty());
             return;
         }
         for (var instance : instances) {
-            leaseModes.sendNotification(store, instance, () -> instance.onNotification(notification));
+            leaseModes.sendNotification(store, instance, () -> instance.onMessage(notification.text()));
         }
     }
 
@@ -248,6 +292,14 @@ final class Simulation {
 
     VirtualTimeScheduler scheduler() {
         return scheduler;
+    }
+
+    Optional<Setup> setup() {
+        return setup;
+    }
+
+    Priorities priorities() {
+        return priorities;
     }
 
     LeaseModes leaseModes() {

@@ -144,7 +144,7 @@ final class StatusChecker {
 
     private void checkRecovered(GroupStatus status, SimulatedInstance leader) {
         var running = allInstances.stream()
-                .filter(instance -> instance != leader && instance.isRunning())
+                .filter(instance -> instance != leader && instance.isRunning() && !instance.isInBackoff())
                 .map(SimulatedInstance::toString)
                 // After the clock is set back, a former leader's heartbeats can appear to precede its last renewal.
                 .filter(id -> !clockWasSetBackSince(0)

@@ -74,7 +74,13 @@ class StatusEvaluatorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"shutdown, true, 20", "stepped_down, true, 20", "unhealthy, false, 20", "crashed, false, 2020"})
+    @CsvSource({
+        "shutdown, true, 20",
+        "stepped_down, true, 20",
+        "failback, true, 20",
+        "unhealthy, false, 20",
+        "crashed, false, 2020"
+    })
     void measuresGracefulReleaseFromTheRelease(String reason, boolean planned, long millis) {
         var outage = Outages.of(gap(7, 5, 4.98, reason, reason));
 
@@ -206,7 +212,8 @@ class StatusEvaluatorTest {
     }
 
     private GroupStatus evaluate(Optional<GroupSnapshot> snapshot) {
-        return StatusEvaluator.evaluate(new Evidence("orders", NOW, local, snapshot, history, Optional.empty()));
+        return StatusEvaluator.evaluate(
+                new Evidence("orders", NOW, local, snapshot, history, List.of(), Optional.empty()));
     }
 
     private static GroupSnapshot snapshot(TermRow term, InstanceRow... instances) {
@@ -259,6 +266,7 @@ class StatusEvaluatorTest {
                 Duration.ofSeconds(30),
                 true,
                 candidacy,
+                0,
                 true,
                 inCooldown,
                 termExpiredAt,
@@ -285,7 +293,9 @@ class StatusEvaluatorTest {
                 null,
                 ago(renewed),
                 null,
-                releaseReason);
+                releaseReason,
+                null,
+                false);
     }
 
     /** Returns the state of an instance that knows {@link #A} as the leader, unless it cannot reach Redis. */

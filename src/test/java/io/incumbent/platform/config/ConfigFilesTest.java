@@ -87,12 +87,11 @@ class ConfigFilesTest {
             -Dincumbent.election.group=hunter2                   | the line must start with the key
             \u200Bincumbent.election.group=hunter2               | U+200B
             incumbent.database.password\u00A0=hunter2            | U+00A0
-            incumbent.election.group="hunter2"                   | is in quotes
-            incumbent.election.group=hunter2 # production        | Put comments on their own lines
+            incumbent.election.group="hunter2"                   | begins and ends with quotes
+            incumbent.election.group=hunter2 # production        | If that is a comment
             incumbent.election.ttl=hunter2                       | already set to a different value on line 1
             incumbent:~  election:~    group: hunter2            | YAML
             other=hunter2\\~incumbent.election.group=a           | the backslash at the end of the line
-            incumbent.instance.name=aincumbent.election.group=a  | contains another setting
             folder=C:\\users\\hunter2                            | malformed Unicode escape
             """)
     void rejectsLineThatWouldBeIgnoredOrMisread(String lines, String cause) throws IOException {
@@ -112,39 +111,38 @@ class ConfigFilesTest {
     }
 
     @Test
-    void reportsMalformedDotEnvFile() throws IOException {
-        var file = write(".env", "FOLDER=C:\\users\n");
-        assertRejected(file, "Cannot read settings from " + file + ", line 1: ");
-    }
-
-    @Test
     void acceptsLatin1OnlyInComments() throws IOException {
         write(PROPERTIES, "# Jürgen\n" + GROUP + "=orders", ISO_8859_1);
         assertReadsGroup();
         assertRejected(write(PROPERTIES, "incumbent.database.password=hunter2ü", ISO_8859_1), "not valid UTF-8");
     }
 
-    @Test
-    void acceptsShellSyntaxOnlyIfShellHasSourcedFile() throws IOException {
-        assertRejected(write(".env", "export INCUMBENT_ELECTION_GROUP=\"orders\""), "line 1: ", "export");
-        environment.put("INCUMBENT_ELECTION_GROUP", "orders");
-        assertReadsGroup();
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            'incumbent.database.password=hunter2 '  | trailing whitespace
-            INCUMBENT_DATABASE_PASSWORD="hunter2"   | is in quotes
-            INCUMBENT_DATABASE_PASSWORD=hunter2\\x  | backslash
-            INCUMBENT_IMAGE=hunter2                 | unknown setting INCUMBENT_IMAGE
+            config/application.properties | 'incumbent.database.password=hunter2 ' | trailing whitespace
+            config/application.properties | incumbent.database.password="hunter2"  | If they are not meant to be
+            config/application.properties | incumbent.database.password=hunter2 #1 | If that is a comment
+            .env                          | INCUMBENT_IMAGE=hunter2                | unknown setting INCUMBENT_IMAGE
+            .env                          | INCUMBENT_GROUP=hunter2                | stop all instances
+            config/application.properties | incumbent.signals.secrets=${hunter2}   | a variable that is not set
+            .env                          | INCUMBENT_PORT=hunter2                 | QUARKUS_HTTP_PORT
             """)
-    void warnsAboutLineThatMayBeIntentional(String line, String cause) throws IOException {
-        var file = write(".env", line);
+    void warnsAboutLineThatMayBeIntentional(String name, String line, String cause) throws IOException {
+        var file = write(name, line);
+
         assertThat(load().check())
                 .singleElement()
                 .asString()
                 .contains(file + ", line 1: ", cause)
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void removesCarriageReturnFromVariableUnlessItIsSecret() {
+        environment.putAll(Map.of("INCUMBENT_DATABASE_USERNAME", "user\r", "INCUMBENT_DATABASE_PASSWORD", "secret\r"));
+
+        assertThat(load().setting("incumbent.database.username")).hasValue("user");
+        assertThat(load().setting("incumbent.database.password")).hasValue("secret\r");
     }
 
     @Test
@@ -155,7 +153,7 @@ class ConfigFilesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            config/application.yaml                | incumbent:~  election:~    group: hunter2
+            config/application.yaml                | ~~incumbent.election.group: hunter2
             config/application.properties.txt      | ~~incumbent.election.group=hunter2
             config/application-staging.properties  | ~~incumbent.election.group=hunter2
             application.properties                 | ~~incumbent.election.group=hunter2

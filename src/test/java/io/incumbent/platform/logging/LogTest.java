@@ -3,7 +3,6 @@ package io.incumbent.platform.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.documentation.Document;
-import io.incumbent.election.coordinator.LogCapture;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;
@@ -31,7 +30,7 @@ class LogTest {
 
     @ParameterizedTest
     @CsvSource({
-        "io.incumbent.election.coordinator.LeadershipLog, io.incumbent.coordinator.LeadershipLog",
+        "io.incumbent.election.monitoring.LeadershipLog, io.incumbent.coordinator.LeadershipLog",
         "io.incumbent.platform.loop.Loop, io.incumbent.loop.Loop",
         "io.incumbent.webhook.dispatch, io.incumbent.dispatch",
         "io.incumbent.api.http.ErrorHandler, io.incumbent.api.http.ErrorHandler",

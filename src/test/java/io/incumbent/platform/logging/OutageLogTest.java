@@ -2,7 +2,6 @@ package io.incumbent.platform.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.LogCapture;
 import io.incumbent.election.redis.RedisFailure;
 import java.net.ConnectException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.incumbent.platform.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.time.Backoff;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

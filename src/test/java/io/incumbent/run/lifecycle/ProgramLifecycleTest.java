@@ -7,15 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.Term;
 import io.incumbent.run.lifecycle.ProgramCommand.Abandon;
 import io.incumbent.run.lifecycle.ProgramCommand.BlockRelease;
-import io.incumbent.run.lifecycle.ProgramCommand.CheckRecentRun;
 import io.incumbent.run.lifecycle.ProgramCommand.CountFailures;
 import io.incumbent.run.lifecycle.ProgramCommand.ExtendDeadline;
-import io.incumbent.run.lifecycle.ProgramCommand.GiveUp;
 import io.incumbent.run.lifecycle.ProgramCommand.Kill;
 import io.incumbent.run.lifecycle.ProgramCommand.ReportDelayedStart;
 import io.incumbent.run.lifecycle.ProgramCommand.ReportHistoryTimeout;
 import io.incumbent.run.lifecycle.ProgramCommand.ReportRestart;
-import io.incumbent.run.lifecycle.ProgramCommand.Skip;
 import io.incumbent.run.lifecycle.ProgramCommand.Start;
 import io.incumbent.run.lifecycle.ProgramCommand.StepDownAndExit;
 import io.incumbent.run.lifecycle.ProgramCommand.Terminate;
@@ -23,7 +20,6 @@ import io.incumbent.run.lifecycle.ProgramCommand.UnblockRelease;
 import io.incumbent.run.lifecycle.ProgramEvent.Exited;
 import io.incumbent.run.lifecycle.ProgramEvent.FailuresCounted;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
-import io.incumbent.run.lifecycle.ProgramEvent.RecentRunChecked;
 import io.incumbent.run.lifecycle.ProgramEvent.Requested;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
@@ -44,12 +40,11 @@ class ProgramLifecycleTest {
     private static final Observed NO_LEADER = new Observed(Optional.empty(), false);
     private static final ExtendDeadline EXTEND = new ExtendDeadline(42);
 
-    private static final ProgramPolicy DAEMON = policy(false, false, ofMillis(9_500));
-    private static final ProgramPolicy RESTART = policy(false, true, ofMillis(9_500));
-    private static final ProgramPolicy ONCE = policy(true, false, ofMillis(9_500));
+    private static final ProgramPolicy DAEMON = policy(false);
+    private static final ProgramPolicy RESTART = policy(true);
 
-    private static ProgramPolicy policy(boolean once, boolean restart, Duration failover) {
-        return new ProgramPolicy(once, restart, ofSeconds(10), ofSeconds(8), failover);
+    private static ProgramPolicy policy(boolean restart) {
+        return new ProgramPolicy(restart, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
     }
 
     private static Observed leader(Term term, Duration remaining) {
@@ -196,7 +191,7 @@ class ProgramLifecycleTest {
     @Test
     void stepsDownOnlyIfProgramExitsOnItsOwn() {
         assertThat(Instance.running(DAEMON).on(new Exited(3, false), STANDBY))
-                .containsExactly(new UnblockRelease(), new StepDownAndExit(3));
+                .containsExactly(new UnblockRelease(), new StepDownAndExit(TERM, 3));
         assertThat(Instance.running(DAEMON).on(new Exited(192, true), STANDBY)).containsExactly(new UnblockRelease());
     }
 
@@ -209,45 +204,6 @@ class ProgramLifecycleTest {
         }
 
         assertThat(instance.after(ofSeconds(60)).on(new Exited(1, false))).endsWith(new ReportRestart(1, ofSeconds(1)));
-    }
-
-    @Test
-    void onceStartsWithoutCountingEarlierFailures() {
-        assertThat(new Instance(ONCE).on(LEADER, new RecentRunChecked(TERM, false), LEADER))
-                .containsExactly(new CheckRecentRun(TERM), new BlockRelease(), new Start(TRUST));
-    }
-
-    @Test
-    void onceSkipsJobThatRunsElsewhereOrHasJustRun() {
-        assertThat(new Instance(ONCE).on(NO_LEADER, STANDBY, LEADER)).containsExactly(new Skip());
-        assertThat(new Instance(ONCE).on(LEADER, new RecentRunChecked(TERM, true), LEADER))
-                .containsExactly(new CheckRecentRun(TERM), new Skip());
-    }
-
-    @Test
-    void onceGivesUpAfterThirtySecondsWithoutLeader() {
-        var instance = new Instance(ONCE);
-
-        assertThat(instance.after(ofMillis(29_999)).on(NO_LEADER)).isEmpty();
-        assertThat(instance.timeUntilWakeUp()).isEqualTo(ofMillis(1));
-        assertThat(instance.after(ofMillis(1)).on(NO_LEADER, LEADER)).containsExactly(new GiveUp(ofSeconds(30)));
-    }
-
-    @Test
-    void onceGivesUpIfOutageInterruptsTheJob() {
-        var instance = new Instance(ONCE);
-        instance.on(LEADER, new RecentRunChecked(TERM, false), LEADER);
-        instance.after(Duration.ofHours(1)).on(NO_LEADER, new Exited(137, false));
-
-        assertThat(instance.after(ofSeconds(29)).on(NO_LEADER)).isEmpty();
-        assertThat(instance.after(ofSeconds(1)).on(NO_LEADER)).containsExactly(new GiveUp(ofSeconds(30)));
-    }
-
-    @Test
-    void onceOutlastsFailoverWithLongTtl() {
-        var instance = new Instance(policy(true, false, Duration.ofMinutes(2)));
-
-        assertThat(instance.after(ofSeconds(125)).on(NO_LEADER, LEADER)).containsExactly(new CheckRecentRun(TERM));
     }
 
     @Test

@@ -3,10 +3,10 @@ package io.incumbent.run.lifecycle;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.election.Term;
+import io.incumbent.run.lifecycle.Lifecycle.Step;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
 import io.incumbent.run.lifecycle.ProgramEvent.Requested;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
-import io.incumbent.run.lifecycle.ProgramLifecycle.Step;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,12 +27,12 @@ class ProgramSimulationTest {
 
     @FunctionalInterface
     interface StepFunction {
-        Step step(ProgramLifecycle lifecycle, ProgramState state, ProgramEvent event, long now);
+        Step step(Lifecycle lifecycle, ProgramState state, ProgramEvent event, long now);
     }
 
     @Test
     void invariantsHoldForAllSeeds() {
-        search(ProgramLifecycle::step);
+        search(Lifecycle::step);
     }
 
     /** Each mutant is a known bug, paired with the invariant that must detect it. */
@@ -98,7 +98,7 @@ class ProgramSimulationTest {
         private final SplittableRandom random;
         private final StepFunction function;
         private final ProgramPolicy policy;
-        private final ProgramLifecycle lifecycle;
+        private final Lifecycle lifecycle;
         private final List<ProgramEvent> pendingResponses = new ArrayList<>();
         private ProgramState state;
         private long now;
@@ -119,9 +119,11 @@ class ProgramSimulationTest {
             this.seed = seed;
             this.random = new SplittableRandom(seed);
             this.function = function;
-            this.policy = new ProgramPolicy(
-                    seed % 3 == 0, seed % 2 == 0, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
-            this.lifecycle = new ProgramLifecycle(policy);
+            this.policy =
+                    new ProgramPolicy(seed % 2 == 0, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
+            this.lifecycle = seed % 3 == 0
+                    ? new JobLifecycle(policy, Optional.of(Duration.ofSeconds(20)))
+                    : new ProgramLifecycle(policy);
             this.state = lifecycle.initialState(now);
         }
 
@@ -161,7 +163,8 @@ class ProgramSimulationTest {
 
         /** A drain must end even if the program never exits and the lease is renewed forever. */
         private void drainUnresponsiveProgram() {
-            long limit = now + policy.maxStopTime().toNanos();
+            long limit =
+                    now + policy.maxStopTime().plus(JobLifecycle.RESULT_TIMEOUT).toNanos();
             request(Goal.DRAIN);
             observe();
             for (int steps = 0; releaseBlocked && !exiting; steps++) {
@@ -209,11 +212,14 @@ class ProgramSimulationTest {
             check(!exiting, "acted after deciding to exit");
             switch (command) {
                 case ProgramCommand.CountFailures(var queried) -> {
-                    check(!policy.once(), "backoff with --once");
+                    check(lifecycle instanceof ProgramLifecycle, "backoff with --once");
                     pendingResponses.add(new ProgramEvent.FailuresCounted(queried, random.nextInt(2)));
                 }
-                case ProgramCommand.CheckRecentRun(var queried) ->
-                    pendingResponses.add(new ProgramEvent.RecentRunChecked(queried, random.nextInt(8) == 0));
+                case ProgramCommand.RecordRun _ ->
+                    pendingResponses.add(
+                            new ProgramEvent.RunsChecked(new RunDecision.Recorded(term, Optional.empty())));
+                case ProgramCommand.ReadRuns _ -> pendingResponses.add(new ProgramEvent.CheckFailed("timeout"));
+                case ProgramCommand.RecordResult _ -> pendingResponses.add(new ProgramEvent.ResultRecorded());
                 case ProgramCommand.BlockRelease _ -> {
                     check(!releaseBlocked, "replaced a block that a drain may be waiting for");
                     releaseBlocked = true;
@@ -235,13 +241,14 @@ class ProgramSimulationTest {
                     check(program.equals(Optional.of(term)) && until <= trustedUntil, "extended beyond its trust");
                 case ProgramCommand.Terminate _ -> check(program.isPresent(), "no program to terminate");
                 case ProgramCommand.Kill _ -> killed = true;
-                case ProgramCommand.StepDownAndExit _, ProgramCommand.Skip _, ProgramCommand.GiveUp _ -> {
+                case ProgramCommand.StepDownAndExit _, ProgramCommand.EndJob _ -> {
                     check(program.isEmpty(), "shut down while the program exists");
                     exiting = true;
                 }
                 case ProgramCommand.Abandon _ -> exiting = true;
                 case ProgramCommand.ReportDelayedStart _,
                         ProgramCommand.ReportRestart _,
+                        ProgramCommand.ReportUnknownOutcome _,
                         ProgramCommand.ReportHistoryTimeout _ -> {}
             }
         }

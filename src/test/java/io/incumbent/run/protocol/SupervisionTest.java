@@ -61,6 +61,45 @@ class SupervisionTest {
     }
 
     @Test
+    void reportsDaemonThatFailsBeforeItIsDetected() {
+        start();
+        apply(new Event.ChildExited(PID, 0));
+
+        apply(new Event.ChildExited(PID + 2, 3));
+        apply(new Event.ChildExited(PID + 1, 0)); // The intermediate process of a double fork can be reaped last.
+        apply(new Event.NoChildrenLeft());
+
+        assertThat(state).isEqualTo(new State.Exited(3));
+    }
+
+    @Test
+    void stoppedBackgroundProcessDoesNotHideFailureOfDaemon() {
+        start();
+        apply(new Event.ChildExited(PID, 0));
+        apply(new Event.ChildExited(PID + 1, 3));
+        awaitAlarm();
+
+        assertThat(apply(new Event.DaemonChecked(false))).containsExactly(new Command.TerminateAll());
+        apply(new Event.ChildExited(PID + 2, 143));
+        apply(new Event.NoChildrenLeft());
+
+        assertThat(state).isEqualTo(new State.Exited(3));
+    }
+
+    @Test
+    void reportsDaemonThatFailsWhileItIsBeingDetected() {
+        start();
+        apply(new Event.ChildExited(PID, 0));
+        awaitAlarm();
+
+        apply(new Event.ChildExited(PID + 1, 3));
+        apply(new Event.DaemonChecked(true));
+        apply(new Event.NoChildrenLeft());
+
+        assertThat(state).isEqualTo(new State.Exited(3));
+    }
+
+    @Test
     void deliversSignalsThatArriveDuringSpawn() {
         apply(new Message.Start(DEADLINE));
         assertThat(apply(new Message.Signal(SIGHUP))).isEmpty();

@@ -145,7 +145,9 @@ final class SupervisorSimulation {
             }
             case Event.DaemonChecked(var found) -> daemonized = found && !terminated && firstKillAt == NEVER;
             case Event.ChildExited(var pid, var exitCode) -> {
-                if (pid == MAIN_PID || daemonized) {
+                boolean failedOnItsOwn =
+                        exitCode != 0 && mainExitedAt != NEVER && stopRequestedAt == NEVER && firstKillAt == NEVER;
+                if (pid == MAIN_PID || daemonized || failedOnItsOwn) {
                     expectedExitCode =
                             exitCode == Supervision.EXIT_DEADLINE_EXPIRED ? Supervision.EXIT_REMAPPED : exitCode;
                 }

@@ -33,6 +33,7 @@ class SupervisorSimulationTest {
             new Mutant(".then(Step.to(next, new Command.TerminateAll()))", "", "receive SIGTERM"),
             new Mutant("now + DAEMONIZE_GRACE.toNanos()", "now", "time to detach"),
             new Mutant("&& pid == mainPid", "", "for a reason"),
+            new Mutant("&& exitCode != 0", "&& exitCode < 0", "exit code"),
             new Mutant("now >= terminating.deadline()", "false", "exit code"),
             new Mutant("killing.waited() >= KILL_TIMEOUT.toNanos()", "killing.waited() < 0", "has a limit"),
             new Mutant("killing.waited() >= KILL_TIMEOUT.toNanos()", "killing.waited() > 0", "gives up only"),

@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
 import io.incumbent.MostlyWaits;
-import io.incumbent.election.coordinator.ElectionTestBed;
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.election.wiring.ElectionTestBed;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.LostCommitResponses;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler.SendPermission;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
@@ -90,7 +90,7 @@ class DispatcherErrorsTest {
      * succeeds.
      */
     @Test
-    void doesNotLogRecoveryWhileClaimsStillFail() {
+    void doesNotLogRecoveryWhileClaimsStillFail() throws InterruptedException {
         var worker = queue.worker("a", ALL);
         var claimsFailing = new AtomicBoolean(true);
         var claimCalls = new AtomicInteger();
@@ -112,7 +112,7 @@ class DispatcherErrorsTest {
             await("failed claims after maintenance").until(() -> failures.get() > failuresBefore + 2);
             claimsFailing.set(false);
 
-            await().until(() -> log.lines().stream().anyMatch(line -> line.startsWith("INFO")));
+            log.awaitLine("claiming signals succeeded");
             assertThat(log.lines())
                     .filteredOn(line -> line.contains("claiming")) // another test's dispatcher may still log
                     .containsExactly(

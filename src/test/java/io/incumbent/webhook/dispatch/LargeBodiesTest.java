@@ -3,7 +3,7 @@ package io.incumbent.webhook.dispatch;
 import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.Outcome.Completed;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;

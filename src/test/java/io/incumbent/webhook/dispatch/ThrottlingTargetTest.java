@@ -66,10 +66,10 @@ class ThrottlingTargetTest {
     }
 
     @Test
-    void suspendsAllDeliveriesWhileTargetThrottles() {
+    void suspendsAllDeliveriesWhileTargetThrottles() throws InterruptedException {
         target.respondWith(_ -> tooManyRequests(600));
         queue.insertSignals(200, "healthy");
-        try (var dispatcher = startDispatcher(Map.of("max-backoff", "10s"))) {
+        try (var dispatcher = startDispatcher(Map.of())) {
             await().atMost(TIMEOUT).until(() -> gauge("held") == 1);
             await().atMost(TIMEOUT)
                     .until(() -> queue.queryValue("SELECT count(*) FROM deliveries WHERE status = 'PROCESSING'")
@@ -78,10 +78,10 @@ class ThrottlingTargetTest {
             assertThat(sentCount).as("requests already in flight").isBetween(5, 32 + 5);
 
             queue.execute("UPDATE deliveries SET due_at = clock_timestamp()");
-            dispatcher.wake();
-            await().atMost(TIMEOUT)
-                    .during(Duration.ofSeconds(2))
-                    .until(() -> target.requests().size() == sentCount);
+            assertThat(dispatcher.wakeAndAwaitCapacity().total())
+                    .as("the capacity for due signals")
+                    .isZero();
+            assertThat(target.requests()).hasSize(sentCount);
         }
     }
 

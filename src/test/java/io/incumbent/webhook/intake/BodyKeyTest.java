@@ -3,7 +3,7 @@ package io.incumbent.webhook.intake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.election.coordinator.FencedTestLeadership;
+import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.MostlyWaits;
-import io.incumbent.election.coordinator.FenceHold.Point;
-import io.incumbent.election.coordinator.FencedTestLeadership;
+import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.election.wiring.FenceHold.Point;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.intake.IntakeResult.Accepted;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.Sql;

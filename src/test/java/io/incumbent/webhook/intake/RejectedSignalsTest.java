@@ -2,7 +2,7 @@ package io.incumbent.webhook.intake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
 import io.incumbent.webhook.intake.RejectedSignals.Rejection;
 import io.incumbent.webhook.intake.RejectedSignals.Sender;

@@ -2,9 +2,9 @@ package io.incumbent.webhook.intake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.FencedTestLeadership;
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.signal.SignalIds;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.election.coordinator.FencedTestLeadership;
-import io.incumbent.election.coordinator.LogCapture;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.schedule.ScheduleTable;
 import io.incumbent.webhook.intake.schedule.SchedulesConfig;
@@ -38,6 +38,13 @@ class ScheduledSignalsTest {
 
     private static final Map<String, String> EVERY_MINUTE = Map.of("cron", "* * * * *", "missed", "all");
 
+    /** Fires only on leap days, so that no occurrence becomes due while a test runs. */
+    private static final Map<String, String> ALLOW = Map.of("cron", "0 0 29 2 *", "missed", "all");
+
+    private static final Map<String, String> FORBID =
+            Map.of("cron", "0 0 29 2 *", "missed", "all", "concurrency", "forbid");
+
+    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private String url = "";
     private FencedTestLeadership leader;
 
@@ -143,6 +150,89 @@ class ScheduledSignalsTest {
                 .doesNotHaveDuplicates();
     }
 
+    /** The earlier run comes from a former leader that did not forbid concurrent runs, such as an earlier release. */
+    @ParameterizedTest
+    @CsvSource({"QUEUED", "PROCESSING", "FAILED"})
+    void forbidSkipsRunsWhileAnEarlierOneIsUnfinished(String status) {
+        storeRunOf2016();
+        leader.execute("UPDATE deliveries SET status = '" + status + "'");
+        var signal = leader.rows("SELECT id FROM signals").getFirst();
+
+        try (var next = FencedTestLeadership.at(url, "b");
+                var log = new LogCapture(ScheduledSignals.class)) {
+            next.acquireLeadership();
+            var scheduler = newScheduler(next, FORBID);
+            scheduler.run();
+            leader.execute("UPDATE deliveries SET status = 'COMPLETED', finished_at = now()");
+            scheduler.run(); // A skipped run is not made up later.
+
+            assertThat(signalKeys()).containsExactly("report@2016-02-29T00:00:00Z");
+            assertThat(log.lines())
+                    .hasSize(leapDaysAfter2016().size())
+                    .startsWith("WARN scheduled run skipped key=report@2020-02-29T00:00:00Z signal=" + signal
+                            + " status=" + status + ": an earlier run has not finished");
+            assertThat(skippedRuns()).isEqualTo(leapDaysAfter2016().size());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COMPLETED", "DEAD"})
+    void forbidFiresOnlyTheLatestMissedRunOnceTheEarlierOneHasFinished(String status) {
+        storeRunOf2016();
+        leader.execute("UPDATE deliveries SET status = '" + status + "', finished_at = now()");
+
+        try (var log = new LogCapture(ScheduledSignals.class)) {
+            newScheduler(leader, FORBID).run();
+
+            assertThat(log.lines())
+                    .contains("WARN scheduled run skipped key=report@2020-02-29T00:00:00Z"
+                            + ": a more recent run is also due");
+        }
+        assertThat(leader.rows("SELECT key, ordering_key, held::text FROM signals JOIN deliveries ON signal = id"
+                        + " WHERE status = 'QUEUED'"))
+                .containsExactly(leapDaysAfter2016().getLast() + " schedule:report false");
+        assertThat(skippedRuns()).isEqualTo(leapDaysAfter2016().size() - 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "key = 'report@2016'",
+        "key = 'reports@2016-02-29T00:00:00Z'",
+        "source = 'other'",
+        "group_name = 'other'"
+    })
+    void forbidIgnoresOtherSignals(String change) {
+        storeRunOf2016();
+        leader.execute("UPDATE signals SET " + change);
+
+        newScheduler(leader, FORBID).run();
+
+        assertThat(signalKeys()).contains(leapDaysAfter2016().getLast());
+    }
+
+    /** Leaves one queued signal, and all later occurrences as missed. */
+    private void storeRunOf2016() {
+        newScheduler(leader, ALLOW).run();
+        leader.execute("UPDATE schedules SET fired_until = '2016-01-01Z'");
+        newScheduler(leader, ALLOW).run();
+        assertThat(signalKeys()).as("runs accumulate by default").hasSize(3);
+        leader.execute("DELETE FROM deliveries USING signals WHERE signal = id AND key > 'report@2017'");
+        leader.execute("DELETE FROM signals WHERE key > 'report@2017'");
+        leader.execute("UPDATE schedules SET fired_until = '2016-02-29Z'");
+    }
+
+    private List<String> leapDaysAfter2016() {
+        return leader.rows("SELECT 'report@' || y || '-02-29T00:00:00Z' FROM generate_series(2020, 2096, 4) y"
+                + " WHERE make_timestamptz(y, 2, 29, 0, 0, 0, 'UTC') <= now() ORDER BY y");
+    }
+
+    private double skippedRuns() {
+        return registry.get("incumbent.schedules.skipped")
+                .tag("schedule", "report")
+                .counter()
+                .count();
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -179,7 +269,7 @@ class ScheduledSignalsTest {
     /**
      * Creates a scheduler whose clock advances by an hour each time it is read, so that every run checks all schedules.
      */
-    private static ScheduledSignals newScheduler(FencedTestLeadership instance, Map<String, String> schedule) {
+    private ScheduledSignals newScheduler(FencedTestLeadership instance, Map<String, String> schedule) {
         var settings = new HashMap<String, String>();
         schedule.forEach((key, value) -> settings.put("incumbent.schedules.report." + key, value));
         var intakeSettings = Map.of("batch-size", "3", "max-body", "20");
@@ -194,7 +284,7 @@ class ScheduledSignalsTest {
                 IntakeFixture.newInsert(instance, intakeSettings),
                 new SignalIds(),
                 new LocalWakeup(),
-                new IntakeMeters(new SimpleMeterRegistry()),
+                new IntakeMeters(registry),
                 () -> clockNanos.addAndGet(Duration.ofHours(1).toNanos()));
     }
 }

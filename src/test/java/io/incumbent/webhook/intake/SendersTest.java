@@ -3,7 +3,7 @@ package io.incumbent.webhook.intake;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.intake.source.Provider;
 import io.incumbent.webhook.intake.source.ProviderTable;
 import io.incumbent.webhook.intake.source.Source;

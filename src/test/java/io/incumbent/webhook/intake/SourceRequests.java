@@ -2,8 +2,8 @@ package io.incumbent.webhook.intake;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.platform.auth.Hmac;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.intake.source.Source;
 import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.signal.SignalBody;

@@ -3,10 +3,11 @@ package io.incumbent.webhook.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.incumbent.election.coordinator.LeadershipStoreProfile;
+import io.incumbent.election.wiring.LeadershipStoreProfile;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.query.QueryConfig;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.schema.DatabaseSetup;
@@ -333,8 +334,8 @@ class SignalQueriesTest {
             session.setAutoCommit(false);
             var queries = new PostgresSignalQueries(new QueryRunner(pool, identity, config, 1) {
                 @Override
-                public <T> List<T> query(String sql, Sql.RowMapper<T> row, Object... parameters) {
-                    return assertDoesNotThrow(() -> Sql.query(session, sql, row, parameters));
+                public <T> List<T> query(SqlStatement statement, Sql.RowMapper<T> row) {
+                    return assertDoesNotThrow(() -> statement.query(session, row));
                 }
             });
             for (int i = 0; i < 15; i++) { // enough executions for PostgreSQL to cache a generic plan

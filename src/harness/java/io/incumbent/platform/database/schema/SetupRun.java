@@ -1,11 +1,10 @@
 package io.incumbent.platform.database.schema;
 
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.DatabaseConfig;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
-import io.incumbent.platform.database.connection.PoolerCheck;
 import io.incumbent.stores.PostgresServer;
 import java.time.Duration;
 import java.util.Map;
@@ -68,11 +67,7 @@ final class SetupRun implements AutoCloseable {
                 LockTimeouts.fixed(Duration.ofSeconds(20)),
                 plan.runMode(),
                 source::getConnection,
-                () -> {
-                    try (var connection = source.getConnection()) {
-                        return PoolerCheck.run(connection);
-                    }
-                },
+                () -> source.getConnection().close(),
                 Flyway.configure(),
                 new DatabaseErrorMessage(database),
                 identity,

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toMap;
 
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.dispatch.queue.ClaimHandle;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.signal.SignalBody;

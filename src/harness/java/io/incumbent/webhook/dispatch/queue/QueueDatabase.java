@@ -8,10 +8,10 @@ import io.agroal.api.configuration.AgroalConnectionPoolConfiguration.ConnectionV
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.agroal.api.exceptionsorter.PostgreSQLExceptionSorter;
 import io.agroal.api.security.NamePrincipal;
+import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.Leadership;
-import io.incumbent.election.coordinator.FencedTestLeadership;
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.time.Ticker;

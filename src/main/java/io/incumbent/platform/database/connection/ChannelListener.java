@@ -63,9 +63,8 @@ public class ChannelListener {
         default void onConnectionLost() {}
 
         /**
-         * Called before listening starts if the connection goes through a pooler, which delivers notifications only in
-         * session mode (see {@link PoolerCheck}). A subscriber that polls instead should become inactive, so that the
-         * connection is closed.
+         * Called before listening starts if the connection goes through a pooler that lost a test notification. A
+         * subscriber that polls instead should become inactive, so that the connection is closed.
          */
         default void onPoolerDetected() {}
     }
@@ -102,6 +101,7 @@ public class ChannelListener {
     private volatile @Nullable Connection current;
     private volatile boolean poolerPresent;
     private boolean running; // Guarded by this.
+    private boolean losesNotifications;
     private int consecutiveFailures;
 
     @Inject
@@ -207,7 +207,8 @@ public class ChannelListener {
 
     /** Delivers notifications until no subscriber is active. */
     private void listen(Connection connection, Set<Subscription> listening, Loop loop) throws SQLException {
-        poolerPresent = PoolerCheck.run(connection).poolerPresent();
+        poolerPresent = PoolerCheck.adaptToPooler(connection);
+        losesNotifications = poolerPresent && !PoolerCheck.receivesNotifications(connection, connections);
         var nextHealthCheck = Deadline.after(healthCheckInterval, System.nanoTime());
         current = connection;
         try {
@@ -217,7 +218,7 @@ public class ChannelListener {
                 connectionLock.lock();
                 try {
                     if (nextHealthCheck.hasPassed(System.nanoTime())) {
-                        execute(connection, "SELECT 1");
+                        PoolerCheck.execute(connection, "SELECT 1");
                         nextHealthCheck = Deadline.after(healthCheckInterval, System.nanoTime());
                     }
                     hasSubscribers = updateSubscriptions(connection, listening);
@@ -250,7 +251,7 @@ public class ChannelListener {
             if (!active.contains(subscription)) {
                 listening.remove(subscription);
                 if (listening.stream().noneMatch(other -> other.channel.equals(subscription.channel))) {
-                    execute(connection, "UNLISTEN " + subscription.channel);
+                    PoolerCheck.execute(connection, "UNLISTEN " + subscription.channel);
                 }
             }
         }
@@ -258,11 +259,11 @@ public class ChannelListener {
             if (listening.contains(subscription)) {
                 continue;
             }
-            if (poolerPresent) {
+            if (losesNotifications) {
                 subscription.subscriber.onPoolerDetected();
             }
             if (subscription.subscriber.isActive()) {
-                execute(connection, "LISTEN " + subscription.channel);
+                PoolerCheck.execute(connection, "LISTEN " + subscription.channel);
                 listening.add(subscription);
                 subscription.subscriber.onListening();
             }
@@ -274,12 +275,5 @@ public class ChannelListener {
         return subscriptions.stream()
                 .filter(subscription -> subscription.subscriber.isActive())
                 .toList();
-    }
-
-    /** Avoids a prepared statement, which would become a named one after a few runs and is unsafe behind a pooler. */
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (var statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
     }
 }

@@ -12,9 +12,9 @@ public interface DatabaseConfig {
     /**
      * The URL of the PostgreSQL database: a {@code postgresql://} or {@code postgres://} URI, or a JDBC URL. A user or
      * password in the URL takes precedence over the other settings. If the URL lists several hosts, Incumbent connects
-     * to the primary. Each unresponsive host delays a new connection by 1 s. If TLS is disabled ({@code
-     * sslmode=disable}), the delay is 2 s per host. Parameters in the URL take precedence over the parameters that
-     * Incumbent sets.
+     * to the primary. Each unresponsive host delays a new connection by 1 to 3 s. Parameters in the URL take precedence
+     * over the parameters that Incumbent sets, except that a configured CA is used with every {@code sslmode} but
+     * {@code disable}.
      */
     @WithDefault("jdbc:postgresql://localhost:5432/incumbent")
     @WithConverter(DatabaseUrlConverter.class)
@@ -41,4 +41,12 @@ public interface DatabaseConfig {
      * password without a restart. The file takes precedence over {@code incumbent.database.password}.
      */
     Optional<String> passwordFile();
+
+    /**
+     * Whether to ignore the user and password in {@code incumbent.database.url} and
+     * {@code incumbent.schema.direct-url}. Set this to run {@code incumbent migrate} as the owner of the tables with a
+     * URL that contains another login.
+     */
+    @WithDefault("false")
+    boolean ignoreUrlCredentials();
 }

@@ -2,10 +2,10 @@ package io.incumbent.platform.database.connection;
 
 import io.incumbent.platform.config.SecretFile;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
 import io.quarkus.arc.Unremovable;
 import io.quarkus.credentials.CredentialsProvider;
 import io.smallrye.mutiny.Uni;
+import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,6 +36,13 @@ class DatabaseCredentials implements CredentialsProvider {
     private Login current;
     private Login previous;
 
+    /** Logs the warnings here, because every command that connects to PostgreSQL creates this bean at startup. */
+    @Inject
+    DatabaseCredentials(DatabaseConfig config, LoginWarnings warnings) {
+        this(config);
+        warnings.log();
+    }
+
     DatabaseCredentials(DatabaseConfig config) {
         this.config = config;
         this.usernameFile = config.usernameFile().map(path -> new SecretFile(USERNAME_FILE, path));
@@ -55,6 +62,9 @@ class DatabaseCredentials implements CredentialsProvider {
         var credentials = new HashMap<String, String>();
         credentials.put(USER_PROPERTY_NAME, current.user());
         current.password().ifPresent(password -> credentials.put(PASSWORD_PROPERTY_NAME, password));
+        if (config.ignoreUrlCredentials()) {
+            credentials.put(LoginSettings.IGNORE_URL_CREDENTIALS, "true");
+        }
         if (mayBeHalfRotated()) {
             credentials.put(LoginDriver.PREVIOUS_USER, previous.user());
             previous.password().ifPresent(password -> credentials.put(LoginDriver.PREVIOUS_PASSWORD, password));
@@ -76,21 +86,17 @@ class DatabaseCredentials implements CredentialsProvider {
 
     private static Login read(DatabaseConfig config, Optional<SecretFile> username, Optional<SecretFile> password) {
         return new Login(
-                username.map(file -> file.read().strip()).orElseGet(config::username),
+                username.map(SecretFile::read).orElseGet(config::username).strip(),
                 password.map(SecretFile::read).or(config::password));
     }
 
     private static void warnAboutIgnoredValues(DatabaseConfig config) {
-        if (config.usernameFile().isPresent() && PostgresUri.hasParameter(config.url(), "user")) {
+        boolean usesUrlLogin = !config.ignoreUrlCredentials();
+        if (usesUrlLogin && config.usernameFile().isPresent() && PostgresUri.hasParameter(config.url(), "user")) {
             LOG.warn(USERNAME_FILE + " is ignored for incumbent.database.url. Remove the user from the URL");
         }
-        if (config.passwordFile().isPresent() && PostgresUri.hasParameter(config.url(), "password")) {
+        if (usesUrlLogin && config.passwordFile().isPresent() && PostgresUri.hasParameter(config.url(), "password")) {
             LOG.warn(PASSWORD_FILE + " is ignored for incumbent.database.url. Remove the password from the URL");
-        }
-        var ignored = PostgresUri.ignoredParameters(config.url());
-        if (!ignored.isEmpty()) {
-            LOG.warn(LogMessage.of("ignoring unknown parameters in incumbent.database.url")
-                    .with("parameters", String.join(",", ignored)));
         }
     }
 }

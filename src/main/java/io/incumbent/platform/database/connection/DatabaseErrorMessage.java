@@ -1,14 +1,21 @@
 package io.incumbent.platform.database.connection;
 
+import static java.util.stream.Collectors.joining;
+
+import io.incumbent.platform.config.DataSourceUrl;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.FailureKind;
 import io.incumbent.platform.logging.FailureMessage;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
+import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
 import org.postgresql.util.PSQLState;
 
 /** Formats a database error as one line with advice, the relevant setting and the server's message. */
@@ -19,12 +26,29 @@ public final class DatabaseErrorMessage implements FailureMessage {
     private static final Pattern DETAILS_PATTERN =
             Pattern.compile("\\. key=\\S+ value=[^\"]* error=\"[^\"]*\"(?: (state=\\w+))?");
 
+    private static final String INVALID_URL = "(invalid)";
     private static final String RETRYING_PHRASE = "; retrying";
 
     private final DatabaseConfig config;
 
+    private final List<DataSourceUrl> urlsInService;
+    private final DataSourceUrl setupUrl;
+
+    @Inject
+    DatabaseErrorMessage(DatabaseConfig config, Config settings) {
+        this.config = config;
+        this.urlsInService = DataSourceUrl.IN_SERVICE.stream()
+                .map(name -> DataSourceUrl.of(settings, name))
+                .distinct()
+                .toList();
+        this.setupUrl = DataSourceUrl.of(settings, "setup");
+    }
+
+    /** Creates the messages for data sources that all use {@code incumbent.database.url}. */
     public DatabaseErrorMessage(DatabaseConfig config) {
         this.config = config;
+        this.setupUrl = new DataSourceUrl(DataSourceUrl.MAIN_KEY, config.url());
+        this.urlsInService = List.of(setupUrl);
     }
 
     @Override
@@ -41,7 +65,7 @@ public final class DatabaseErrorMessage implements FailureMessage {
                 .map(LoginError::advice)
                 .or(() -> PostgresSslFactory.NAMES.advice(error).map(text -> text.replaceFirst("\\.$", "")))
                 .orElse(kind.advice);
-        var message = explain(kind, advice, describeCause(error));
+        var message = explain(kind, advice, describeCause(error), urlsOf(error));
         return sqlError.map(SQLException::getSQLState)
                 .map(state -> message.with("state", state))
                 .orElse(message);
@@ -49,11 +73,11 @@ public final class DatabaseErrorMessage implements FailureMessage {
 
     /** Explains a problem of a known kind, such as one that the schema validation found. */
     public LogMessage explain(PostgresFailure kind, String problem) {
-        return explain(kind, kind.advice, problem);
+        return explain(kind, kind.advice, problem, urlsInService);
     }
 
-    private LogMessage explain(PostgresFailure kind, String advice, String problem) {
-        var setting = relevantSetting(kind);
+    private LogMessage explain(PostgresFailure kind, String advice, String problem, List<DataSourceUrl> urls) {
+        var setting = relevantSetting(kind, urls);
         return LogMessage.of(kind.summary + RETRYING_PHRASE + ". " + advice + ".")
                 .with("key", setting.key())
                 .with("value", setting.value())
@@ -85,36 +109,59 @@ public final class DatabaseErrorMessage implements FailureMessage {
 
     private record Setting(String key, String value) {}
 
-    private Setting relevantSetting(PostgresFailure kind) {
+    /** Returns the URL of a failed login. Other errors, such as timeouts, do not show which URL was used. */
+    private List<DataSourceUrl> urlsOf(Throwable error) {
+        return LoginDriver.failedUrl(error)
+                .flatMap(failed -> Stream.concat(urlsInService.stream(), Stream.of(setupUrl))
+                        .filter(url -> url.value().equals(failed))
+                        .findFirst())
+                .map(List::of)
+                .orElse(urlsInService);
+    }
+
+    private Setting relevantSetting(PostgresFailure kind, List<DataSourceUrl> urls) {
         return switch (kind) {
             case PASSWORD_MISSING -> new Setting("incumbent.database.password", "(none)");
-            case PASSWORD_REFUSED -> passwordSetting();
-            case USER_REFUSED, RIGHTS_MISSING, ROW_SECURITY, TABLES_MISSING, SCHEMA_MISSING -> userSetting();
-            default -> urlSetting();
+            case PASSWORD_REFUSED -> hasParameter(urls, "password") ? urlSetting(urls) : passwordSetting();
+            case USER_REFUSED, RIGHTS_MISSING, ROW_SECURITY, TABLES_MISSING, SCHEMA_MISSING ->
+                hasParameter(urls, "user") ? urlSetting(urls) : userSetting();
+            default -> urlSetting(urls);
         };
     }
 
     private Setting passwordSetting() {
-        if (PostgresUri.hasParameter(config.url(), "password")) {
-            return urlSetting();
-        }
         return config.passwordFile()
                 .map(file -> new Setting(DatabaseCredentials.PASSWORD_FILE, file))
                 .orElse(new Setting("incumbent.database.password", "(hidden)"));
     }
 
     private Setting userSetting() {
-        if (PostgresUri.hasParameter(config.url(), "user")) {
-            return urlSetting();
-        }
         return config.usernameFile()
                 .map(file -> new Setting(DatabaseCredentials.USERNAME_FILE, file))
                 .orElse(new Setting("incumbent.database.username", config.username()));
     }
 
-    private Setting urlSetting() {
+    private static boolean hasParameter(List<DataSourceUrl> urls, String name) {
+        return urls.stream().anyMatch(url -> PostgresUri.hasParameter(jdbcUrl(url), name));
+    }
+
+    private static Setting urlSetting(List<DataSourceUrl> urls) {
         // In the JDBC form, the credentials are parameters, so they are removed whichever characters they contain.
-        return new Setting("incumbent.database.url", LogText.withoutParameters(PostgresUri.toJdbcUrl(config.url())));
+        return new Setting(
+                urls.stream().map(DataSourceUrl::key).collect(joining(",")),
+                urls.stream()
+                        .map(url -> LogText.withoutParameters(jdbcUrl(url)))
+                        .collect(joining(",")));
+    }
+
+    /** A URL that overrides the one of a single data source is not validated at startup. */
+    private static String jdbcUrl(DataSourceUrl url) {
+        try {
+            var jdbcUrl = PostgresUri.toJdbcUrl(url.value());
+            return jdbcUrl.startsWith("jdbc:postgresql:") ? jdbcUrl : INVALID_URL;
+        } catch (IllegalArgumentException _) {
+            return INVALID_URL;
+        }
     }
 
     /** Describes the innermost SQL error, or the root cause if there is none. Wrapper exceptions are ignored. */

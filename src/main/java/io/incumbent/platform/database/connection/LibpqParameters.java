@@ -19,12 +19,14 @@ final class LibpqParameters {
 
     private static final Map<String, String> DRIVER_NAMES = Map.of(
             "application_name", "ApplicationName",
+            "channel_binding", "channelBinding",
             "gssencmode", "gssEncMode",
             "krbsrvname", "kerberosServerName",
+            "require_auth", "requireAuth",
             "sslnegotiation", "sslNegotiation");
 
     private static final Set<String> UNSUPPORTED =
-            Set.of("hostaddr", "passfile", "require_auth", "requirepeer", "requiressl", "service");
+            Set.of("hostaddr", "passfile", "requirepeer", "requiressl", "service");
 
     private final Map<String, String> properties = new LinkedHashMap<>();
     private final List<String> ignored = new ArrayList<>();
@@ -32,7 +34,16 @@ final class LibpqParameters {
     /** @throws IllegalArgumentException if a parameter is invalid or not supported */
     LibpqParameters(Map<String, String> parameters) {
         parameters.forEach(this::translate);
-        applyRootCertificateRules();
+        requireHostVerificationForSystemCas();
+    }
+
+    /** Returns whether a parameter is passed to the driver as arbitrary text. */
+    static boolean isDriverProperty(String name) {
+        return PGProperty.forName(driverName(name)) != null;
+    }
+
+    static String driverName(String name) {
+        return DRIVER_NAMES.getOrDefault(name, name);
     }
 
     Map<String, String> driverProperties() {
@@ -59,7 +70,7 @@ final class LibpqParameters {
             }
             case "channel_binding" -> {
                 requireOneOf(name, value, "disable", "prefer", "require");
-                properties.put("channelBinding", value);
+                properties.put(driverName(name), value);
             }
             case "connect_timeout" -> {
                 if (!value.matches("\\d{1,6}")) {
@@ -80,7 +91,7 @@ final class LibpqParameters {
                 }
             }
             case "sslcompression", "sslsni", "uselibpqcompat" -> ignored.add(name);
-            default -> passToDriver(DRIVER_NAMES.getOrDefault(name, name), value);
+            default -> passToDriver(driverName(name), value);
         }
     }
 
@@ -96,16 +107,12 @@ final class LibpqParameters {
         }
     }
 
-    /** In libpq, unlike in the JDBC driver, {@code sslrootcert} affects which checks {@code sslmode} performs. */
-    private void applyRootCertificateRules() {
-        var rootCertificate = properties.get("sslrootcert");
-        if (PostgresSslFactory.SYSTEM_CAS.equals(rootCertificate)) {
+    private void requireHostVerificationForSystemCas() {
+        if (PostgresSslFactory.SYSTEM_CAS.equals(properties.get("sslrootcert"))) {
             properties.putIfAbsent("sslmode", "verify-full");
             if (!"verify-full".equals(properties.get("sslmode"))) {
                 throw new IllegalArgumentException("sslrootcert=system requires sslmode=verify-full");
             }
-        } else if (rootCertificate != null) {
-            properties.replace("sslmode", "require", "verify-ca");
         }
     }
 

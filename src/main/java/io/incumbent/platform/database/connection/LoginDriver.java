@@ -1,18 +1,30 @@
 package io.incumbent.platform.database.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Log;
 import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.net.URLEncoder;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Iterator;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
+import org.postgresql.hostchooser.CandidateHost;
+import org.postgresql.hostchooser.HostChooserFactory;
+import org.postgresql.hostchooser.HostRequirement;
+import org.postgresql.util.HostSpec;
 
 /**
  * The JDBC driver of all data sources. It extends the PostgreSQL driver with libpq connection URIs, the TLS support of
- * {@link PostgresSslFactory}, and logins during a credential rotation.
+ * {@link PostgresSslFactory}, a timeout for each host, and logins during a credential rotation.
  */
 @RegisterForReflection
 public final class LoginDriver extends Driver {
@@ -22,11 +34,21 @@ public final class LoginDriver extends Driver {
 
     static final String PREVIOUS_PASSWORD = "incumbent.previousPassword";
 
-    static final String INVALID_URL = "invalid PostgreSQL URL";
-
     private static final Log LOG = Log.of(LoginDriver.class);
 
     private volatile boolean usingPreviousCredentials;
+
+    /** Attaches the URL to an error without changing its type, and without showing the URL in a stack trace. */
+    private static final class FailedLogin extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final String url;
+
+        FailedLogin(String url) {
+            super(null, null, false, false);
+            this.url = url;
+        }
+    }
 
     /** Accepts every URL, because Agroal would log a rejected one with its password. A bad URL fails to connect. */
     @Override
@@ -36,9 +58,25 @@ public final class LoginDriver extends Driver {
 
     @Override
     public Connection connect(String url, @Nullable Properties defaults) throws SQLException {
-        var properties = resolve(url, defaults);
-        // The credentials are now in the properties. Remove them from the URL, which libraries may log.
-        var address = PostgresUri.toJdbcUrl(url).replaceAll("(?<=[?&])(user|password)=[^&]*&?", "");
+        try {
+            return logIn(new LoginSettings(url, Objects.requireNonNullElseGet(defaults, Properties::new)));
+        } catch (SQLException e) {
+            e.addSuppressed(new FailedLogin(url.strip()));
+            throw e;
+        }
+    }
+
+    /** Returns the URL whose login caused an error, or empty if the error is not a login failure. */
+    static Optional<String> failedUrl(Throwable error) {
+        return Causes.of(error)
+                .flatMap(cause -> Stream.of(cause.getSuppressed()))
+                .flatMap(suppressed -> suppressed instanceof FailedLogin login ? Stream.of(login.url) : Stream.empty())
+                .findFirst();
+    }
+
+    private Connection logIn(LoginSettings settings) throws SQLException {
+        var address = settings.address();
+        var properties = settings.properties();
         if (PostgresSslFactory.isNeeded(properties)) {
             PGProperty.SSL_FACTORY.set(properties, PostgresSslFactory.class.getName());
         }
@@ -59,21 +97,44 @@ public final class LoginDriver extends Driver {
         }
     }
 
-    /** Returns the driver properties for a URL. Values in the URL take precedence over the defaults. */
-    private static Properties resolve(String url, @Nullable Properties defaults) throws SQLException {
-        try {
-            var properties = parseURL(PostgresUri.toJdbcUrl(url), defaults);
-            if (properties == null) {
-                throw new SQLException(INVALID_URL, SqlStates.UNABLE_TO_CONNECT);
+    /**
+     * Tries the hosts one at a time, in the driver's order. Given several hosts, the driver would share one connect
+     * timeout among them, so an unresponsive host would leave no time for the primary that has replaced it.
+     */
+    private Connection open(String address, Properties properties) throws SQLException {
+        var hosts = candidateHosts(properties);
+        while (true) {
+            var candidate = hosts.next();
+            var onlyCandidate = "&PGHOST=%s&PGPORT=%d&targetServerType=%s"
+                    .formatted(
+                            URLEncoder.encode(candidate.hostSpec.getHost(), UTF_8),
+                            candidate.hostSpec.getPort(),
+                            candidate.targetServerType.name());
+            try {
+                return Objects.requireNonNull(super.connect(address + onlyCandidate, properties));
+            } catch (SQLException e) {
+                if (!hosts.hasNext() || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
             }
-            return properties;
-        } catch (IllegalArgumentException e) {
-            throw new SQLException(INVALID_URL + ": " + e.getMessage(), SqlStates.UNABLE_TO_CONNECT, e);
         }
     }
 
-    private Connection open(String address, Properties properties) throws SQLException {
-        return Objects.requireNonNull(super.connect(address, properties));
+    /** Returns at least one host. Hosts that have recently failed or were standbys are left out, unless all were. */
+    private static Iterator<CandidateHost> candidateHosts(Properties properties) throws SQLException {
+        var names = properties.getProperty(PGProperty.PG_HOST.getName(), "").split(",", -1);
+        var ports = properties.getProperty(PGProperty.PG_PORT.getName(), "").split(",", -1);
+        var localAddress = PGProperty.LOCAL_SOCKET_ADDRESS.getOrDefault(properties);
+        var hosts = IntStream.range(0, names.length)
+                .mapToObj(i -> new HostSpec(names[i], Integer.parseInt(ports[i]), localAddress))
+                .toArray(HostSpec[]::new);
+        var type = String.valueOf(PGProperty.TARGET_SERVER_TYPE.getOrDefault(properties));
+        try {
+            return HostChooserFactory.createHostChooser(hosts, HostRequirement.getTargetServerType(type), properties)
+                    .iterator();
+        } catch (IllegalArgumentException _) {
+            throw new SQLException("Invalid targetServerType value: " + type, SqlStates.UNABLE_TO_CONNECT);
+        }
     }
 
     private Connection openWithPreviousCredentials(String address, Properties properties, SQLException rejection)

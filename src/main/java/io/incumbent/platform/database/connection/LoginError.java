@@ -40,16 +40,25 @@ record LoginError(Pattern message, PostgresFailure kind, String advice) {
             of(
                     "channel binding",
                     TLS_FAILED,
-                    "Channel binding requires TLS and SCRAM authentication. Enable both, or remove the channel"
-                            + " binding parameter from the URL"),
+                    "Channel binding requires TLS, SCRAM authentication, and a server certificate that is signed with"
+                            + " RSA or ECDSA. If the server cannot provide these, replace the channel binding parameter"
+                            + " with sslmode=verify-full"),
             of(
-                    LoginDriver.INVALID_URL + "|Invalid \\w+ value|could not be instantiated|parameter value must be",
+                    LoginSettings.INVALID_URL + "|Invalid \\w+ value|could not be instantiated|parameter value must be",
                     URL_REFUSED,
                     "Correct the URL; see docs/database.md#connection-url"),
             of(
                     "error occurred while setting up the SSL connection",
                     UNREACHABLE,
                     "The server does not use the PostgreSQL protocol. Check the host and port"),
+            of(
+                    "not allowed by requireAuth",
+                    URL_REFUSED,
+                    "Configure pg_hba.conf to use an authentication method that require_auth allows"),
+            of(
+                    "does not support GSS Enc",
+                    URL_REFUSED,
+                    "Enable GSSAPI encryption on the server, or replace gssencmode with sslmode=verify-full"),
             // The server
             of(
                     "requires a valid client certificate|certificate authentication failed",

@@ -12,9 +12,10 @@ import org.postgresql.PGConnection;
  * Applies the session settings of a pool once, when a connection is opened. Statements must not change these settings,
  * because restoring them between uses would cost a round trip each time.
  *
- * <p>Behind a connection pooler, clients share sessions, so this class sets no timeouts and only the role's defaults
- * apply ({@code ALTER ROLE ... SET statement_timeout}). The SQL detects a pooler in the same way as
- * {@link PoolerCheck}. The settings are not sent in the startup packet, because PgBouncer would reject them.
+ * <p>Behind a connection pooler, clients share sessions, so this class leaves named prepared statements off and sets no
+ * timeouts. Only the role's defaults apply ({@code ALTER ROLE ... SET statement_timeout}). The SQL detects a pooler in
+ * the same way as {@link PoolerCheck}. The settings are not sent in the startup packet, because PgBouncer would reject
+ * them.
  */
 @Singleton
 public class PoolSession implements AgroalPoolInterceptor {
@@ -22,14 +23,16 @@ public class PoolSession implements AgroalPoolInterceptor {
     /** Added to the statement timeout, so that the server cancels a statement before the client times out. */
     private static final Duration NETWORK_TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
-    private static final String SQL_TEMPLATE = """
-            SELECT set_config('statement_timeout', '{statementTimeout}', false),
-                   set_config('idle_in_transaction_session_timeout', '{idleInTransactionTimeout}', false),
+    /** Takes the process ID that the driver received at login, and returns no row behind a pooler. */
+    private static final SqlStatement APPLY_SETTINGS = SqlStatement.of("""
+            SELECT set_config('statement_timeout', :statement_timeout_ms::text, false),
+                   set_config('idle_in_transaction_session_timeout', :idle_timeout_ms::text, false),
                    set_config('default_transaction_isolation', 'read committed', false)
-             WHERE pg_backend_pid() = ?
-            """;
+             WHERE pg_backend_pid() = :backend_pid
+            """);
 
-    private final String settingsSql;
+    private final Duration statementTimeout;
+    private final Duration idleInTransactionTimeout;
     private final Duration networkTimeout;
     private final SearchPath searchPath;
 
@@ -41,9 +44,8 @@ public class PoolSession implements AgroalPoolInterceptor {
 
     protected PoolSession(Duration statementTimeout, Duration idleInTransactionTimeout, SearchPath searchPath) {
         this.searchPath = searchPath;
-        this.settingsSql = SQL_TEMPLATE
-                .replace("{statementTimeout}", Long.toString(statementTimeout.toMillis()))
-                .replace("{idleInTransactionTimeout}", Long.toString(idleInTransactionTimeout.toMillis()));
+        this.statementTimeout = statementTimeout;
+        this.idleInTransactionTimeout = idleInTransactionTimeout;
         this.networkTimeout = statementTimeout.plus(NETWORK_TIMEOUT_MARGIN);
     }
 
@@ -51,10 +53,15 @@ public class PoolSession implements AgroalPoolInterceptor {
     @Override
     public void onConnectionCreate(Connection connection) {
         try {
-            // The driver received this PID at login. With a pooler, it differs from the actual backend PID.
             int backendPid = connection.unwrap(PGConnection.class).getBackendPID();
             searchPath.apply(connection);
-            Sql.execute(connection, settingsSql, backendPid);
+            var settings = APPLY_SETTINGS
+                    .with("backend_pid", backendPid)
+                    .with("statement_timeout_ms", statementTimeout)
+                    .with("idle_timeout_ms", idleInTransactionTimeout);
+            if (settings.queryFirst(connection, _ -> true).isPresent()) {
+                PoolerCheck.enableNamedStatements(connection);
+            }
             connection.setNetworkTimeout(Runnable::run, Math.toIntExact(networkTimeout.toMillis()));
         } catch (SQLException e) {
             try {

@@ -1,55 +1,88 @@
 package io.incumbent.platform.database.connection;
 
-import io.incumbent.platform.logging.LogMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Optional;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import org.postgresql.PGConnection;
 
 /**
- * Detects whether a connection goes through a pooler such as PgBouncer, and explains what cannot work in that case.
+ * Finds out what works on a connection that may go through a pooler such as PgBouncer.
  *
  * <p>A pooler sends its own cancellation key at login, because cancel requests must reach the pooler. The process ID in
  * that key therefore differs from that of the backend that runs the statements. A plain TCP proxy, such as HAProxy or a
- * tunnel, passes on the server's key.
+ * tunnel, passes on the server's key. Some proxies, such as Neon's, replace the key but do not share sessions.
  *
- * <p>A client cannot detect whether the pooler reserves a server connection for it, because an idle pooler in
- * transaction mode also reuses the same connection every time. Every pooler is therefore assumed to be in transaction
- * mode.
- *
- * @param poolerPresent whether a pooler was detected. A pooler is missed only if its random 32-bit process ID happens
- *     to equal the backend's.
- * @param usesNamedStatements whether the driver uses named prepared statements on this connection
+ * <p>A client cannot prove that it has a session to itself, because an idle pooler also reuses the same server
+ * connection every time. If the key was replaced, Incumbent therefore keeps no state in the session, which is safe in
+ * either case. That includes named prepared statements: with PgBouncer 1.18 in transaction mode, a statement named
+ * {@code S_1} either collides with another client's statement (42P05) or runs that client's SQL.
  */
-public record PoolerCheck(boolean poolerPresent, boolean usesNamedStatements) {
+public final class PoolerCheck {
+
+    /** The URL parameter in which {@link LoginDriver} keeps the configured {@code prepareThreshold}. */
+    static final String DIRECT_THRESHOLD = "directPrepareThreshold";
+
+    private static final Pattern DIRECT_THRESHOLD_VALUE = Pattern.compile("&" + DIRECT_THRESHOLD + "=(-?\\d+)");
+
+    private static final Duration NOTIFICATION_TIMEOUT = Duration.ofSeconds(3);
+
+    private PoolerCheck() {}
 
     /**
-     * Runs the check in a single round trip that leaves no state in any session.
+     * Returns whether other clients may share the session, and enables named prepared statements if not. A pooler is
+     * missed only if it passes on the server's key, or if its random process ID happens to equal the backend's.
      *
-     * @param connection a PostgreSQL connection, or a wrapper around one, in autocommit mode
+     * @param connection a connection from {@link LoginDriver}, or a wrapper around one, in autocommit mode
      */
-    public static PoolerCheck run(Connection connection) throws SQLException {
-        var driver = connection.unwrap(PGConnection.class);
-        try (var statement = connection.createStatement(); // A prepared statement might become a named one.
-                var rows = statement.executeQuery("SELECT pg_backend_pid()")) {
-            rows.next();
-            return new PoolerCheck(driver.getBackendPID() != rows.getInt(1), driver.getPrepareThreshold() != 0);
+    public static boolean adaptToPooler(Connection connection) throws SQLException {
+        boolean mayBeShared = connection.unwrap(PGConnection.class).getBackendPID() != backendPid(connection);
+        if (!mayBeShared) {
+            enableNamedStatements(connection);
+        }
+        return mayBeShared;
+    }
+
+    /** Applies the configured {@code prepareThreshold} to a connection that is known to be direct. */
+    static void enableNamedStatements(Connection connection) throws SQLException {
+        var configured = DIRECT_THRESHOLD_VALUE.matcher(connection.getMetaData().getURL());
+        if (configured.find()) {
+            connection.unwrap(PGConnection.class).setPrepareThreshold(Integer.parseInt(configured.group(1)));
         }
     }
 
     /**
-     * Returns why a pool cannot use this kind of connection, or empty if it can. Named prepared statements are unsafe
-     * behind a pooler. With PgBouncer 1.18 in transaction mode, a statement named {@code S_1} either collides with
-     * another client's statement (42P05) or runs that client's SQL. Newer poolers isolate statement names only if they
-     * are configured to.
+     * Tests whether an idle connection receives a notification from another connection. A pooler in transaction mode
+     * loses it, because it detaches an idle client from its session.
      */
-    public Optional<LogMessage> findPreparedStatementProblem() {
-        return poolerPresent && usesNamedStatements
-                ? Optional.of(LogMessage.of("cannot use named prepared statements through a connection"
-                                + " pooler, because another client's statement with the same name could be"
-                                + " executed instead. Add")
-                        .with("prepareThreshold", 0)
-                        .append(" to incumbent.database.url"))
-                : Optional.empty();
+    public static boolean receivesNotifications(Connection connection, FreshConnections others) throws SQLException {
+        var channel = "incumbent_probe_" + UUID.randomUUID().toString().replace("-", "");
+        try (var other = others.open()) {
+            if (backendPid(connection) == backendPid(other)) {
+                return false; // The two clients share a session, so do not even listen on it.
+            }
+            execute(connection, "LISTEN " + channel);
+            execute(other, "NOTIFY " + channel);
+        }
+        var received = connection
+                .unwrap(PGConnection.class)
+                .getNotifications(Math.toIntExact(NOTIFICATION_TIMEOUT.toMillis()));
+        execute(connection, "UNLISTEN " + channel);
+        return received.length > 0;
+    }
+
+    static void execute(Connection connection, String sql) throws SQLException {
+        try (var statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private static int backendPid(Connection connection) throws SQLException {
+        try (var statement = connection.createStatement();
+                var rows = statement.executeQuery("SELECT pg_backend_pid()")) {
+            rows.next();
+            return rows.getInt(1);
+        }
     }
 }

@@ -23,7 +23,8 @@ public enum PostgresFailure implements FailureKind {
             "Set sslrootcert in the URL to the CA certificate, and use a hostname that matches the"
                     + " server certificate"),
     TLS_NOT_SPOKEN(
-            "TLS is not enabled on the PostgreSQL server", "Enable ssl on the server, or remove sslmode from the URL"),
+            "TLS is not enabled on the PostgreSQL server",
+            "Enable ssl on the server. Only if the network is trusted, set sslmode=disable in the URL instead"),
     TLS_FAILED("Cannot establish a TLS connection to PostgreSQL", "Check sslmode, sslcert and sslkey in the URL"),
     PASSWORD_MISSING(
             "PostgreSQL requires a password", "Set incumbent.database.password or incumbent.database.password-file"),
@@ -59,7 +60,9 @@ public enum PostgresFailure implements FailureKind {
             "Run `incumbent migrate`, or grant the user USAGE on the schema and set its search_path"),
     SCHEMA_MISSING(
             "The database user cannot access any schema", "Grant the user USAGE on the schema and set its search_path"),
-    URL_REFUSED("The PostgreSQL URL was rejected", "Remove any parameters that the connection pooler does not support"),
+    URL_REFUSED(
+            "The PostgreSQL URL was rejected",
+            "Check that the server, and any connection pooler, supports its parameters"),
     TERM_TOO_LARGE(
             "The next term would be too large",
             "An out-of-range term was written to the database. As the table owner, run `DELETE FROM"

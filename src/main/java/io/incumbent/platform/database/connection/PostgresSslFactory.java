@@ -10,14 +10,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.callback.PasswordCallback;
 import javax.security.auth.callback.UnsupportedCallbackException;
@@ -65,12 +68,13 @@ public final class PostgresSslFactory extends WrappedFactory {
         if (mode == SslMode.DISABLE || PGProperty.SSL_FACTORY.isPresent(properties)) {
             return false;
         }
+        boolean canReadKey = hasPemKey(properties) || isPkcs12(keyFile(properties));
         if (!mode.verifyCertificate()) {
-            return hasPemKey(properties);
+            return canReadKey;
         }
         boolean hasKey = PGProperty.SSL_KEY.isPresent(properties) || Files.exists(keyFile(properties));
         return caFile(properties)
-                .map(ca -> contains(ca, "BEGIN CERTIFICATE") && (!hasKey || hasPemKey(properties)))
+                .map(ca -> contains(ca, "BEGIN CERTIFICATE") && (!hasKey || canReadKey))
                 .orElse(true);
     }
 
@@ -98,15 +102,39 @@ public final class PostgresSslFactory extends WrappedFactory {
                     .keyManager()
                     .orElseThrow();
         }
-        var name = key.toString();
-        if (name.endsWith(".p12") || name.endsWith(".pfx")) {
-            return new PKCS12KeyManager(name, passwordCallback(properties));
+        if (isPkcs12(key)) {
+            return pkcs12KeyManager(key, passwordCallback(properties));
         }
         boolean isDefault = !PGProperty.SSL_KEY.isPresent(properties);
-        return new LazyKeyManager(certificate.get().toString(), name, passwordCallback(properties), isDefault);
+        return new LazyKeyManager(
+                certificate.get().toString(), key.toString(), passwordCallback(properties), isDefault);
     }
 
-    private static CallbackHandler passwordCallback(Properties properties) throws ReflectiveOperationException {
+    /** The driver reads only the key with the alias {@code user}. Without such a key, this method accepts any. */
+    private static KeyManager pkcs12KeyManager(Path file, CallbackHandler passwords) throws IOException, SQLException {
+        try (var content = Files.newInputStream(file)) {
+            var request = new PasswordCallback("sslpassword", false);
+            passwords.handle(new Callback[] {request});
+            var store = KeyStore.getInstance("PKCS12");
+            store.load(content, request.getPassword());
+            if (store.isKeyEntry("user")) {
+                return new PKCS12KeyManager(file.toString(), passwords);
+            }
+            var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            factory.init(store, request.getPassword());
+            return factory.getKeyManagers()[0];
+        } catch (IOException | GeneralSecurityException | UnsupportedCallbackException e) {
+            throw new IOException(
+                    "sslkey is " + file + ", but the file cannot be read with sslpassword (" + e + ")", e);
+        }
+    }
+
+    private static boolean isPkcs12(Path key) {
+        return key.toString().matches("(?i).*\\.(p12|pfx)");
+    }
+
+    private static CallbackHandler passwordCallback(Properties properties)
+            throws ReflectiveOperationException, SQLException {
         var className = PGProperty.SSL_PASSWORD_CALLBACK.getOrDefault(properties);
         if (className != null) {
             return ObjectFactory.instantiate(CallbackHandler.class, className, properties, false, null);
@@ -145,7 +173,7 @@ public final class PostgresSslFactory extends WrappedFactory {
         return configured == null ? defaultFile("postgresql.pk8") : Path.of(configured);
     }
 
-    private static Path defaultFile(String name) {
+    static Path defaultFile(String name) {
         return Path.of(System.getProperty("user.home", ""), ".postgresql", name);
     }
 

@@ -15,12 +15,15 @@ import org.postgresql.PGConnection;
  */
 public record SearchPath(Optional<String> schema) {
 
-    /** Detects a pooler in the same way as {@link PoolerCheck}. */
-    private static final String SET_UNLESS_POOLED = """
-            SELECT CASE WHEN pg_backend_pid() = {pid} THEN set_config('search_path', '"{schema}"', false)
+    /** Detects a pooler in the same way as {@link PoolerCheck}. Its clients might share a named statement. */
+    private static final SqlStatement SET_UNLESS_POOLED = SqlStatement.of("""
+            SELECT CASE WHEN pg_backend_pid() = :backend_pid
+                        THEN set_config('search_path', '"' || :schema || '"', false)
                         ELSE current_setting('search_path') END AS path,
                    quote_ident(session_user) || ' IN DATABASE ' || quote_ident(current_database()) AS role
-            """;
+            """).uncached();
+
+    private record Session(String path, String role) {}
 
     /** Thrown if a pooled connection would use another schema. The message includes the fix. */
     public static final class MismatchException extends SQLException {
@@ -38,16 +41,12 @@ public record SearchPath(Optional<String> schema) {
         }
         var name = schema.get();
         int backendPid = connection.unwrap(PGConnection.class).getBackendPID();
-        var sql =
-                SET_UNLESS_POOLED.replace("{pid}", Integer.toString(backendPid)).replace("{schema}", name);
-        try (var statement = connection.createStatement(); // A prepared statement might become a named one.
-                var row = statement.executeQuery(sql)) {
-            row.next();
-            if (!row.getString("path").replace("\"", "").equals(name)) {
-                throw new MismatchException("cannot apply incumbent.schema.name through a connection pooler, because"
-                        + " its clients share sessions. Run `ALTER ROLE " + row.getString("role")
-                        + " SET search_path = " + name + "`, and then make the pooler reconnect to PostgreSQL");
-            }
+        var statement = SET_UNLESS_POOLED.with("backend_pid", backendPid).with("schema", name);
+        var session = statement.queryOne(connection, row -> new Session(row.getString("path"), row.getString("role")));
+        if (!session.path().replace("\"", "").equals(name)) {
+            throw new MismatchException("cannot apply incumbent.schema.name through a connection pooler or proxy,"
+                    + " because its clients may share sessions. Run `ALTER ROLE " + session.role()
+                    + " SET search_path = " + name + "`, and then make the pooler reconnect to PostgreSQL");
         }
     }
 

@@ -18,10 +18,10 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs parameterized SQL. Statements that are separated by semicolons are sent in a single round trip.
+ * Runs short SQL with at most three positional parameters. Everything else is a {@link SqlStatement}. Statements that
+ * are separated by semicolons are sent in a single round trip.
  *
- * <p>An empty {@code Optional} is bound as null, a {@code Duration} as milliseconds, an array as an SQL array, and a
- * {@code List} as one parameter per element.
+ * <p>An empty {@code Optional} is bound as null, a {@code Duration} as milliseconds, and an array as an SQL array.
  */
 public final class Sql {
     private static final Map<Class<?>, String> SQL_ELEMENT_TYPES = Map.of(UUID[].class, "uuid", String[].class, "text");
@@ -43,7 +43,11 @@ public final class Sql {
 
     /** Executes the SQL and returns the update count of its first statement, or -1 if that statement is a query. */
     public static int execute(Connection connection, String sql, Object... values) throws SQLException {
-        try (var statement = connection.prepareStatement(sql)) {
+        return execute(connection.prepareStatement(sql), values);
+    }
+
+    static int execute(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
+        try (statement) {
             bind(statement, values).execute();
             return statement.getUpdateCount();
         }
@@ -52,7 +56,12 @@ public final class Sql {
     /** Executes the SQL and returns the rows of its last query. */
     public static <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... values)
             throws SQLException {
-        try (var statement = connection.prepareStatement(sql)) {
+        return query(connection.prepareStatement(sql), mapper, values);
+    }
+
+    static <T> List<T> query(PreparedStatement statement, RowMapper<T> mapper, @Nullable Object[] values)
+            throws SQLException {
+        try (statement) {
             ResultSet lastResult = null;
             boolean isQuery = bind(statement, values).execute();
             while (isQuery || statement.getUpdateCount() >= 0) {
@@ -100,25 +109,22 @@ public final class Sql {
         return Optional.ofNullable(row.getObject(column, OffsetDateTime.class)).map(OffsetDateTime::toInstant);
     }
 
-    private static PreparedStatement bind(PreparedStatement statement, Object... values) throws SQLException {
-        int index = 0;
-        for (var value : values) {
-            for (var parameter : value instanceof List<?> list ? list : List.of(value)) {
-                statement.setObject(++index, toJdbcValue(statement.getConnection(), parameter));
-            }
+    private static PreparedStatement bind(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
+        for (int i = 0; i < values.length; i++) {
+            statement.setObject(i + 1, toJdbcValue(statement.getConnection(), values[i]));
         }
         return statement;
     }
 
-    private static @Nullable Object toJdbcValue(Connection connection, Object value) throws SQLException {
+    private static @Nullable Object toJdbcValue(Connection connection, @Nullable Object value) throws SQLException {
         return switch (value) {
-            case Optional<?> optional -> optional.isEmpty() ? null : toJdbcValue(connection, optional.get());
+            case Optional<?> optional -> toJdbcValue(connection, optional.orElse(null));
             case Duration duration -> duration.toMillis();
             case Instant instant -> instant.atOffset(ZoneOffset.UTC);
             case Object[] array
             when SQL_ELEMENT_TYPES.containsKey(array.getClass()) ->
                 connection.createArrayOf(SQL_ELEMENT_TYPES.get(array.getClass()), array);
-            default -> value;
+            case null, default -> value;
         };
     }
 }

@@ -4,6 +4,7 @@ import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.connection.SqlStates;
 import io.smallrye.faulttolerance.api.Guard;
 import jakarta.inject.Inject;
@@ -79,15 +80,13 @@ public class QueryRunner {
     /**
      * Runs a query and returns its rows.
      *
-     * @param parameters the values of the placeholders, in order
      * @throws DatabaseUnavailableException if the query fails or times out
      * @throws PoolExhaustedException if no connection became free in time
      */
     @SuppressWarnings("unchecked") // The guard returns the result of the callable unchanged.
-    public <T> List<T> query(String sql, Sql.RowMapper<T> mapper, Object... parameters) {
+    public <T> List<T> query(SqlStatement statement, Sql.RowMapper<T> mapper) {
         try {
-            return guard.call(
-                    () -> runWithPermit(connection -> Sql.query(connection, sql, mapper, parameters)), List.class);
+            return guard.call(() -> runWithPermit(connection -> statement.query(connection, mapper)), List.class);
         } catch (PoolExhaustedException e) {
             throw e;
         } catch (Exception e) {

@@ -24,7 +24,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.flywaydb.core.api.configuration.Configuration;
-import org.postgresql.PGConnection;
 
 /**
  * Sets up the database on a background thread, so that the HTTP server and the probes can respond in the meantime. The
@@ -46,9 +45,10 @@ public final class DatabaseSetup implements DatabaseReadiness {
      */
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Fails if the traffic pool cannot connect, which the direct connection does not reveal. */
     @FunctionalInterface
-    interface PoolerProbe {
-        PoolerCheck check() throws SQLException;
+    interface PoolProbe {
+        void check() throws SQLException;
     }
 
     private final SchemaConfig config;
@@ -56,7 +56,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
     private final RunMode runMode;
     private final boolean shouldMigrate;
     private final FreshConnections directConnections;
-    private final PoolerProbe trafficPoolProbe;
+    private final PoolProbe trafficPoolProbe;
     private final Configuration migrations;
     private final DatabaseErrorMessage errorMessage;
     private final InstanceIdentity identity;
@@ -77,7 +77,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
             LockTimeouts lockTimeouts,
             RunMode runMode,
             FreshConnections directConnections,
-            PoolerProbe trafficPoolProbe,
+            PoolProbe trafficPoolProbe,
             Configuration migrations,
             DatabaseErrorMessage errorMessage,
             InstanceIdentity identity,
@@ -177,15 +177,10 @@ public final class DatabaseSetup implements DatabaseReadiness {
     /** Returns why the database cannot be used, or empty if it is ready. */
     private Optional<LogMessage> setUp(Connection connection, Duration lockTimeout)
             throws SQLException, SetupException, InterruptedException {
-        var poolerProblem = trafficPoolProbe.check().findPreparedStatementProblem();
-        if (poolerProblem.isPresent()) {
-            return poolerProblem;
-        }
-        // Behind a pooler, named statements and session timeouts would affect other clients.
-        boolean pooled = PoolerCheck.run(connection).poolerPresent();
-        if (pooled) {
-            connection.unwrap(PGConnection.class).setPrepareThreshold(0);
-        } else if (shouldMigrate) {
+        trafficPoolProbe.check();
+        // Behind a pooler, session timeouts would affect other clients.
+        boolean pooled = PoolerCheck.adaptToPooler(connection);
+        if (!pooled && shouldMigrate) {
             SchemaLock.setTimeouts(connection, config, lockTimeout);
         }
         status.advanceTo(DatabaseState.CHECKING_SCHEMA, "reading the schema version");

@@ -1,7 +1,7 @@
 package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.config.Resources;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.logging.LogMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,23 +23,8 @@ final class NameConflicts {
     private static final Pattern INDEXES =
             Pattern.compile("(?m)(?:^CREATE (?:UNIQUE )?INDEX|CONSTRAINT(?= \\w+ (?:PRIMARY KEY|UNIQUE))) (\\w+)");
 
-    /**
-     * All relations share one namespace, and a table also needs its name for its row type. An overloaded function is a
-     * conflict too, because the migrations refer to functions by name only.
-     */
-    private static final String SELECT_CONFLICTS = """
-            WITH needed AS (SELECT oid AS schema, ?::text[] AS tables, ?::text[] AS indexes, ?::text[] AS functions
-                              FROM pg_namespace WHERE nspname = ?)
-            SELECT pg_describe_object('pg_class'::regclass, oid, 0) FROM pg_class, needed
-             WHERE relnamespace = schema AND relname = ANY (tables || indexes)
-             UNION ALL
-            SELECT pg_describe_object('pg_type'::regclass, oid, 0) FROM pg_type, needed
-             WHERE typnamespace = schema AND typname = ANY (tables) AND typrelid = 0
-             UNION ALL
-            SELECT pg_describe_object('pg_proc'::regclass, oid, 0) FROM pg_proc, needed
-             WHERE pronamespace = schema AND proname = ANY (functions)
-             ORDER BY 1
-            """;
+    private static final SqlStatement SELECT_CONFLICTS =
+            SqlStatement.load("platform/schema.sql", "select_name_conflicts");
 
     private NameConflicts() {}
 
@@ -47,14 +32,12 @@ final class NameConflicts {
     static void check(Connection connection, SchemaLocation location, List<MigrationInfo> pending)
             throws SQLException, SetupException {
         var scripts = pending.stream().map(NameConflicts::script).collect(Collectors.joining("\n"));
-        var conflicts = Sql.query(
-                connection,
-                SELECT_CONFLICTS,
-                row -> row.getString(1),
-                names(TABLES, scripts),
-                names(INDEXES, scripts),
-                names(FUNCTIONS, scripts),
-                location.schema());
+        var conflicts = SELECT_CONFLICTS
+                .with("schema", location.schema())
+                .with("tables", names(TABLES, scripts))
+                .with("indexes", names(INDEXES, scripts))
+                .with("functions", names(FUNCTIONS, scripts))
+                .query(connection, row -> row.getString(1));
         if (!conflicts.isEmpty()) {
             var fix = location.installed()
                     ? "Rename those objects, or move Incumbent's tables to a dedicated schema (see docs/database.md)."

@@ -1,6 +1,7 @@
 package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.logging.LogMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,22 +29,10 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
                               WHERE c.oid = to_regclass(?)), ?::name, current_schema())
             """;
 
-    /**
-     * Reads only the catalogs, so it also finds installations that the user cannot access. The primary key identifies
-     * Incumbent's {@code leadership} table, because a failed first migration leaves an empty history table behind.
-     */
-    private static final String SELECT_INSTALLATIONS = """
-            SELECT n.nspname, quote_ident(n.nspname),
-                   has_schema_privilege(n.oid, 'USAGE')
-                   AND (SELECT count(*) = 2 FROM pg_class
-                         WHERE relnamespace = n.oid AND relname IN ('leadership', 'signals')
-                           AND CASE WHEN relkind = 'r' THEN has_table_privilege(oid, 'SELECT') END)
-              FROM pg_class h JOIN pg_namespace n ON n.oid = h.relnamespace
-             WHERE h.relname = ?
-               AND EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid AND relname = 'leadership_pk')
-             ORDER BY 1
-            """;
+    private static final SqlStatement SELECT_INSTALLATIONS =
+            SqlStatement.load("platform/schema.sql", "select_installations");
 
+    /** The schema is an identifier, which cannot be a parameter. */
     private static final String HAS_GROUP = """
             SELECT EXISTS (SELECT FROM {schema}.leadership WHERE group_name = ?)
                 OR EXISTS (SELECT FROM {schema}.signals WHERE group_name = ?)
@@ -52,11 +41,8 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
     static SchemaLocation read(Connection connection, SchemaConfig config) throws SQLException {
         var schema = Sql.queryOne(
                 connection, SELECT_SCHEMA, row -> row.getString(1), SchemaVersion.HISTORY_TABLE, config.name());
-        var all = Sql.query(
-                connection,
-                SELECT_INSTALLATIONS,
-                row -> new Installation(row.getString(1), row.getString(2), row.getBoolean(3)),
-                SchemaVersion.HISTORY_TABLE);
+        var all = SELECT_INSTALLATIONS.query(
+                connection, row -> new Installation(row.getString(1), row.getString(2), row.getBoolean(3)));
         var others =
                 all.stream().filter(found -> !found.schema().equals(schema)).toList();
         return new SchemaLocation(schema, others.size() < all.size(), others);

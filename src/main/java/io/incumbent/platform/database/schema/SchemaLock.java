@@ -1,6 +1,7 @@
 package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.logging.LogMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,38 +19,20 @@ final class SchemaLock {
     /** The lock key that all instances in a database share. It spells {@code incumben} in ASCII. */
     private static final long LOCK_KEY = 0x696E_6375_6D62_656EL;
 
-    /**
-     * Tries to acquire the lock, and returns the holder if another session has it. In {@code pg_locks}, {@code classid}
-     * and {@code objid} are the upper and lower halves of the key, and an {@code objsubid} of 1 marks a 64-bit key. An
-     * application name is limited to 63 bytes, so it includes only the end of the instance ID, which contains the
-     * random part.
-     */
-    private static final String TRY_LOCK = """
-            SELECT t.granted, l.pid, a.application_name,
-                   CASE WHEN t.granted THEN set_config('application_name', 'incumbent ' || right(?, 26) || ' since '
-                        || to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), {local}) END
-              FROM (SELECT {tryLock}({key}) AS granted) t
-              LEFT JOIN pg_locks l
-                ON NOT t.granted AND l.locktype = 'advisory' AND l.granted AND l.objsubid = 1
-               AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())
-               AND l.classid::bigint = {keyHigh} AND l.objid::bigint = {keyLow}
-              LEFT JOIN pg_stat_activity a ON a.pid = l.pid
-            """.replace("{key}", Long.toString(LOCK_KEY))
-            .replace("{keyHigh}", Long.toString(LOCK_KEY >>> Integer.SIZE))
-            .replace("{keyLow}", Integer.toUnsignedString((int) LOCK_KEY));
+    private static final SqlStatement TRY_LOCK = SqlStatement.load("platform/schema.sql", "try_lock");
 
     /**
      * Sets server-side timeouts, so that a stalled, disconnected or killed instance cannot keep the lock. The role's
      * transaction timeout is disabled, because each migration is one long transaction. Settings that an older server
      * lacks are skipped.
      */
-    private static final String SET_TIMEOUTS = """
-            SELECT set_config(s.name, v.setting::text, ?)
-              FROM (VALUES ('statement_timeout', ?), ('lock_timeout', ?),
-                           ('idle_in_transaction_session_timeout', ?), ('idle_session_timeout', ?),
-                           ('transaction_timeout', 0)) v (name, setting)
+    private static final SqlStatement SET_TIMEOUTS = SqlStatement.of("""
+            SELECT set_config(s.name, v.setting::text, :local)
+              FROM (VALUES ('statement_timeout', :statement_timeout_ms), ('lock_timeout', :lock_timeout_ms),
+                           ('idle_in_transaction_session_timeout', :idle_timeout_ms),
+                           ('idle_session_timeout', :idle_timeout_ms), ('transaction_timeout', 0)) v (name, setting)
               JOIN pg_settings s USING (name)
-            """;
+            """);
 
     /** Makes a busy or blocked backend detect that its client has disconnected, on servers that support it. */
     private static final String ENABLE_CLIENT_CONNECTION_CHECK =
@@ -84,8 +67,12 @@ final class SchemaLock {
 
     private static void setTimeouts(Connection connection, SchemaConfig config, Duration lockTimeout, boolean local)
             throws SQLException {
-        var idleTimeout = config.lockHolderIdleTimeout();
-        Sql.execute(connection, SET_TIMEOUTS, local, config.statementTimeout(), lockTimeout, idleTimeout, idleTimeout);
+        SET_TIMEOUTS
+                .with("local", local)
+                .with("statement_timeout_ms", config.statementTimeout())
+                .with("lock_timeout_ms", lockTimeout)
+                .with("idle_timeout_ms", config.lockHolderIdleTimeout())
+                .execute(connection);
     }
 
     /**
@@ -93,14 +80,14 @@ final class SchemaLock {
      * success, and otherwise a message that names the holder.
      */
     static Optional<LogMessage> tryLock(Connection connection, String instance) throws SQLException {
-        boolean local = !connection.getAutoCommit();
-        var sql = TRY_LOCK.replace("{tryLock}", local ? "pg_try_advisory_xact_lock" : "pg_try_advisory_lock")
-                .replace("{local}", Boolean.toString(local));
         Sql.RowMapper<Optional<LogMessage>> holderMapper = row -> row.getBoolean("granted")
                 ? Optional.empty()
                 : Optional.of(LogMessage.of("waiting for the schema lock held by")
                         .with("pid", row.getString("pid"))
                         .withQuoted("application", row.getString("application_name")));
-        return Sql.queryOne(connection, sql, holderMapper, instance);
+        return TRY_LOCK.with("key", LOCK_KEY)
+                .with("local", !connection.getAutoCommit())
+                .with("instance", instance)
+                .queryOne(connection, holderMapper);
     }
 }

@@ -22,22 +22,24 @@ import org.flywaydb.core.api.MigrationVersion;
 public record SchemaVersion(Compatibility compatibility, LogMessage message) {
 
     /** The version of the latest migration in this release. */
-    public static final int REQUIRED_VERSION = 10;
+    public static final int REQUIRED_VERSION = 12;
 
     /** Differs from Flyway's default table name, so that an application in the same schema can use Flyway too. */
     static final String HISTORY_TABLE = "incumbent_schema_history";
 
     private static final String HISTORY_EXISTS =
-            "SELECT to_regclass('" + HISTORY_TABLE + "') IS NOT NULL WHERE current_schema() IS NOT NULL";
+            "SELECT to_regclass('incumbent_schema_history') IS NOT NULL WHERE current_schema() IS NOT NULL";
 
     /** Lists the applied migrations, excluding the baseline row. */
     private static final String SELECT_APPLIED_VERSIONS =
-            "SELECT version FROM " + HISTORY_TABLE + " WHERE type = 'SQL' AND success ORDER BY installed_rank";
+            "SELECT version FROM incumbent_schema_history WHERE type = 'SQL' AND success ORDER BY installed_rank";
 
     /** Lists, for each applied migration, the oldest release that is compatible with it. */
-    private static final String SELECT_MIN_COMPATIBLE_RELEASES =
-            "SELECT works_with_from FROM " + HISTORY_TABLE + " LEFT JOIN schema_compatibility c ON c.version::text = "
-                    + HISTORY_TABLE + ".version WHERE type = 'SQL' AND success";
+    private static final String SELECT_MIN_COMPATIBLE_RELEASES = """
+            SELECT works_with_from
+              FROM incumbent_schema_history h LEFT JOIN schema_compatibility c ON c.version::text = h.version
+             WHERE type = 'SQL' AND success
+            """;
 
     /** Describes whether this release can use the schema. */
     public enum Compatibility {

@@ -7,10 +7,10 @@ import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.FreshConnections;
-import io.incumbent.platform.database.connection.PoolerCheck;
 import io.incumbent.platform.database.connection.SearchPath;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.time.Ticker;
 import io.quarkus.agroal.DataSource;
 import io.quarkus.runtime.annotations.CommandLineArguments;
@@ -63,7 +63,7 @@ class SetupBeans {
                 lockTimeouts(config, leadershipValidity, renewalTimeout),
                 runMode,
                 FreshConnections.withSettingsOf(setup),
-                () -> connections.withTemporaryConnection(PoolerCheck::run),
+                () -> connections.withTemporaryConnection(_ -> true),
                 flyway.getConfiguration(),
                 errorMessage,
                 identity,
@@ -117,8 +117,9 @@ class SetupBeans {
     private static void checkSchemaName(String name) {
         if (!name.matches("(?!pg_|information_schema$)[a-z_][a-z0-9_]{0,62}")) {
             throw new ConfigurationException(
-                    "incumbent.schema.name=" + name + " is invalid. Use up to 63 lowercase letters, digits and"
-                            + " underscores, not starting with a digit or pg_, for example incumbent",
+                    "incumbent.schema.name=" + LogText.sanitizeValue(name)
+                            + " is invalid. Use up to 63 lowercase letters, digits and underscores, not starting"
+                            + " with a digit or pg_, for example incumbent",
                     Set.of("incumbent.schema.name"));
         }
     }

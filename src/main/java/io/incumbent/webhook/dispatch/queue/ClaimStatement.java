@@ -3,6 +3,7 @@ package io.incumbent.webhook.dispatch.queue;
 import io.incumbent.election.FencedStatement;
 import io.incumbent.election.Term;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.webhook.dispatch.queue.LowWaterMarks.Mark;
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.StoredHeaders;
@@ -11,7 +12,6 @@ import jakarta.inject.Singleton;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -23,68 +23,6 @@ import java.util.UUID;
  */
 @Singleton
 class ClaimStatement {
-
-    private static final String APPEND_LOST_ATTEMPT_SQL =
-            OutcomeStatement.appendAttemptSql("'lost'", "d.due_at", "'no outcome was reported'");
-
-    /**
-     * Claims retries up to their reserved share, then fresh signals, and then more retries if capacity remains.
-     *
-     * <p>The clock is read in a separate subquery so that its result can be used in the index scan. {@code now()} would
-     * return the start time of the transaction, which is stale if the transaction had to wait. The claim commits
-     * synchronously even if the database default is asynchronous, because an attempt number must never be issued twice.
-     *
-     * <p>Rows are updated by {@code ctid}, passed as an array. The planner assumes that arrays are short, so it never
-     * chooses a sequential scan, regardless of the table statistics. A row that is modified concurrently may be missed,
-     * but it stays due and the next claim finds it.
-     *
-     * <p>Body sizes are summed before any body is read. The running total alternates between fresh signals and retries,
-     * so that both get a share of the size limit. A row without a size belongs to a signal that was deleted manually,
-     * and is deleted too.
-     *
-     * <p>{@code wait_ms} is set to its maximum for compatibility with older versions, which treat a row as due
-     * immediately if its due time is more than {@code wait_ms} in the future.
-     */
-    private static final String SQL = """
-            WITH RECURSIVE asked AS MATERIALIZED (
-                SELECT clock_timestamp() AS at, CASE WHEN current_setting('synchronous_commit') = 'off'
-                                                     THEN set_config('synchronous_commit', 'on', true) END AS durable),
-            ${dueRows},
-            fresh AS MATERIALIZED (
-                TABLE due_fresh LIMIT ? - (SELECT count(*) FROM (TABLE due_retries LIMIT ?) AS share)),
-            due AS MATERIALIZED (
-                SELECT *, row_number() OVER () AS n
-                  FROM (TABLE due_retries LIMIT least(?, ? - (SELECT count(*) FROM fresh))) AS d
-                 UNION ALL
-                SELECT *, row_number() OVER () AS n FROM fresh),
-            sized AS MATERIALIZED (
-                SELECT *, sum(size) FILTER (WHERE size = coalesce(?::int, size))
-                              OVER (ORDER BY n, random() ROWS UNBOUNDED PRECEDING) AS total
-                  FROM (SELECT *, (SELECT octet_length(s.body) FROM signals s WHERE s.id = due.signal) AS size
-                          FROM due OFFSET 0) AS d),
-            given AS MATERIALIZED (
-                SELECT * FROM sized WHERE size = coalesce(?::int, size) AND total <= ?),
-            stray AS (
-                DELETE FROM deliveries d WHERE d.ctid = ANY (ARRAY(SELECT place FROM sized WHERE size IS NULL))),
-            claimed AS (
-                UPDATE deliveries d
-                   SET status = 'PROCESSING', attempt = d.attempt + 1, claimed_by = ?, claimed_term = ?,
-                       claimed_at = clock_timestamp(),
-                       due_at = clock_timestamp() + ?::bigint * interval '1 millisecond', wait_ms = 2147483647,
-                       past = CASE WHEN d.status = 'PROCESSING' THEN ${pastWithLostAttempt} ELSE d.past END
-                 WHERE d.ctid = ANY (ARRAY(SELECT place FROM given))
-                RETURNING d.signal, d.attempt, d.ordering_key, d.arrival, d.retried_at)
-            SELECT s.id, c.attempt, s.source, s.key, c.ordering_key, s.content_type, s.traceparent, s.tracestate,
-                   s.headers, s.json, s.body, s.received_at,
-                   (1000 * extract(epoch FROM a.at - s.received_at))::bigint AS age_millis,
-                   (1000 * extract(epoch FROM a.at - greatest(s.received_at, c.retried_at)))::bigint AS tried_millis,
-                   (SELECT count(*) FROM given WHERE status = 'PROCESSING') AS lost,
-                   (1000 * extract(epoch FROM a.at - (SELECT min(due_at) FROM given)))::bigint AS late_millis,
-                   (SELECT size FROM sized WHERE size IS NOT NULL AND total > ? ORDER BY total LIMIT 1) AS next_size,
-                   EXISTS (SELECT FROM sized WHERE size IS NULL) AS stray
-              FROM asked a LEFT JOIN (claimed c JOIN signals s ON s.id = c.signal) ON true
-             ORDER BY c.arrival
-            """.replace("${pastWithLostAttempt}", APPEND_LOST_ATTEMPT_SQL);
 
     private final DispatchConfig config;
 
@@ -114,31 +52,32 @@ class ClaimStatement {
     /** Builds the statement for one claim. */
     FencedStatement<Claimed> build(
             String group, String owner, ClaimRequest request, Optional<Mark> mark, Duration lease, SizeLimit limit) {
-        var due = DueRows.of(group, request, limit, mark, Math.max(request.max(), config.batch()));
         var exactSize = limit instanceof SizeLimit.SingleBody(int bytes) ? Optional.of(bytes) : Optional.empty();
+        var statement = variant(request, mark, limit)
+                .with("group_name", group)
+                .with("retries_from", mark.map(Mark::retries))
+                .with("fresh_from", mark.map(Mark::fresh))
+                .with("max", request.max())
+                .with("max_retries", request.retries())
+                .with("retry_share", request.retryShare())
+                .with("exact_size", exactSize)
+                .with("max_bytes", limit.bytes())
+                .with("owner", owner)
+                .with("lease_ms", lease);
         return new FencedStatement<>(
-                SQL.replace("${dueRows}", due.sql()),
-                term -> {
-                    var parameters = new ArrayList<Object>(due.parameters());
-                    // Parameters of the "fresh" CTE, which fills the capacity that is not reserved for retries.
-                    parameters.add(request.max());
-                    parameters.add(request.retryShare());
-                    // Parameters of the "due" CTE, which fills the remaining capacity with retries.
-                    parameters.add(request.retries());
-                    parameters.add(request.max());
-                    // Parameters of the "sized" and "given" CTEs, which apply the size limit.
-                    parameters.add(exactSize);
-                    parameters.add(exactSize);
-                    parameters.add(limit.bytes());
-                    // Parameters of the "claimed" CTE, which records the claim.
-                    parameters.add(owner);
-                    parameters.add(term.map(Term::number));
-                    parameters.add(lease);
-                    // Parameter of the "next_size" column.
-                    parameters.add(limit.bytes());
-                    return parameters;
-                },
-                term -> row -> readRow(row, owner, term));
+                term -> statement.with("term", term.map(Term::number)), term -> row -> readRow(row, owner, term));
+    }
+
+    /** Chooses the form of the statement, and binds the parameters that only some forms have. */
+    private SqlStatement variant(ClaimRequest request, Optional<Mark> mark, SizeLimit limit) {
+        var statement = ClaimVariant.of(request, limit, mark.isPresent(), Math.max(request.max(), config.batch()))
+                .statement();
+        if (!request.sources().equals(SourceSelection.ALL)) {
+            statement = statement.with("sources", request.sources().names().toArray(String[]::new));
+        }
+        return request.excluded().isEmpty()
+                ? statement
+                : statement.with("excluded", request.excluded().toArray(UUID[]::new));
     }
 
     private static Claimed readRow(ResultSet row, String owner, Optional<Term> term) throws SQLException {

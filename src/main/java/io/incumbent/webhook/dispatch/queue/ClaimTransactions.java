@@ -6,6 +6,7 @@ import io.incumbent.election.FencedWork;
 import io.incumbent.election.Leadership;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.connection.SqlStates;
 import io.incumbent.webhook.dispatch.queue.ClaimStatement.Claimed;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.Extension;
@@ -30,28 +31,10 @@ import java.util.function.Consumer;
  */
 final class ClaimTransactions {
 
-    /** Finds the claims that are still held. */
-    static final String SELECT_HELD_CLAIMS = """
-            SELECT d.signal, i.n
-            FROM deliveries d, %s
-            """.formatted(ClaimHandles.joinHeldClaimsSql(
-            "unnest(?::uuid[], ?::text[], ?::int[]) WITH ORDINALITY AS h (signal, owner, attempt, n)"));
-
-    private static final String EXTEND_TEMPLATE = """
-            UPDATE deliveries e
-            SET due_at = greatest(e.due_at, clock_timestamp() + ?::bigint * interval '1 millisecond')
-            FROM (${heldClaims} FOR NO KEY UPDATE OF d ${waitPolicy}) AS held
-            WHERE e.signal = held.signal
-            RETURNING held.n
-            """.replace("${heldClaims}", SELECT_HELD_CLAIMS);
-
-    private static final String EXTEND_SQL = EXTEND_TEMPLATE.replace("${waitPolicy}", "");
-
-    /**
-     * Skips rows that are locked because their outcome is being recorded. Waiting for such a row while holding locks on
-     * others could cause a deadlock.
-     */
-    static final String EXTEND_UNLOCKED = EXTEND_TEMPLATE.replace("${waitPolicy}", "SKIP LOCKED");
+    private static final String FILE = "webhook/claimed_signals.sql";
+    private static final SqlStatement SELECT_HELD_CLAIMS = SqlStatement.load(FILE, "select_held_claims");
+    private static final SqlStatement EXTEND = SqlStatement.load(FILE, "extend");
+    private static final SqlStatement EXTEND_UNLOCKED = SqlStatement.load(FILE, "extend_unlocked");
 
     /**
      * The maximum number of attempts for a claim that deadlocks or conflicts with another claim on an ordering key. One
@@ -177,8 +160,8 @@ final class ClaimTransactions {
     /** Extends one claim, waiting for its row lock if necessary. Returns whether the claim is still held. */
     boolean extend(ClaimHandle claim, Duration lease) throws SQLException {
         var handles = ClaimHandles.of(Set.of(claim));
-        var extended = connections.withConnection(
-                connection -> handles.query(connection, EXTEND_SQL, lease, handles.columns(), identity.group()));
+        var extended = connections.withConnection(connection ->
+                handles.query(connection, withHandles(EXTEND, handles).with("lease_ms", lease)));
         return !extended.isEmpty();
     }
 
@@ -189,12 +172,21 @@ final class ClaimTransactions {
         }
         return connections.withConnection(connection -> {
             var handles = ClaimHandles.of(claims);
-            var extended = handles.query(connection, EXTEND_UNLOCKED, lease, handles.columns(), identity.group());
+            var extended = handles.query(
+                    connection, withHandles(EXTEND_UNLOCKED, handles).with("lease_ms", lease));
             var others = handles.filter(handle -> !extended.contains(handle));
             var lost = new HashSet<>(others.list());
-            lost.removeAll(others.query(connection, SELECT_HELD_CLAIMS, others.columns(), identity.group()));
+            lost.removeAll(others.query(connection, withHandles(SELECT_HELD_CLAIMS, others)));
             return new Extension(extended, lost);
         });
+    }
+
+    private SqlStatement withHandles(SqlStatement statement, ClaimHandles handles) {
+        return statement
+                .with("group_name", identity.group())
+                .with("signals", handles.signals())
+                .with("owners", handles.owners())
+                .with("attempts", handles.attempts());
     }
 
     LowWaterMarks marks() {

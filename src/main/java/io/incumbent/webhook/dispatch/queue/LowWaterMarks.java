@@ -3,6 +3,7 @@ package io.incumbent.webhook.dispatch.queue;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
@@ -13,7 +14,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -45,15 +45,7 @@ class LowWaterMarks {
     private static final long MIN_LAG_MILLIS = 200;
     private static final long MAX_LAG_MILLIS = 5_000;
 
-    /**
-     * Finds the mark for either fresh signals or retries. The parameters are the lag, the election group, the previous
-     * mark, and the source names.
-     */
-    private static final String EARLIEST_DUE = """
-            least(statement_timestamp() - ?::bigint * interval '1 millisecond', (
-                SELECT due_at FROM deliveries d
-                WHERE ${open} AND ${kind} AND ${sources} AND due_at <= statement_timestamp()
-                ORDER BY due_at LIMIT 1))""".replace("${open}", DueRows.PENDING_CONDITION);
+    private static final SqlStatement SELECT_MARK = SqlStatement.load("webhook/maintenance.sql", "select_mark");
 
     /** The due times at which the scans for fresh signals and for retries start. */
     record Mark(Instant fresh, Instant retries) {}
@@ -156,29 +148,21 @@ class LowWaterMarks {
     private TrackedMark scanForMark(
             Connection connection, SourceSelection sources, Optional<TrackedMark> start, long lagMillis)
             throws SQLException {
-        var sql = "SELECT " + earliestDueSql("attempt = 0", sources) + " AS fresh, "
-                + earliestDueSql("attempt > 0", sources) + " AS retries";
-        var freshStart = start.map(TrackedMark::mark).map(Mark::fresh);
-        var retriesStart = start.map(TrackedMark::mark).map(Mark::retries);
+        var query = SELECT_MARK
+                .with("group_name", group)
+                .with("lag_ms", lagMillis)
+                .with("sources", sources.names().toArray(String[]::new))
+                .with("inverted", sources.inverted())
+                .with("fresh_from", start.map(TrackedMark::mark).map(Mark::fresh))
+                .with("retries_from", start.map(TrackedMark::mark).map(Mark::retries));
 
         long startNanos = ticker.nanos();
-        var mark = Sql.queryOne(
-                connection,
-                sql,
-                LowWaterMarks::readMark,
-                List.of(lagMillis, group, freshStart),
-                sources.names(),
-                List.of(lagMillis, group, retriesStart),
-                sources.names());
+        var mark = query.queryOne(connection, LowWaterMarks::readMark);
         long now = ticker.nanos();
 
         var nextFullScan = start.map(TrackedMark::nextFullScan)
                 .orElse(new Deadline(startNanos + FULL_SCAN_INTERVAL_FACTOR * (now - startNanos)));
         return new TrackedMark(mark, Deadline.after(ADVANCE_INTERVAL, now), nextFullScan);
-    }
-
-    private static String earliestDueSql(String kindCondition, SourceSelection sources) {
-        return EARLIEST_DUE.replace("${kind}", kindCondition).replace("${sources}", sources.sqlCondition("source"));
     }
 
     private static Mark readMark(ResultSet row) throws SQLException {

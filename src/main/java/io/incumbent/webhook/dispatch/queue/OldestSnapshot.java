@@ -1,6 +1,7 @@
 package io.incumbent.webhook.dispatch.queue;
 
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
@@ -24,27 +25,8 @@ class OldestSnapshot {
     private static final Duration WARNING_AGE = Duration.ofMinutes(5);
     private static final Duration OBSERVATION_TTL = Duration.ofMinutes(1);
 
-    /**
-     * Finds the session, prepared transaction, or replication slot with the oldest transaction ID. Open write
-     * transactions rank first, because one in any database holds back the xmin of every snapshot and is therefore the
-     * root cause.
-     */
-    private static final String SELECT_OLDEST_HOLDER = """
-            WITH sessions AS (
-                SELECT *, concat('session ', pid, ' (user ', usename, ', application ', application_name, ')') AS holder
-                  FROM pg_stat_activity)
-            SELECT pg_snapshot_xmax(pg_current_snapshot())::xid::text AS next_xid,
-                   age(xid) > age(?::text::xid) AS outlasted, holder
-              FROM (
-                SELECT 1, backend_xid, holder FROM sessions
-                 UNION ALL SELECT 1, transaction, 'prepared transaction ' || gid FROM pg_prepared_xacts
-                 UNION ALL SELECT 2, xmin, 'replication slot ' || slot_name FROM pg_replication_slots
-                 UNION ALL SELECT 3, backend_xmin, holder FROM sessions
-                  WHERE coalesce(datname = current_database(), true)
-                    AND pid NOT IN (SELECT pid FROM pg_stat_progress_vacuum)
-                ) AS holders (rank, xid, holder)
-             WHERE xid IS NOT NULL ORDER BY age(xid) DESC, rank LIMIT 1
-            """;
+    private static final SqlStatement SELECT_OLDEST_HOLDER =
+            SqlStatement.load("webhook/maintenance.sql", "select_oldest_holder");
 
     /**
      * The result of a check.
@@ -82,7 +64,9 @@ class OldestSnapshot {
         Sql.RowMapper<Observation> reader = row -> row.getBoolean("outlasted")
                 ? new Observation(previous.nextXid(), previous.since(), now, row.getString("holder"))
                 : new Observation(Optional.of(row.getString("next_xid")), now, now, "");
-        latest = Sql.queryOne(connection, SELECT_OLDEST_HOLDER, reader, previous.nextXid());
+        latest = SELECT_OLDEST_HOLDER
+                .with("previous_next_xid", previous.nextXid())
+                .queryOne(connection, reader);
         if (latest.age().compareTo(WARNING_AGE) >= 0 && previous.age().compareTo(WARNING_AGE) < 0) {
             LOG.warn(LogMessage.of("a long-running snapshot prevents vacuum from removing dead rows; the queue"
                             + " tables will grow until it ends")

@@ -2,7 +2,7 @@ package io.incumbent.webhook.dispatch.queue;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;
@@ -20,54 +20,9 @@ import java.util.Optional;
 @Singleton
 public class QueueMaintenance {
 
-    /**
-     * Unblocks the first signal of each ordering key if it is blocked. The index scan visits one row per key, no matter
-     * how many signals are waiting behind it.
-     *
-     * <p>If the first row of a key is an orphan because its signal was deleted manually, it would block the key for
-     * hours. All orphans of that key are therefore deleted, and the next run unblocks the next signal.
-     *
-     * <p>The due time of an unblocked signal is raised to the current time, so that it cannot be below a low-water
-     * mark, where claims would skip it.
-     */
-    private static final String UNBLOCK_STUCK_SIGNALS = """
-            WITH RECURSIVE first AS (
-                (SELECT source, ordering_key, signal, held, status FROM deliveries
-                  WHERE group_name = ? AND ordering_key IS NOT NULL AND status IN ('QUEUED', 'FAILED', 'PROCESSING')
-                  ORDER BY source, ordering_key, arrival LIMIT 1)
-                 UNION ALL
-                SELECT next.* FROM first CROSS JOIN LATERAL (
-                       SELECT source, ordering_key, signal, held, status FROM deliveries
-                        WHERE group_name = ? AND ordering_key IS NOT NULL
-                          AND status IN ('QUEUED', 'FAILED', 'PROCESSING')
-                          AND (source, ordering_key) > (first.source, first.ordering_key)
-                        ORDER BY source, ordering_key, arrival LIMIT 1) AS next),
-            stray AS MATERIALIZED (
-                SELECT * FROM first
-                 WHERE status <> 'PROCESSING' AND NOT EXISTS (SELECT FROM signals s WHERE s.id = first.signal)),
-            deleted AS (
-                DELETE FROM deliveries d USING stray
-                 WHERE d.group_name = ? AND d.source = stray.source AND d.ordering_key = stray.ordering_key
-                   AND d.status IN ('QUEUED', 'FAILED') AND NOT EXISTS (SELECT FROM signals s WHERE s.id = d.signal)),
-            released AS (
-                UPDATE deliveries d SET held = false, due_at = greatest(d.due_at, clock_timestamp()) FROM first
-                 WHERE first.held AND d.held AND d.signal = first.signal AND d.signal NOT IN (SELECT signal FROM stray)
-                RETURNING d.signal)
-            SELECT count(*) FROM released
-            """;
-
-    /**
-     * Finds the time until the next signal is due. Fresh signals and retries are queried separately because each has
-     * its own index. Signals that have been due for more than two seconds were already visible to the last claim.
-     */
-    private static final String SELECT_NEXT_DUE = """
-            SELECT greatest(0, ceil(1000 * extract(epoch FROM min(due_at) - clock_timestamp())))::bigint
-              FROM ((SELECT due_at ${upcoming} AND attempt = 0 ORDER BY due_at LIMIT 1)
-                    UNION ALL (SELECT due_at ${upcoming} AND attempt > 0 ORDER BY due_at LIMIT 1)) AS due
-            HAVING min(due_at) IS NOT NULL
-            """.replace("${upcoming}", """
-            FROM deliveries WHERE group_name = ? AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held
-             AND due_at > (SELECT statement_timestamp() - interval '2 s')""");
+    private static final SqlStatement UNBLOCK_STUCK_SIGNALS =
+            SqlStatement.load("webhook/maintenance.sql", "unblock_stuck_signals");
+    private static final SqlStatement SELECT_NEXT_DUE = SqlStatement.load("webhook/maintenance.sql", "select_next_due");
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration INTERVAL_UNDER_LOAD = Duration.ofMinutes(1);
@@ -113,7 +68,9 @@ public class QueueMaintenance {
 
     public Result run() throws SQLException {
         return connections.withConnection(connection -> new Result(
-                Sql.queryOne(connection, UNBLOCK_STUCK_SIGNALS, row -> row.getInt(1), group, group, group),
-                Sql.queryFirst(connection, SELECT_NEXT_DUE, row -> Duration.ofMillis(row.getLong(1)), group, group)));
+                UNBLOCK_STUCK_SIGNALS.with("group_name", group).queryOne(connection, row -> row.getInt(1)),
+                SELECT_NEXT_DUE
+                        .with("group_name", group)
+                        .queryFirst(connection, row -> Duration.ofMillis(row.getLong(1)))));
     }
 }

@@ -1,5 +1,6 @@
 package io.incumbent.webhook.intake.schedule;
 
+import io.incumbent.webhook.intake.schedule.SchedulesConfig.Concurrency;
 import io.incumbent.webhook.intake.schedule.SchedulesConfig.Missed;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.time.DateTimeException;
@@ -13,7 +14,7 @@ import java.util.List;
  *
  * @param expression the cron expression followed by the time zone
  */
-public record Schedule(String name, String expression, Missed missed, CronTimes times) {
+public record Schedule(String name, String expression, Missed missed, Concurrency concurrency, CronTimes times) {
 
     /** The maximum number of missed occurrences to fire. Older ones are skipped. */
     static final int MAX_MISSED = 1000;
@@ -27,7 +28,11 @@ public record Schedule(String name, String expression, Missed missed, CronTimes 
         var zone = parseZone(name, config.zone());
         try {
             return new Schedule(
-                    name, config.cron() + " " + config.zone(), config.missed(), CronTimes.parse(config.cron(), zone));
+                    name,
+                    config.cron() + " " + config.zone(),
+                    config.missed(),
+                    config.concurrency(),
+                    CronTimes.parse(config.cron(), zone));
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(
                     ("incumbent.schedules.%s.cron is '%s', which is not a valid cron"

@@ -2,13 +2,15 @@ package io.incumbent.webhook.intake.schedule;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.UUID;
 
-/** Reads and writes the {@code schedules} table. All methods must be called in the leader's fenced transaction. */
+/** Reads and writes the state of schedules. All methods must be called in the leader's fenced transaction. */
 @Singleton
 public class ScheduleTable {
 
@@ -16,20 +18,27 @@ public class ScheduleTable {
      * Reads the state of a schedule. A {@code fired_until} in the future is ignored, because the clock must have been
      * wrong when it was written.
      */
-    private static final String READ = """
-            SELECT statement_timestamp() AS at, l.elected_at, NULLIF(s.expression, ?) AS replaced,
-                   CASE WHEN s.expression = ? AND s.fired_until <= statement_timestamp()
+    private static final SqlStatement READ = SqlStatement.of("""
+            SELECT statement_timestamp() AS at, l.elected_at, NULLIF(s.expression, :expression) AS replaced,
+                   CASE WHEN s.expression = :expression AND s.fired_until <= statement_timestamp()
                         THEN s.fired_until END AS fired_until
               FROM leadership l
-              LEFT JOIN schedules s ON s.group_name = l.group_name AND s.name = ?
-             WHERE l.group_name = ?
-            """;
+              LEFT JOIN schedules s ON s.group_name = l.group_name AND s.name = :name
+             WHERE l.group_name = :group_name
+            """);
 
-    private static final String WRITE = """
-            INSERT INTO schedules (group_name, name, expression, fired_until) VALUES (?, ?, ?, ?)
+    private static final SqlStatement WRITE = SqlStatement.of("""
+            INSERT INTO schedules (group_name, name, expression, fired_until)
+            VALUES (:group_name, :name, :expression, :fired_until)
                 ON CONFLICT (group_name, name)
                 DO UPDATE SET expression = excluded.expression, fired_until = excluded.fired_until
-            """;
+            """);
+
+    private static final SqlStatement SELECT_UNFINISHED =
+            SqlStatement.load("webhook/schedules.sql", "select_unfinished");
+
+    /** A signal of a schedule that is neither completed nor dead-lettered. */
+    public record UnfinishedRun(UUID signal, String status) {}
 
     /**
      * The state that determines which occurrences are due. All times come from the database clock.
@@ -52,11 +61,29 @@ public class ScheduleTable {
                 Sql.optionalInstant(row, "elected_at").orElseThrow(),
                 Sql.optionalString(row, "replaced"),
                 Sql.optionalInstant(row, "fired_until"));
-        var expression = schedule.expression();
-        return Sql.queryOne(connection, READ, readState, expression, expression, schedule.name(), identity.group());
+        return withSchedule(READ, schedule).queryOne(connection, readState);
     }
 
     public void write(Connection connection, Schedule schedule, Instant firedUntil) throws SQLException {
-        Sql.execute(connection, WRITE, identity.group(), schedule.name(), schedule.expression(), firedUntil);
+        withSchedule(WRITE, schedule).with("fired_until", firedUntil).execute(connection);
+    }
+
+    /** Returns the most recent run of the schedule that is unfinished. */
+    public Optional<UnfinishedRun> findUnfinishedRun(Connection connection, Schedule schedule, String source)
+            throws SQLException {
+        return SELECT_UNFINISHED
+                .with("group_name", identity.group())
+                .with("source", source)
+                .with("name", schedule.name())
+                .query(connection, row -> new UnfinishedRun(row.getObject("id", UUID.class), row.getString("status")))
+                .stream()
+                .findFirst();
+    }
+
+    private SqlStatement withSchedule(SqlStatement statement, Schedule schedule) {
+        return statement
+                .with("group_name", identity.group())
+                .with("name", schedule.name())
+                .with("expression", schedule.expression());
     }
 }

@@ -43,6 +43,20 @@ public interface SchedulesConfig {
          */
         @WithDefault("once")
         Missed missed();
+
+        /**
+         * How to handle a run that is due while an earlier run of the schedule is still queued, being processed, or
+         * waiting for a retry. With {@code allow}, the run fires anyway, so runs can overlap or accumulate. With
+         * {@code forbid}, the run is skipped.
+         */
+        @WithDefault("allow")
+        Concurrency concurrency();
+    }
+
+    /** Determines whether a run fires while an earlier one is unfinished, like a CronJob's concurrency policy. */
+    enum Concurrency {
+        ALLOW,
+        FORBID
     }
 
     /** Determines which missed runs fire. */

@@ -5,18 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.platform.loop.Loops;
+import io.incumbent.stores.CancelKeyProxy;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 @NeedsServers
@@ -90,12 +95,27 @@ class ChannelListenerTest {
     }
 
     @Test
+    void listensThroughProxyThatReplacesCancellationKey() throws IOException {
+        try (var proxy = new CancelKeyProxy(PostgresServer.shared())) {
+            var listener = new ChannelListener(() -> PostgresServer.connect(proxy.url(url)), loops);
+            try (var _ = listener.subscribe("first", first)) {
+                first.awaitEvents("listening");
+
+                PostgresServer.execute(url, "NOTIFY first, 'a'");
+
+                first.awaitEvents("listening", "a");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"transaction, pooler listening", "session, listening"})
     @Tag("programs")
-    void reportsPoolerBeforeListening() throws SQLException {
-        try (var bouncer = PgBouncer.start(PostgresServer.shared())) {
+    void reportsPoolerThatLosesNotifications(String mode, String events) throws SQLException {
+        try (var bouncer = PgBouncer.start(PostgresServer.shared(), Map.of("pool_mode", mode))) {
             var listener = new ChannelListener(() -> PostgresServer.connect(bouncer.url(url)), loops);
             try (var _ = listener.subscribe("first", first)) {
-                first.awaitEvents("pooler", "listening");
+                first.awaitEvents(events.split(" "));
 
                 assertThat(listener.tryWithConnection(_ -> true)).isEmpty();
             }

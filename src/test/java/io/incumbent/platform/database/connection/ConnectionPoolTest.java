@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.agroal.api.AgroalDataSource;
-import io.incumbent.election.coordinator.LeadershipStoreProfile;
+import io.incumbent.election.wiring.LeadershipStoreProfile;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -190,8 +190,9 @@ class ConnectionPoolTest {
                             "MonitoredPool.java", // monitors the election's pool
                             "SetupBeans.java", // opens a fresh connection for schema setup
                             "ChannelListener.java", // uses the same data source for LISTEN after setup
-                            "Checklist.java", // opens fresh connections for incumbent check
-                            "LeadershipStore.java");
+                            "PostgresChecksFactory.java", // opens fresh connections for incumbent check
+                            "DataSourceChecks.java", // does the same for the other data sources
+                            "ElectionConnections.java");
         }
     }
 

@@ -2,14 +2,16 @@ package io.incumbent.platform.database.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.agroal.api.configuration.AgroalDataSourceConfiguration.DataSourceImplementation;
-import io.incumbent.election.coordinator.TestConfig;
-import io.incumbent.election.coordinator.TestCoordinator;
+import io.incumbent.election.wiring.TestCoordinator;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
+import io.smallrye.config.SmallRyeConfigBuilder;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
@@ -46,6 +48,28 @@ class DatabaseErrorMessageTest {
     @AfterAll
     static void closeServer() {
         server.close();
+    }
+
+    @Test
+    void namesUrlOfFailedLoginOrElseAllUrlsInUse() {
+        var main = "jdbc:postgresql://main/db";
+        var invalid = "postgres://app:hunter2/x@other/db";
+        var settings = Map.of(
+                "incumbent.database.url", main,
+                "quarkus.datasource.jdbc.url", main,
+                "quarkus.datasource.coordination.jdbc.url", main,
+                "quarkus.datasource.verify.jdbc.url", invalid);
+        var messages = new DatabaseErrorMessage(
+                TestConfig.of(DatabaseConfig.class, settings),
+                new SmallRyeConfigBuilder().withDefaultValues(settings).build());
+
+        var failedLogin =
+                catchThrowable(() -> new LoginDriver().connect(invalid, null).close());
+        assertThat(messages.explain(failedLogin).text())
+                .contains("key=quarkus.datasource.verify.jdbc.url value=(invalid) ")
+                .doesNotContain("hunter2");
+        assertThat(messages.explain(new TimeoutException()).text())
+                .contains("key=incumbent.database.url,quarkus.datasource.verify.jdbc.url ");
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.tls.NeedsOpenssl;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -65,12 +67,46 @@ class LoginDriverTest {
                 .isEqualTo("me@example,my db+,app,5MB");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"postgres://first:one@HOST/postgres", JDBC + "user=first&sslmode=require&password=one"})
+    void ignoresLoginInUrlOnRequest(String url) throws SQLException {
+        var credentials = new DatabaseCredentials(TestConfig.of(
+                DatabaseConfig.class,
+                Map.of(
+                        "incumbent.database.username", "second",
+                        "incumbent.database.password", "two",
+                        "incumbent.database.ignore-url-credentials", "true")));
+
+        assertThat(query(url, credentials.getCredentials(""), "user")).isEqualTo("second");
+    }
+
+    @Test
+    void ignoresCertificateInUrlOnlyIfAnotherIsConfigured() throws SQLException {
+        var url = VERIFIED + "sslcert=DIR/rsa.crt&sslkey=DIR/rsa.key";
+        var serial = "client_serial FROM pg_stat_ssl WHERE pid = pg_backend_pid()";
+        var login = new HashMap<>(Map.of("user", "client", LoginSettings.IGNORE_URL_CREDENTIALS, "true"));
+        assertThat(query(url, login, serial)).isEqualTo("3");
+
+        login.put("sslcert", postgres.directory().resolve("ec.crt").toString());
+        login.put("sslkey", postgres.directory().resolve("ec.key").toString());
+        assertThat(query(url, login, serial)).isEqualTo("2");
+    }
+
     @Test
     void connectionDoesNotRevealPassword() throws SQLException {
         var uri = postgres.expand("postgres://first:one@HOST/postgres?sslmode=require");
         try (var connection = new LoginDriver().connect(uri, new Properties())) {
-            assertThat(connection.getMetaData().getURL()).endsWith("/postgres?sslmode=require");
+            assertThat(connection.getMetaData().getURL()).contains("/postgres?").doesNotContain("first", "=one");
         }
+    }
+
+    /** The driver logs this URL at DEBUG level. */
+    @Test
+    void driverUrlOmitsRestOfPasswordWithAmpersand() throws SQLException {
+        var url = "jdbc:postgresql://h/a?dbname=b&password=Tiger&Zebra&Koala=1&connectTimeout=5";
+        assertThat(new LoginSettings(url, new Properties()).address())
+                .contains("dbname=b&connectTimeout=5")
+                .doesNotContain("Tiger", "Zebra", "Koala");
     }
 
     @ParameterizedTest
@@ -101,7 +137,9 @@ class LoginDriverTest {
                 "sslcert=DIR/rsa.crt&sslkey=DIR/rsa-pkcs8.key",
                 "sslcert=DIR/ec.crt&sslkey=DIR/ec.key",
                 "sslcert=DIR/ec.crt&sslkey=DIR/ec-pkcs8.key",
-                "sslcert=DIR/ec.crt&sslkey=DIR/ec.key&sslmode=require&sslrootcert=DIR/other-ca.crt",
+                "sslcert=DIR/ec.crt&sslkey=DIR/ec.key&sslmode=require",
+                "sslcert=DIR/bundle.crt&sslkey=DIR/ec.key",
+                "sslkey=DIR/unnamed.p12&sslpassword=secret",
                 "sslcert=DIR/rsa.crt&sslkey=DIR/rsa.pk8",
                 "sslcert=DIR/rsa.crt&sslkey=DIR/rsa.pk8&sslrootcert=DIR/ca.der",
                 "sslkey=DIR/rsa.p12&sslpassword=secret",
@@ -113,12 +151,57 @@ class LoginDriverTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "sslmode=require&sslrootcert=DIR/other-ca.crt",
+                "sslmode=require",
+                "sslmode=require&sslrootcert=DIR/ca.crt&host=localhost",
                 "sslmode=verify-ca&sslrootcert=DIR/ca.crt&host=localhost",
                 "sslmode=verify-full&sslfactory=org.postgresql.ssl.NonValidatingFactory",
             })
     void verifiesOnlyWhatJdbcUrlRequests(String parameters) throws SQLException {
         assertThat(query(JDBC + parameters, Map.of("user", "postgres"), "user")).isEqualTo("postgres");
+    }
+
+    /** The last two columns are driver properties, which the Helm chart sets. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            postgres://HOST/postgres?sslmode=require                      | verify-full | DIR/other-ca.crt
+            postgres://HOST/postgres?sslmode=require                      | verify-full | system
+            postgres://HOST/postgres?ssl=true                             | verify-ca   | DIR/other-ca.crt
+            postgres://HOST/postgres?sslmode=prefer                       | verify-ca   | DIR/other-ca.crt
+            jdbc:postgresql://HOST/postgres?sslmode=allow                 | verify-ca   | DIR/other-ca.crt
+            jdbc:postgresql://HOST/postgres?sslmode=require&host=localhost | verify-full | DIR/ca.crt
+            jdbc:postgresql://HOST/postgres?sslmode=require&sslrootcert=DIR/other-ca.crt | |
+            postgres://HOST/postgres?sslrootcert=DIR/other-ca.crt         |             |
+            """)
+    void verifiesServerAgainstConfiguredCa(String url, @Nullable String mode, @Nullable String ca) {
+        var properties = mode == null || ca == null
+                ? Map.of("user", "postgres")
+                : Map.of("user", "postgres", "sslmode", mode, "sslrootcert", postgres.expand(ca));
+
+        assertThatThrownBy(() -> query(url, properties, "user"))
+                .satisfies(error ->
+                        assertThat(PostgresFailure.of(error)).isEqualTo(PostgresFailure.CERTIFICATE_UNTRUSTED));
+    }
+
+    /** An Ed25519 signature has no hash function, so the certificate cannot be bound to the login. */
+    @Test
+    void enforcesChannelBindingWithEd25519Certificate() throws Exception {
+        try (var server = TlsPostgres.start(directory, "ed25519")) {
+            PostgresServer.execute(server.server().url(), "CREATE ROLE app LOGIN PASSWORD 'one'");
+            var uri = server.expand("postgres://app:one@HOST/postgres?sslmode=require");
+
+            assertThatThrownBy(() -> query(uri + "&channel_binding=require", Map.of(), "user"))
+                    .satisfies(error -> assertThat(explain(uri, error)).contains("RSA or ECDSA"));
+            assertThat(query(uri, Map.of(), "user")).isEqualTo("app");
+        }
+    }
+
+    @Test
+    void ignoresLineEndingOfUsername() throws SQLException {
+        var credentials = new DatabaseCredentials(TestConfig.of(
+                DatabaseConfig.class,
+                Map.of("incumbent.database.username", "first\r", "incumbent.database.password", "one")));
+
+        assertThat(query(JDBC, credentials.getCredentials(""), "user")).isEqualTo("first");
     }
 
     @Test
@@ -153,6 +236,10 @@ class LoginDriverTest {
             ApplicationName=no-certificate                  | TLS_FAILED            | Set sslcert and sslkey
             sslmode=disable                                 | USER_REFUSED          | if the server requires TLS
             sslmode=disable&channelBinding=require&user=first&password=hunter2 | TLS_FAILED | Channel binding
+            sslmode=disable&channel_binding=require&user=first&password=one | TLS_FAILED | Channel binding
+            require_auth=md5&user=first&password=one        | URL_REFUSED           | require_auth allows
+            gssencmode=require&user=first&password=one      | URL_REFUSED           | Enable GSSAPI encryption
+            gssEncMode=require&user=first&password=one      | URL_REFUSED           | Enable GSSAPI encryption
             sslmode=nonsense                                | URL_REFUSED           | Correct the URL
             targetServerType=nonsense                       | URL_REFUSED           | Correct the URL
             sslfactory=no.such.Factory                      | URL_REFUSED           | Correct the URL

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.agroal.api.AgroalDataSource;
 import io.incumbent.Extended;
 import io.incumbent.election.Leadership;
-import io.incumbent.election.coordinator.LeaderProfile;
+import io.incumbent.election.wiring.LeaderProfile;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.quarkus.test.junit.QuarkusTest;

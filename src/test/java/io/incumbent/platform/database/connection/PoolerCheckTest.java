@@ -2,13 +2,16 @@ package io.incumbent.platform.database.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,12 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 
-/** Tests that a real PgBouncer is detected, and that the resulting messages explain how to configure it. */
+/** Tests that a real PgBouncer is detected, and that Incumbent keeps no state in its sessions. */
 @Tag("programs")
 @Timeout(60)
 @NeedsServers
 class PoolerCheckTest {
+
+    private static final PoolSession SESSION =
+            new PoolSession(Duration.ofMinutes(1), Duration.ofMinutes(1), new SearchPath(Optional.empty()));
 
     private static PostgresServer server;
 
@@ -37,12 +44,13 @@ class PoolerCheckTest {
     }
 
     @Test
-    void acceptsDirectConnection() throws SQLException {
-        try (var direct = PostgresServer.connect(server.url())) {
-            var result = PoolerCheck.run(direct);
+    void keepsNamedStatementsAndSetsTimeoutsOnDirectConnection() throws SQLException {
+        try (var direct = connect(server.url() + "?prepareThreshold=1")) {
+            SESSION.onConnectionCreate(direct);
 
-            assertThat(result).isEqualTo(new PoolerCheck(false, true));
-            assertThat(result.findPreparedStatementProblem()).isEmpty();
+            assertThat(direct.unwrap(PGConnection.class).getPrepareThreshold()).isEqualTo(1);
+            assertThat(query(direct, "SHOW statement_timeout")).isEqualTo("1min");
+            assertThat(PoolerCheck.adaptToPooler(direct)).isFalse();
         }
     }
 
@@ -50,43 +58,58 @@ class PoolerCheckTest {
     @ValueSource(strings = {"session", "transaction", "statement"})
     void detectsPoolerInEveryPoolMode(String mode) throws SQLException {
         try (var bouncer = PgBouncer.start(server, Map.of("pool_mode", mode));
-                var pooled = PostgresServer.connect(bouncer.url(server.url()))) {
-            var result = PoolerCheck.run(pooled);
-
-            assertThat(result).isEqualTo(new PoolerCheck(true, true));
-            assertThat(result.findPreparedStatementProblem().map(LogMessage::text))
-                    .hasValueSatisfying(reason -> assertThat(reason).contains("prepareThreshold=0"));
+                var pooled = connect(bouncer.url(server.url()))) {
+            assertThat(PoolerCheck.adaptToPooler(pooled)).isTrue();
         }
     }
 
     @Test
-    void poolerWithoutNamedStatementsIsAccepted() throws SQLException {
-        try (var bouncer = PgBouncer.start(server);
-                var pooled = PostgresServer.connect(urlWithoutNamedStatements(bouncer))) {
-            var result = PoolerCheck.run(pooled);
-
-            assertThat(result.findPreparedStatementProblem()).isEmpty();
-        }
-    }
-
-    @Test
-    void checkLeavesNoStateOnSharedServerConnection() throws SQLException {
+    void leavesNoStateOnSharedServerConnection() throws SQLException {
         try (var bouncer = PgBouncer.start(server, Map.of("default_pool_size", "1"))) {
-            try (var pooled = PostgresServer.connect(bouncer.url(server.url()))) {
-                PoolerCheck.run(pooled);
-                assertThat(pooled.getAutoCommit()).isTrue();
+            var url = bouncer.url(server.url()) + "?prepareThreshold=1";
+            try (var checked = connect(url);
+                    var inPool = connect(url)) {
+                assertThat(PoolerCheck.adaptToPooler(checked)).isTrue();
+                assertThat(PoolerCheck.receivesNotifications(checked, () -> connect(url)))
+                        .isFalse();
+                inPool.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED); // As Agroal does first.
+                SESSION.onConnectionCreate(inPool);
+
+                for (var connection : List.of(checked, inPool)) {
+                    connection.setAutoCommit(false);
+                    Sql.execute(connection, "SELECT 1");
+                    connection.commit();
+                }
             }
-            try (var nextClient = PostgresServer.connect(urlWithoutNamedStatements(bouncer))) {
+
+            try (var nextClient = connect(url)) {
                 assertThat(query(nextClient, "SELECT count(*) FROM pg_prepared_statements"))
                         .isEqualTo("0");
-                assertThat(query(nextClient, "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'"))
+                assertThat(query(nextClient, "SELECT count(*) FROM pg_listening_channels()"))
                         .isEqualTo("0");
+                assertThat(query(nextClient, "SHOW statement_timeout")).isEqualTo("0");
             }
         }
     }
 
-    private static String urlWithoutNamedStatements(PgBouncer bouncer) {
-        return bouncer.url(server.url()) + "?prepareThreshold=0";
+    /** With two server connections that take turns, the clients seem to have sessions of their own. */
+    @Test
+    void noticesLostNotificationIfClientsGetDifferentSessions() throws SQLException {
+        try (var bouncer = PgBouncer.start(server, Map.of("server_round_robin", "1"));
+                var first = connect(bouncer.url(server.url()));
+                var second = connect(bouncer.url(server.url()))) {
+            PoolerCheck.execute(first, "BEGIN");
+            PoolerCheck.execute(second, "SELECT 1");
+            PoolerCheck.execute(first, "COMMIT");
+
+            assertThat(PoolerCheck.receivesNotifications(first, () -> second)).isFalse();
+        }
+    }
+
+    private static Connection connect(String url) throws SQLException {
+        var login = new Properties();
+        login.setProperty("user", PostgresServer.USER);
+        return new LoginDriver().connect(url, login);
     }
 
     private static @Nullable String query(Connection connection, String sql) throws SQLException {

@@ -3,7 +3,7 @@ package io.incumbent.platform.database.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;

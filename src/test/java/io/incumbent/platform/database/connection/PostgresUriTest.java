@@ -24,7 +24,18 @@ class PostgresUriTest {
             postgres://h/db?pgbouncer=true&socketTimeout=5      | h/db?prepareThreshold=0&socketTimeout=5
             postgres://h/db?sslmode=verify-full&ssl=true        | h/db?sslmode=verify-full
             postgres://h/db?sslmode=require&sslmode=verify-full | h/db?sslmode=verify-full
-            postgres://h/db?sslmode=require&sslrootcert=ca      | h/db?sslmode=verify-ca&sslrootcert=ca
+            postgres://h:5433/db?host=other                     | other:5433/db
+            postgres://:5433/db?host=a,::1                      | a:5433,[::1]:5433/db
+            postgres://a:1,b/db?host=c,d                        | c:1,d/db
+            postgres://a,b/db?host=c                            | c/db
+            postgres://a:1,b:2/db?port=3                        | a:3,b:3/db
+            postgres://h:1/db?host=other:2                      | other:2/db
+            postgres://h/db?sslrootcert=/tls/run@job.crt        | h/db?sslrootcert=%2Ftls%2Frun%40job.crt
+            postgres://u:p@h?dbname=a@b                         | h/a%40b?user=u&password=p
+            postgres://h?user=u@x                               | h/?user=u%40x
+            postgres://u:a?b=c#d@h/db                           | h/db?user=u&password=a%3Fb%3Dc%23d
+            postgres://h/db?%73slmode=require                   | h/db?sslmode=require
+            postgres://h/db?require_auth=scram-sha-256          | h/db?requireAuth=scram-sha-256
             postgres://h/db?sslrootcert=system                  | h/db?sslrootcert=system&sslmode=verify-full
             """)
     void translatesUri(String uri, String expected) {
@@ -35,8 +46,9 @@ class PostgresUriTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             postgres://u:hunter2/x@h/db                        | Percent-encode
-            postgres://u:1?hunter2@h/db                        | Percent-encode
-            postgres://u:1?hunter2=x@h/db                      | Percent-encode
+            postgres://u:1/?hunter2@h/db                       | Percent-encode
+            postgres://u:1/?hunter2=x@h/db                     | Percent-encode
+            postgres://u:a@b?hunter2ssl=x@h/db                 | Percent-encode
             postgres://u:hunter2%@h/db                         | %25
             jdbc:postgresql://h/db?password=hunter2%           | %25
             jdbc:postgresql://u:hunter2@h/db                   | Remove the prefix jdbc:
@@ -47,7 +59,7 @@ class PostgresUriTest {
             postgres://h/db?sslmode=verify                     | verify-ca, verify-full
             postgres://h/db?sslmod=require                     | sslmod is not supported
             postgres://h/db?sslcrl=revoked.pem                 | sslcrl is not supported
-            postgres://h/db?require_auth=scram-sha-256         | require_auth is not supported
+            postgres://h/db?passfile=pgpass                    | passfile is not supported
             postgres://h/db?sslmode=require&sslrootcert=system | requires sslmode=verify-full
             postgres://h/db?target_session_attrs=standby       | connects to the primary
             postgres://h/db?connect_timeout=5s                 | number of seconds

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.LeaderProfile;
+import io.incumbent.election.wiring.LeaderProfile;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;

@@ -1,23 +1,32 @@
 package io.incumbent.platform.database.connection;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.incumbent.MostlyWaits;
-import io.incumbent.election.coordinator.TcpProxy;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
+import io.incumbent.stores.TcpProxy;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.SocketFactory;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests a multi-host JDBC URL whose first host accepts connections but never responds. Every pool must fail over to the
- * second host before the login timeout expires.
+ * second host.
  */
 @NeedsServers
 @MostlyWaits
@@ -35,15 +44,74 @@ class SilentHostTest {
         "setup., ?sslmode=disable",
         "verify., ?socketTimeout=30",
     })
-    void failsOverToNextHostWithinLoginTimeout(String pool, String parameters) throws IOException, SQLException {
+    void failsOverToNextHost(String pool, String parameters) throws IOException, SQLException {
         var server = PostgresServer.shared();
         try (var unresponsiveHost = new TcpProxy(server.port())) {
             unresponsiveHost.setBlackhole(true);
             var url = server.url().replace("//", "//127.0.0.1:" + unresponsiveHost.port() + ",") + parameters;
-            try (var connection = DriverManager.getConnection(url, loadDriverProperties(pool))) {
+            try (var connection = new LoginDriver().connect(url, loadDriverProperties(pool))) {
                 assertThat(connection.isValid(1)).isTrue();
             }
             assertThat(unresponsiveHost.blackholedConnections()).isPositive();
+        }
+    }
+
+    /** The driver alone would leave the second host one millisecond to accept the connection. */
+    @Test
+    void givesEachHostItsOwnConnectTimeout() throws IOException, SQLException {
+        var url = PostgresServer.shared().url().replace("//", "//127.0.0.1:" + DistantNetwork.DEAD_PORT + ",")
+                + "?sslmode=disable&socketFactory=" + DistantNetwork.class.getName();
+
+        for (int login = 0; login < 2; login++) {
+            new LoginDriver().connect(url, loadDriverProperties("verify.")).close();
+        }
+
+        assertThat(DistantNetwork.LOST_ATTEMPTS).as("a failed host is skipped").hasValue(1);
+    }
+
+    /** Simulates a network on which connecting takes time, and on which all packets to one port are lost. */
+    public static final class DistantNetwork extends SocketFactory {
+
+        static final int DEAD_PORT = 1;
+        static final AtomicInteger LOST_ATTEMPTS = new AtomicInteger();
+
+        private static final int ROUND_TRIP_MILLIS = 5;
+
+        @Override
+        public Socket createSocket() {
+            return new Socket() {
+                @Override
+                public void connect(SocketAddress address, int timeoutMillis) throws IOException {
+                    if (((InetSocketAddress) address).getPort() == DEAD_PORT) {
+                        LOST_ATTEMPTS.incrementAndGet();
+                        await().pollDelay(timeoutMillis, MILLISECONDS).until(() -> true);
+                    } else if (timeoutMillis > ROUND_TRIP_MILLIS) {
+                        super.connect(address, timeoutMillis);
+                        return;
+                    }
+                    throw new SocketTimeoutException("Connect timed out");
+                }
+            };
+        }
+
+        @Override
+        public Socket createSocket(String host, int port) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(String host, int port, InetAddress localHost, int localPort) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) {
+            throw new UnsupportedOperationException();
         }
     }
 

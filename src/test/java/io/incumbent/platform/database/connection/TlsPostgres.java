@@ -30,12 +30,20 @@ public record TlsPostgres(PostgresServer server, Path directory) implements Auto
             openssl pkcs8 -topk8 -nocrypt -in rsa.key -outform der -out rsa.pk8
             openssl pkcs8 -topk8 -passout pass:secret -in rsa.key -out encrypted.key
             openssl pkcs12 -export -name user -in rsa.crt -inkey rsa.key -passout pass:secret -out rsa.p12
-            chmod 600 server.key
+            openssl pkcs12 -export -in ec.crt -inkey ec.key -passout pass:secret -out unnamed.p12
+            cat ec.crt other-ca.crt ca.crt ca.crt > bundle.crt
+            openssl req -x509 -newkey ed25519 -nodes -subj /CN=server -keyout ed25519.key -out ed25519.crt
+            chmod 600 server.key ed25519.key
             chmod 640 ec*.key
             chmod 644 rsa*.key
             """;
 
     public static TlsPostgres start(Path directory) throws IOException, InterruptedException {
+        return start(directory, "server");
+    }
+
+    /** Starts a server that presents the certificate {@code server} or the self-signed {@code ed25519}. */
+    static TlsPostgres start(Path directory, String certificate) throws IOException, InterruptedException {
         var openssl = new ProcessBuilder("sh", "-ec", CREATE_FILES)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -53,8 +61,8 @@ public record TlsPostgres(PostgresServer server, Path directory) implements Auto
         var server = PostgresServer.start(Map.of(
                 "ssl", "on",
                 "ssl_ca_file", directory.resolve("ca.crt").toString(),
-                "ssl_cert_file", directory.resolve("server.crt").toString(),
-                "ssl_key_file", directory.resolve("server.key").toString(),
+                "ssl_cert_file", directory.resolve(certificate + ".crt").toString(),
+                "ssl_key_file", directory.resolve(certificate + ".key").toString(),
                 "hba_file", hba.toString()));
         PostgresServer.execute(server.url(), "CREATE ROLE client LOGIN");
         return new TlsPostgres(server, directory);

@@ -41,12 +41,7 @@ class TransactionLimitsTest {
     private static Connection beginTransaction(Duration limit) throws SQLException {
         var connection = PostgresServer.connect(PostgresServer.shared().url());
         execute(connection, "SET default_transaction_isolation = 'serializable'; SET transaction_timeout = '1h'");
-        connection.setAutoCommit(false);
-        var limits = new TransactionLimits(limit, "SELECT 1");
-        try (var statement = connection.prepareStatement(limits.sql(connection))) {
-            statement.setString(1, limits.parameter());
-            statement.execute();
-        }
+        new TransactionLimits(limit).begin(connection);
         return connection;
     }
 

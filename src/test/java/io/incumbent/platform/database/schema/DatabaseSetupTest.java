@@ -5,9 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
 import io.incumbent.MostlyWaits;
-import io.incumbent.election.coordinator.LogCapture;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ReleasedDatabase;
@@ -67,14 +68,16 @@ class DatabaseSetupTest {
     @Test
     void expectedSchemaMatchesMigrations() {
         var url = newMigratedDatabase();
+        var check = SqlStatement.load("platform/schema.sql", "select_missing").toString();
+        var expected = check.substring(0, check.indexOf("SELECT kind"));
 
-        assertThat(SchemaSnapshot.query(
-                        url,
-                        SchemaCheck.EXPECTED_SCHEMA_SQL + "SELECT tab || ' ' || name FROM expected_column ORDER BY 1"))
+        assertThat(SchemaSnapshot.query(url, expected + "SELECT tab || ' ' || name FROM expected_column ORDER BY 1"))
                 .isEqualTo(SchemaSnapshot.columns(url));
-        assertThat(SchemaSnapshot.query(
-                        url, SchemaCheck.EXPECTED_SCHEMA_SQL + "SELECT name FROM expected_index ORDER BY 1"))
+        assertThat(SchemaSnapshot.query(url, expected + "SELECT name FROM expected_index ORDER BY 1"))
                 .isEqualTo(SchemaSnapshot.indexes(url));
+        assertThat(SqlStatement.load("platform/schema.sql", "select_unrelated_access")
+                        .toString())
+                .contains(SchemaSnapshot.query(url, expected + "SELECT quote_literal(tab) FROM expected"));
     }
 
     @Test

@@ -3,10 +3,10 @@ package io.incumbent.platform.database.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.election.coordinator.ElectionConfig;
-import io.incumbent.election.coordinator.ElectionSettings;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.election.wiring.ElectionConfig;
+import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.platform.config.ConfigRules;
+import io.incumbent.platform.config.TestConfig;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.election.coordinator.LogCapture;
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.incumbent.webhook.dispatch.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.webhook.dispatch.delivery.DeliveryAdmission.Admission;
 import io.incumbent.webhook.dispatch.delivery.ResponsePolicy.Verdict;
 import io.incumbent.webhook.dispatch.queue.Outcome;

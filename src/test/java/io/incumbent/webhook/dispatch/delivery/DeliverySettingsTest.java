@@ -3,8 +3,8 @@ package io.incumbent.webhook.dispatch.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.election.coordinator.LogCapture;
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.webhook.dispatch.delivery.http.HttpTarget;
 import io.micrometer.core.instrument.Tags;
 import io.quarkus.runtime.configuration.ConfigurationException;

@@ -2,7 +2,7 @@ package io.incumbent.webhook.dispatch.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.TestConfig;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.intake.schedule.SchedulesConfig;
 import io.incumbent.webhook.intake.source.SourcesConfig;
 import java.time.Duration;

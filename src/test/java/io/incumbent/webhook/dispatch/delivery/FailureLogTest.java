@@ -2,7 +2,7 @@ package io.incumbent.webhook.dispatch.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.time.TestTicker;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.HttpReceiver.Reply;

@@ -7,8 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.standardwebhooks.Webhook;
 import io.incumbent.MostlyWaits;
 import io.incumbent.election.Term;
-import io.incumbent.election.coordinator.LogCapture;
-import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.HttpReceiver.Reply;
 import io.incumbent.stores.Ports;
@@ -99,9 +98,7 @@ class HttpDeliveryTest {
         var parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
         var trace = new TraceContext(parent, Optional.of("rojo=1 , congo=t61rcWkgMzE"));
         var signal = signal(2, "k 1", Duration.ZERO, Optional.of(trace));
-        var logger = java.util.logging.Logger.getLogger(Log.category(HttpDelivery.class.getName()));
-        logger.setLevel(java.util.logging.Level.ALL);
-        try (var log = new LogCapture(HttpDelivery.class)) {
+        try (var log = new LogCapture(HttpDelivery.class).withDebug()) {
             deliver(newDelivery(Map.of()), signal);
 
             assertThat(log.lines())
@@ -109,8 +106,6 @@ class HttpDeliveryTest {
                             "DEBUG signal delivered signal=" + signal.handle().signal() + " source=shop"
                                     + " key=\"k 1\" term=42 trace=4bf92f3577b34da6a3ce929d0e0e4736"
                                     + " attempt=2 result=\"200\"");
-        } finally {
-            logger.setLevel(null);
         }
         var headers = receiver.requests().getFirst().headers();
         assertThat(headers.get("traceparent")).containsExactly(parent);

@@ -4,8 +4,8 @@ import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
-import io.incumbent.election.coordinator.LogCapture;
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;

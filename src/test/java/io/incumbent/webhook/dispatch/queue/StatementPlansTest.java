@@ -3,20 +3,26 @@ package io.incumbent.webhook.dispatch.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.election.coordinator.TestConfig;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
+import io.incumbent.webhook.dispatch.queue.LowWaterMarks.Mark;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -54,12 +60,8 @@ class StatementPlansTest {
     @ValueSource(strings = {"SELECT 'never analyzed'", "ANALYZE deliveries"})
     void looksUpSignalsByIdRegardlessOfStatistics(String setupSql) {
         queue.execute(setupSql);
-        var statements = List.of(
-                OutcomeStatement.COMPLETE,
-                OutcomeStatement.SETTLE,
-                OutcomeStatement.ALREADY_SETTLED,
-                ClaimTransactions.EXTEND_UNLOCKED,
-                ClaimTransactions.SELECT_HELD_CLAIMS);
+        var statements = Stream.of("complete", "settle", "already_settled", "extend_unlocked", "select_held_claims")
+                .map(name -> SqlStatement.load("webhook/claimed_signals.sql", name));
 
         assertThat(statements).allSatisfy(statement -> assertThat(explain(statement))
                 .anyMatch(line -> line.contains("signal = "))
@@ -122,6 +124,37 @@ class StatementPlansTest {
         }
     }
 
+    /** {@code SqlStatementsTest} covers all other statements, whose text does not vary. */
+    @ParameterizedTest
+    @MethodSource("selections")
+    void bindsAndRunsEveryVariantOfClaim(SourceSelection sources) throws SQLException {
+        var claim = new ClaimStatement(TestConfig.of(DispatchConfig.class, Map.of()));
+        var requests = Stream.of(false, true)
+                .map(newestFirst -> new ClaimRequest(1, 1, 0, newestFirst).withSources(sources))
+                .flatMap(request -> Stream.of(request, request.excluding(Set.of(UUID.randomUUID()))))
+                .toList();
+        var marks = List.of(Optional.<Mark>empty(), Optional.of(new Mark(Instant.EPOCH, Instant.EPOCH)));
+
+        try (var connection = PostgresServer.connect(queue.url)) {
+            connection.setAutoCommit(false);
+            for (var request : requests) {
+                for (var mark : marks) {
+                    for (var limit : List.of(new SizeLimit.InOrder(1 << 20), new SizeLimit.SkipLarger(1 << 20))) {
+                        var statement = claim.build(
+                                LeadershipStoreFixture.GROUP, "a", request, mark, Duration.ofMinutes(1), limit);
+
+                        assertThat(statement
+                                        .run(connection, Optional.empty())
+                                        .getFirst()
+                                        .signals())
+                                .hasSize(1);
+                        connection.rollback();
+                    }
+                }
+            }
+        }
+    }
+
     /**
      * Returns the number of sequential scans of {@code signals} that one claim causes. The pool rolls the claim back.
      */
@@ -145,7 +178,7 @@ class StatementPlansTest {
      * Returns the plan of a statement. Parameters are replaced with literals, because the planner considers their
      * values.
      */
-    private static List<String> explain(String statement) {
+    private static List<String> explain(SqlStatement statement) {
         var literals = Map.of(
                 "uuid[]", arrayLiteral("00000000-0000-0000-0000-000000000000"),
                 "text[]", arrayLiteral("x"),
@@ -153,13 +186,12 @@ class StatementPlansTest {
                 "bigint[]", arrayLiteral("1"),
                 "bigint", "1",
                 "text", "new");
+        var sql = statement.toString().replace("? * interval", "1 * interval");
         return queue.queryColumn("EXPLAIN "
-                + Pattern.compile("\\?(?:::(\\w+(?:\\[])?))?")
-                        .matcher(statement)
-                        .replaceAll(parameter -> {
-                            var type = Optional.ofNullable(parameter.group(1)).orElse("text");
-                            return "'" + literals.get(type) + "'::" + type;
-                        }));
+                + Pattern.compile("\\?(?:::(\\w+(?:\\[])?))?").matcher(sql).replaceAll(parameter -> {
+                    var type = Optional.ofNullable(parameter.group(1)).orElse("text");
+                    return "'" + literals.get(type) + "'::" + type;
+                }));
     }
 
     private static String arrayLiteral(String element) {

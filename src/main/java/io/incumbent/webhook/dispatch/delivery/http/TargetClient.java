@@ -1,6 +1,7 @@
 package io.incumbent.webhook.dispatch.delivery.http;
 
 import io.incumbent.platform.logging.DurationText;
+import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.platform.tls.ReloadingTls;
@@ -38,6 +39,8 @@ import java.util.function.BooleanSupplier;
 public final class TargetClient {
 
     public static final TlsSettingNames TLS_SETTINGS = TlsSettingNames.withPrefix("incumbent.delivery");
+
+    private static final Log LOG = Log.of(TargetClient.class);
 
     /** Connections are replaced this often, so that DNS changes and connection-level load balancing take effect. */
     private static final Duration POOL_LIFETIME = Duration.ofSeconds(30);
@@ -81,6 +84,9 @@ public final class TargetClient {
         this.vertx = vertx;
         this.ticker = ticker;
         this.resolver = resolver;
+        if (!route.target().secure()) {
+            tls.unusedWarning("the delivery target " + route.target().name()).ifPresent(LOG::warn);
+        }
     }
 
     /**

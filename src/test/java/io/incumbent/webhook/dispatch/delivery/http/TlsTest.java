@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.election.coordinator.LogCapture;
+import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.tls.ReloadingTls;
 import io.incumbent.platform.tls.TlsFiles;
 import io.incumbent.stores.NeedsServers;

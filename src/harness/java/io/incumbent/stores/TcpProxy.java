@@ -1,0 +1,143 @@
+package io.incumbent.stores;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+
+/** A TCP proxy that injects network faults: it can drop traffic silently, delay responses and close connections. */
+public final class TcpProxy implements AutoCloseable {
+
+    private final ServerSocket serverSocket;
+    private final IntSupplier target;
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final AtomicInteger blackholedConnections = new AtomicInteger();
+    private volatile boolean blackholing;
+    private volatile Duration responseDelay = Duration.ZERO;
+
+    public TcpProxy(int target) {
+        this(() -> target);
+    }
+
+    /**
+     * Creates a proxy on a free loopback port.
+     *
+     * @param target supplies the target port for each new connection; 0 makes the proxy close the connection
+     */
+    public TcpProxy(IntSupplier target) {
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target);
+    }
+
+    /**
+     * Creates a proxy on the given address.
+     *
+     * @param address the address to listen on; on Linux, every address in 127.0.0.0/8 is local
+     */
+    public TcpProxy(InetSocketAddress address, int target) {
+        this(address, () -> target);
+    }
+
+    private TcpProxy(InetSocketAddress address, IntSupplier target) {
+        this.target = target;
+        try {
+            this.serverSocket = new ServerSocket();
+            serverSocket.setReuseAddress(true);
+            serverSocket.bind(address, 50);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Thread.ofPlatform().daemon().start(this::acceptConnections);
+    }
+
+    public int port() {
+        return serverSocket.getLocalPort();
+    }
+
+    /** Starts or stops discarding traffic. A connection that has dropped data stays blackholed permanently. */
+    public void setBlackhole(boolean enabled) {
+        blackholing = enabled;
+    }
+
+    /** Delays every subsequent response. Requests are not delayed. */
+    public void delayResponses(Duration delay) {
+        responseDelay = delay;
+    }
+
+    /** Returns the number of connections that have stopped forwarding data. */
+    public int blackholedConnections() {
+        return blackholedConnections.get();
+    }
+
+    /** Closes all open connections and keeps accepting new ones. */
+    public void dropConnections() {
+        sockets.forEach(TcpProxy::close);
+    }
+
+    @Override
+    public void close() {
+        close(serverSocket);
+        dropConnections();
+    }
+
+    private void acceptConnections() {
+        try {
+            while (true) {
+                var client = serverSocket.accept();
+                sockets.add(client);
+                try {
+                    var upstream = new Socket(InetAddress.getLoopbackAddress(), target.getAsInt());
+                    sockets.add(upstream);
+                    Thread.ofVirtual().start(() -> forward(client, upstream, false));
+                    Thread.ofVirtual().start(() -> forward(upstream, client, true));
+                } catch (IOException connectFailure) {
+                    close(client);
+                }
+            }
+        } catch (IOException closed) {
+            // The proxy was closed.
+        }
+    }
+
+    private void forward(Socket from, Socket to, boolean isResponse) {
+        try (from;
+                to;
+                InputStream in = from.getInputStream();
+                OutputStream out = to.getOutputStream()) {
+            var buffer = new byte[8_192];
+            boolean blackholed = false;
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                if (blackholing && !blackholed) {
+                    blackholed = true;
+                    blackholedConnections.incrementAndGet();
+                }
+                if (isResponse && responseDelay.isPositive()) {
+                    Thread.sleep(responseDelay); // Simulates network latency.
+                }
+                if (!blackholed) {
+                    out.write(buffer, 0, count);
+                }
+            }
+        } catch (IOException disconnected) {
+            // Both sockets are closed, so the peer sees the disconnect too.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void close(AutoCloseable closeable) {
+        try {
+            closeable.close();
+        } catch (Exception alreadyClosed) {
+            // Errors while closing a socket are harmless.
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.incumbent.api.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.incumbent.api.http.JsonBinder;
+import io.incumbent.api.http.ProblemException;
+import io.incumbent.api.operator.OperatorRequests.CommandRequest;
+import io.incumbent.api.operator.OperatorRequests.StepDownRequest;
+import io.incumbent.api.operator.OperatorRequests.TransferRequest;
+import io.incumbent.api.operator.OperatorService.Command;
+import io.incumbent.api.operator.OperatorService.Outcome;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.time.Ticker;
+import jakarta.inject.Singleton;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Executes operator commands through PostgreSQL alone, for a process that does not take part in the election. The
+ * requests and responses are those of {@link OperatorResource}. The database role takes the place of the token.
+ */
+@Singleton
+public final class DatabaseOnlyOperator {
+
+    /** The body of the response, and whether the handover is still in progress. */
+    public record Result(String json, boolean inProgress) {}
+
+    private static final SqlStatement SELECT_ROLE = SqlStatement.of("SELECT session_user AS role");
+
+    private final OperatorService service;
+    private final ConnectionPool connections;
+    private final InstanceIdentity identity;
+
+    DatabaseOnlyOperator(ConnectionPool connections, InstanceIdentity identity, Ticker ticker) {
+        this.service = PostgresOperatorService.outsideElection(connections, identity, ticker);
+        this.connections = connections;
+        this.identity = identity;
+    }
+
+    /**
+     * Executes a command.
+     *
+     * @param instance the ID of the instance to cordon or uncordon
+     * @throws ProblemException if the body is invalid or the command is rejected
+     */
+    public Result execute(String action, Optional<String> instance, String body)
+            throws SQLException, InterruptedException {
+        return switch (dispatch(action, instance, body)) {
+            case Outcome.Done(var leader) -> new Result(OperatorResource.toJson(leader), false);
+            case Outcome.InProgress(var leader) -> new Result(OperatorResource.toJson(leader), true);
+            case Outcome.Rejected(var kind, var detail) ->
+                throw new ProblemException(OperatorResource.toProblem(kind, detail));
+        };
+    }
+
+    private Outcome dispatch(String action, Optional<String> instance, String body)
+            throws SQLException, InterruptedException {
+        var caller = describeCaller();
+        return switch (action) {
+            case "step-down" -> {
+                var request = parse(body, StepDownRequest.class);
+                var command = new Command(action, Optional.empty(), request.reason(), caller);
+                yield service.handOver(command, request.term(), request.cooldown());
+            }
+            case "transfer" -> {
+                var request = parse(body, TransferRequest.class);
+                var command = new Command(action, Optional.of(request.successor()), request.reason(), caller);
+                yield service.handOver(command, request.term(), Duration.ZERO);
+            }
+            case "pause", "resume" ->
+                service.pauseOrResume(new Command(
+                        action,
+                        Optional.empty(),
+                        parse(body, CommandRequest.class).reason(),
+                        caller));
+            case "cordon", "uncordon" ->
+                service.cordonOrUncordon(new Command(
+                        action, instance, parse(body, CommandRequest.class).reason(), caller));
+            default -> throw new IllegalArgumentException(action + " is not an operator command");
+        };
+    }
+
+    private String describeCaller() throws SQLException {
+        var role = connections.withConnection(
+                connection -> SELECT_ROLE.queryOne(connection, row -> row.getString("role")));
+        return LogText.oneLine(identity.hostname() + " databaseRole=" + role);
+    }
+
+    private static <T extends Record> T parse(String body, Class<T> type) {
+        return JsonBinder.bind(body.getBytes(UTF_8), type, Map.of());
+    }
+}

@@ -1,0 +1,50 @@
+package io.incumbent.app;
+
+import io.incumbent.api.status.DatabaseOnlyStatus;
+import io.incumbent.cli.ExitCode;
+import io.incumbent.election.status.InstanceStatus.Role;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.query.DatabaseUnavailableException;
+import io.quarkus.runtime.QuarkusApplication;
+import jakarta.inject.Singleton;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Implements {@code incumbent status --quiet} through PostgreSQL, for {@code incumbent run} without {@code --http}. The
+ * local instance is the one with the hostname and the instance name that this process derives from the same settings.
+ */
+@Singleton
+public class HealthCommand implements QuarkusApplication {
+
+    private final DatabaseOnlyStatus database;
+    private final InstanceIdentity identity;
+
+    HealthCommand(DatabaseOnlyStatus database, InstanceIdentity identity) {
+        this.database = database;
+        this.identity = identity;
+    }
+
+    @Override
+    public int run(String... arguments) {
+        try {
+            boolean healthy = database.instances(Optional.empty())
+                    .valueStream()
+                    .filter(instance -> instance.path("hostname").asText().equals(identity.hostname())
+                            && instance.path("name").asText().equals(identity.name()))
+                    .map(instance -> Role.valueOf(instance.path("role").asText().toUpperCase(Locale.ROOT)))
+                    .anyMatch(HealthCommand::isHealthy);
+            return healthy ? ExitCode.SUCCESS : ExitCode.FAILURE;
+        } catch (DatabaseUnavailableException _) {
+            return ExitCode.FAILURE;
+        }
+    }
+
+    /** As in the health probe, an instance that is merely excluded from the election is healthy. */
+    private static boolean isHealthy(Role role) {
+        return switch (role) {
+            case LEADER, STANDBY, CORDONED, COOLDOWN, INELIGIBLE, BACKOFF -> true;
+            case SUSPENDED, UNHEALTHY, STOPPED, NO_HEARTBEAT -> false;
+        };
+    }
+}

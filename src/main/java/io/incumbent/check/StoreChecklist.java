@@ -1,0 +1,39 @@
+package io.incumbent.check;
+
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.redis.RedisClient;
+import io.incumbent.election.redis.RedisConfig;
+import io.incumbent.election.redis.RedisKeys;
+import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.platform.config.InstanceIdentity;
+import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Selects the checks of PostgreSQL and, if it holds the lease, Redis. */
+@Singleton
+class StoreChecklist {
+
+    private final List<Check> checks = new ArrayList<>();
+
+    StoreChecklist(
+            PostgresChecksFactory postgresFactory,
+            DataSourceChecks dataSources,
+            InstanceIdentity identity,
+            Timing timing,
+            LeaseStoreType leaseStore,
+            Optional<RedisClient> redis,
+            RedisKeys redisKeys,
+            RedisConfig redisConfig) {
+        var postgres = postgresFactory.create(identity, timing, leaseStore);
+        checks.add(postgres);
+        checks.add(dataSources);
+        redis.ifPresent(
+                client -> checks.add(new RedisChecks(client, redisKeys, redisConfig, postgres::awaitDatabaseId)));
+    }
+
+    List<Check> checks() {
+        return checks;
+    }
+}

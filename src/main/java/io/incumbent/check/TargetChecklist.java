@@ -1,0 +1,106 @@
+package io.incumbent.check;
+
+import io.incumbent.api.access.AccessConfig;
+import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.dispatch.delivery.DeliveryConfig;
+import io.incumbent.webhook.dispatch.delivery.TargetProbe;
+import io.incumbent.webhook.dispatch.queue.DispatchConfig;
+import io.incumbent.webhook.dispatch.queue.DispatchConfig.Authentication;
+import io.incumbent.webhook.intake.SignalsConfig;
+import io.incumbent.webhook.intake.schedule.SchedulesConfig;
+import io.incumbent.webhook.intake.source.SourcesConfig;
+import io.quarkus.runtime.configuration.ConfigUtils;
+import io.vertx.core.Vertx;
+import jakarta.inject.Singleton;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Selects a check for each delivery target, and reports the sources whose signals nothing would process. */
+@Singleton
+class TargetChecklist {
+
+    private static final String NAME = "target";
+
+    private final List<Check> checks = new ArrayList<>();
+
+    private record Target(String name, String key, URI url) {}
+
+    TargetChecklist(
+            DispatchConfig dispatch,
+            DeliveryConfig delivery,
+            SourcesConfig sources,
+            SignalsConfig signals,
+            SchedulesConfig schedules,
+            AccessConfig access,
+            Vertx vertx,
+            Ticker ticker) {
+        var undelivered = sourcesWithoutTarget(sources, signals, schedules);
+        if (dispatch.url().isEmpty() && !undelivered.isEmpty()) {
+            boolean hasWorkers = allowsWorkers(dispatch, access);
+            checks.add(new SingleCheck(NAME, () -> withoutTarget(undelivered, hasWorkers)));
+        }
+        for (var target : targets(dispatch, sources)) {
+            var probe = new TargetProbe(target.url(), delivery, System.getenv(), vertx, ticker);
+            checks.add(EndpointChecks.target(target.name(), target.key(), probe));
+        }
+        if (checks.isEmpty()) {
+            checks.add(SingleCheck.skipped(NAME, "No delivery target is configured."));
+        }
+    }
+
+    List<Check> checks() {
+        return checks;
+    }
+
+    private static List<Target> targets(DispatchConfig dispatch, SourcesConfig sources) {
+        var targets = new ArrayList<Target>();
+        dispatch.url().ifPresent(url -> targets.add(new Target(NAME, "incumbent.dispatch.url", url)));
+        new TreeMap<>(sources.all()).forEach((name, source) -> source.url()
+                .ifPresent(
+                        url -> targets.add(new Target(NAME + "." + name, "incumbent.sources." + name + ".url", url))));
+        return targets;
+    }
+
+    /** Returns the sources that can receive signals, but have no target of their own. */
+    private static Set<String> sourcesWithoutTarget(
+            SourcesConfig sources, SignalsConfig signals, SchedulesConfig schedules) {
+        var names = new TreeSet<>(sources.all().keySet());
+        schedules.all().forEach((name, schedule) -> names.add(schedule.source().orElse(name)));
+        // If any source is configured, the authentication may be meant only for it.
+        if (signals.authentication().isPresent() && sources.all().isEmpty()) {
+            names.add("default");
+        }
+        names.removeAll(sources.namesWithTarget());
+        return names;
+    }
+
+    /** Operators can also claim signals, but their tokens are no sign that a worker exists. */
+    private static boolean allowsWorkers(DispatchConfig dispatch, AccessConfig access) {
+        boolean queueIsOpen = dispatch.authentication()
+                .map(Authentication.NONE::equals)
+                .orElseGet(() -> !ConfigUtils.isProfileActive("prod"));
+        return queueIsOpen
+                || dispatch.bearerTokens().isPresent()
+                || access.workersFile().isPresent()
+                || access.workers().isPresent();
+    }
+
+    private static Result withoutTarget(Set<String> sources, boolean allowsWorkers) {
+        var names = String.join(", ", sources);
+        return allowsWorkers
+                ? Result.skipped(
+                        NAME,
+                        "These sources rely on pull workers: " + names
+                                + ". This check cannot tell whether any are running.")
+                : Result.warning(
+                        NAME,
+                        "These sources have no delivery target, and there are no credentials for pull workers, so their"
+                                + " signals would stay in the queue: " + names + ".",
+                        "Set incumbent.dispatch.url or the source's url. For pull workers, set"
+                                + " incumbent.access.workers-file.");
+    }
+}

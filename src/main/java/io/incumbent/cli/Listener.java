@@ -1,0 +1,69 @@
+package io.incumbent.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.platform.logging.LogText;
+import java.net.URI;
+import java.util.Optional;
+
+/** What listens at a URL, judging by its response to {@code GET /leadership} without a token. */
+sealed interface Listener {
+
+    /** An instance of the expected group, and its response. Only this kind of listener may receive a token. */
+    record Instance(JsonNode leadership) implements Listener {
+
+        String group() {
+            return leadership.path("group").asText();
+        }
+    }
+
+    /** A listener that commands must not use. */
+    record Unusable(Kind kind, String reason) implements Listener {}
+
+    enum Kind {
+        NO_RESPONSE,
+        OTHER_GROUP,
+        OTHER_PROGRAM,
+        /** Another program, or a reverse proxy in front of an instance, responded with 401 or 403. */
+        ACCESS_DENIED,
+        /** An instance responded with an error, so its group is unknown. */
+        INSTANCE_ERROR
+    }
+
+    /** Classifies a response. If no group is expected, an instance of any group is accepted. */
+    static Listener of(URI url, HttpResult response, Optional<String> expectedGroup) {
+        var json = response.json();
+        if (json.has("role")
+                && json.has("trustedForMillis")
+                && json.path("group").isTextual()) {
+            var instance = new Instance(json);
+            return expectedGroup.filter(name -> !name.equals(instance.group())).isEmpty()
+                    ? instance
+                    : new Unusable(
+                            Kind.OTHER_GROUP,
+                            ("The instance at %s belongs to group '%s', not '%s'. Specify the instance with --url, or"
+                                            + " the group with --group.")
+                                    .formatted(url, LogText.oneLine(instance.group()), expectedGroup.orElseThrow()));
+        }
+        if (response.isIncumbentProblem()) {
+            return new Unusable(
+                    Kind.INSTANCE_ERROR,
+                    "The instance at %s did not report its group (HTTP %d): %s"
+                            .formatted(
+                                    url,
+                                    response.status(),
+                                    LogText.oneLine(json.path("detail").asText())));
+        }
+        if (response.isAccessDenied()) {
+            return new Unusable(
+                    Kind.ACCESS_DENIED,
+                    ("Cannot verify that %s is an Incumbent instance (HTTP %d), so no token was sent. If it is a"
+                                    + " reverse proxy, allow GET /leadership without a token. If it is another"
+                                    + " program, set quarkus.http.port to a different port.")
+                            .formatted(url, response.status()));
+        }
+        return new Unusable(
+                Kind.OTHER_PROGRAM,
+                "Unexpected response from %s (HTTP %s). Check that this is the HTTP API port of an instance."
+                        .formatted(url, response.excerpt()));
+    }
+}

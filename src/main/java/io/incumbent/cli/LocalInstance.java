@@ -1,0 +1,143 @@
+package io.incumbent.cli;
+
+import io.incumbent.platform.config.ConfigFiles;
+import io.incumbent.platform.config.ConfigOption;
+import io.quarkus.runtime.configuration.ConfigurationException;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the address and the group of the instance on this host, and checks its health.
+ *
+ * <p>Settings come from the same sources that the instance uses: system properties, environment variables,
+ * {@code --config}, {@code .env}, {@code config/application.properties}, {@code quarkus.config.locations}, and
+ * profiles. Only the required keys are read, so an invalid value for any other key has no effect.
+ */
+final class LocalInstance {
+
+    static final String GROUP_KEY = "incumbent.election.group";
+
+    private static final int DEFAULT_HTTP_PORT = 8080;
+    private static final int DEFAULT_HTTPS_PORT = 8443;
+    private static final int DEFAULT_MANAGEMENT_PORT = 9000;
+
+    /** The Quarkus default, which listens on all interfaces. */
+    private static final String DEFAULT_HOST = "0.0.0.0";
+
+    private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(3);
+
+    private LocalInstance() {}
+
+    /**
+     * Returns the base URL of the management interface.
+     *
+     * @throws IllegalArgumentException if a setting is invalid
+     * @throws UnknownHostException if the hostname cannot be resolved
+     */
+    static URI managementUrl() throws UnknownHostException {
+        boolean https = Stream.of("ssl.certificate.files", "ssl.certificate.key-store-file", "tls-configuration-name")
+                .anyMatch(key -> setting("quarkus.management." + key).isPresent());
+        return configuredUrl(https ? "https" : "http", "quarkus.management", "port", DEFAULT_MANAGEMENT_PORT);
+    }
+
+    /** Returns the base URL of the HTTP API. Throws the same exceptions as {@link #managementUrl}. */
+    static URI apiUrl() throws UnknownHostException {
+        boolean httpsOnly = setting("quarkus.http.insecure-requests")
+                .filter(value -> !value.strip().equalsIgnoreCase("enabled"))
+                .isPresent();
+        return httpsOnly
+                ? configuredUrl("https", "quarkus.http", "ssl-port", DEFAULT_HTTPS_PORT)
+                : configuredUrl("http", "quarkus.http", "port", DEFAULT_HTTP_PORT);
+    }
+
+    private static URI configuredUrl(String scheme, String prefix, String portKey, int defaultPort)
+            throws UnknownHostException {
+        int port = setting(prefix + "." + portKey).map(Integer::valueOf).orElse(defaultPort);
+        var host = connectableHost(setting(prefix + ".host").orElse(DEFAULT_HOST));
+        try {
+            // The second constructor adds brackets to an IPv6 address, but rejects underscores.
+            return host.contains("_")
+                    ? new URI(scheme + "://" + host + ":" + port + "/")
+                    : new URI(scheme, null, host, port, "/", null, null);
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    /**
+     * Returns the value of a setting.
+     *
+     * @throws ConfigurationException if a configuration file cannot be read
+     */
+    static Optional<String> setting(String key) {
+        return new ConfigFiles(Path.of(""), System.getenv()).setting(key);
+    }
+
+    /**
+     * Returns the group that the settings select. Returns empty in a shell without the instance's settings, where a
+     * command means the local instance, whatever its group is.
+     */
+    static Optional<String> group() {
+        return setting(GROUP_KEY).or(() -> hasInstanceSettings() ? Optional.of("default") : Optional.empty());
+    }
+
+    /** Returns whether there is a {@code --config} file, or any setting for the connection to PostgreSQL. */
+    static boolean hasInstanceSettings() {
+        return System.getProperty(ConfigOption.PROPERTY) != null
+                || Stream.of("incumbent.database.url", "incumbent.database.username", "incumbent.database.password")
+                        .anyMatch(key -> setting(key).isPresent());
+    }
+
+    /** Returns the result of the health probe, or empty if no instance of the group listens on the management port. */
+    static Optional<Boolean> probeHealth() throws IOException {
+        var url = managementUrl().resolve("/q/health/group/instance");
+        var http = new HttpConnector(HEALTH_CHECK_TIMEOUT, InstanceTls.forLocalInstance(url));
+        HttpResult response;
+        try {
+            response = http.get(url);
+        } catch (IOException e) {
+            // An instance that has just frozen still has a recent heartbeat in PostgreSQL.
+            return HttpConnector.isTimeout(e) ? Optional.of(false) : Optional.empty();
+        }
+        var data = response.json().at("/checks/0/data");
+        if (!data.has("trustedForMillis")) {
+            return response.isAccessDenied() || response.isIncumbentProblem() ? Optional.of(false) : Optional.empty();
+        }
+        // Compare only a configured group, because a container's health check lacks the instance's --group option.
+        boolean isOtherGroup = setting(GROUP_KEY)
+                .filter(group ->
+                        data.has("group") ? !data.path("group").asText().equals(group) : isApiOfOtherGroup(group))
+                .isPresent();
+        return isOtherGroup ? Optional.empty() : Optional.of(response.status() == HttpURLConnection.HTTP_OK);
+    }
+
+    /** The health probe of an older instance does not name the group, but its HTTP API does. */
+    private static boolean isApiOfOtherGroup(String group) {
+        try {
+            var url = apiUrl().resolve("/leadership");
+            var response = new HttpConnector(HEALTH_CHECK_TIMEOUT, InstanceTls.forLocalInstance(url)).get(url);
+            return Listener.of(url, response, Optional.of(group)) instanceof Listener.Unusable unusable
+                    && unusable.kind() == Listener.Kind.OTHER_GROUP;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Replaces the wildcard address, which a client cannot connect to, with the loopback address. */
+    private static String connectableHost(String host) throws UnknownHostException {
+        var address = InetAddress.getByName(host);
+        if (!address.isAnyLocalAddress()) {
+            return host;
+        }
+        return address instanceof Inet6Address ? "::1" : "127.0.0.1";
+    }
+}

@@ -1,0 +1,53 @@
+package io.incumbent.election.eligibility;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What this instance tells the others about itself through its row in PostgreSQL. Every write to the row includes all
+ * of it. This class is thread-safe.
+ */
+public final class Advertisement {
+
+    private final Eligibility eligibility;
+    private final int priority;
+    private final AtomicLong messageVersion = new AtomicLong();
+    private volatile Optional<String> handoverMessage = Optional.empty();
+
+    public Advertisement(Eligibility eligibility, int priority) {
+        this.eligibility = eligibility;
+        this.priority = priority;
+    }
+
+    public Eligibility eligibility() {
+        return eligibility;
+    }
+
+    public String candidacy() {
+        return eligibility.candidacy();
+    }
+
+    public int priority() {
+        return priority;
+    }
+
+    /** Returns the message that a peer has apparently not received as a notification. The peer polls for it. */
+    public Optional<String> handoverMessage() {
+        return handoverMessage;
+    }
+
+    /** Replaces the message, and returns whether it has changed. */
+    public synchronized boolean setHandoverMessage(Optional<String> message) {
+        boolean changed = !message.equals(handoverMessage);
+        if (changed) {
+            handoverMessage = message;
+            messageVersion.incrementAndGet();
+        }
+        return changed;
+    }
+
+    /** Returns a number that increases whenever the row has to be written again. */
+    public long version() {
+        return eligibility.version() + messageVersion.get();
+    }
+}

@@ -1,0 +1,36 @@
+package io.incumbent.election.eligibility;
+
+import io.smallrye.config.ConfigMapping;
+import io.smallrye.config.WithDefault;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Settings for the application that this instance is a sidecar for. */
+@ConfigMapping(prefix = "incumbent.application")
+public interface ApplicationConfig {
+
+    /**
+     * The URL of your application's health check, such as {@code http://localhost:8081/health}. Set it when Incumbent
+     * runs as a sidecar. The instance requests the URL once per {@code incumbent.election.renew-interval}. An instance
+     * is not elected while its application is unhealthy. If the leader's application is unhealthy, the leader hands
+     * over to a standby whose application is healthy. If unset, no health check is performed.
+     */
+    Optional<URI> healthUrl();
+
+    /**
+     * The path of a Unix domain socket on which the instance accepts application sessions, such as
+     * {@code /run/incumbent/session.sock}. If it is set, the instance is elected only while its application is
+     * attached, and a handover waits until the application has stopped its work. The directory must exist. The
+     * instance's user and the socket's group may attach.
+     */
+    Optional<Path> socket();
+
+    /**
+     * How long an attached application may take to stop its work in a handover. After this time, its deadline is no
+     * longer extended, so the handover waits for at most one more leadership validity period.
+     */
+    @WithDefault("10s")
+    Duration stopTimeout();
+}

@@ -1,0 +1,134 @@
+package io.incumbent.election.eligibility;
+
+import io.incumbent.election.eligibility.Ineligibility.ByOperator;
+import io.incumbent.election.eligibility.Ineligibility.ForElection;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.platform.time.Ticker;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Decides whether this instance may bid, and whether a leader may hand over to it. The second question is the stricter
+ * one, because a handover ends the term of a leader that could have continued. This class is thread-safe.
+ */
+public final class Eligibility {
+
+    /** The value of the {@code candidacy} column for an instance that may take over. */
+    public static final String STANDING = "standing";
+
+    /** What a reason comes from. Each source reports at most one reason, and earlier sources take precedence. */
+    public enum Source {
+        SHUTDOWN,
+        SESSION,
+        APPLICATION,
+        CONFIGURATION,
+        OPERATOR,
+        BACKOFF,
+        HANDOVER
+    }
+
+    private final Ticker ticker;
+    private final Consumer<Event> inbox;
+    private volatile Map<Source, Ineligibility> reasons = Map.of();
+    private volatile boolean awaitingSuccessor;
+    private final AtomicLong version = new AtomicLong();
+
+    /**
+     * Creates the eligibility of a new instance.
+     *
+     * @param inbox wakes the election loop after a change
+     * @param enabled false if this instance must never become the leader
+     */
+    public Eligibility(Ticker ticker, Consumer<Event> inbox, boolean enabled) {
+        this.ticker = ticker;
+        this.inbox = inbox;
+        reportQuietly(Source.CONFIGURATION, enabled ? Optional.empty() : Optional.of(new Ineligibility.Disabled()));
+    }
+
+    /** Returns why this instance may not bid, or empty if it may. */
+    public Optional<ForElection> forElection() {
+        return first(ForElection.class, reason -> !(awaitingSuccessor && isCauseOfHandover(reason)));
+    }
+
+    /** Until a successor has taken over, the group is better off with its former leader than with none. */
+    private static boolean isCauseOfHandover(ForElection reason) {
+        return reason instanceof Ineligibility.Unhealthy || reason instanceof Ineligibility.Cooldown;
+    }
+
+    /** Records whether this instance has handed over its latest term, and no other instance has taken over yet. */
+    public void setAwaitingSuccessor(boolean awaiting) {
+        awaitingSuccessor = awaiting;
+    }
+
+    public Optional<Ineligibility.Unhealthy> unhealthy() {
+        return first(Ineligibility.Unhealthy.class, _ -> true);
+    }
+
+    /** Returns why a leader may not hand over to this instance, or empty if it may. */
+    public Optional<Ineligibility> forSuccession() {
+        return first(Ineligibility.class, _ -> true);
+    }
+
+    public boolean isAllowedByOperator() {
+        return first(ByOperator.class, _ -> true).isEmpty();
+    }
+
+    /** Returns the value for the {@code candidacy} column. */
+    public String candidacy() {
+        return forSuccession().map(Ineligibility::candidacy).orElse(STANDING);
+    }
+
+    /** Returns a number that increases whenever the candidacy may have changed. */
+    public long version() {
+        return version.get();
+    }
+
+    /**
+     * Replaces the reason from a source, and wakes the election loop. The loop writes an instance heartbeat, so that
+     * other instances see the change. An instance that has become electable also bids, in case there is no leader.
+     */
+    public void report(Source source, Optional<Ineligibility> reason) {
+        put(source, reason).ifPresent(inbox);
+    }
+
+    /** Like {@link #report}, for a reason that the next write to this instance's row publishes anyway. */
+    public void reportQuietly(Source source, Optional<Ineligibility> reason) {
+        var _ = put(source, reason);
+    }
+
+    private synchronized Optional<Event> put(Source source, Optional<Ineligibility> reason) {
+        var before = reasons;
+        var after = new EnumMap<Source, Ineligibility>(Source.class);
+        after.putAll(before);
+        after.compute(source, (_, _) -> reason.orElse(null));
+        reasons = after;
+        boolean candidacyChanged = !Optional.ofNullable(before.get(source))
+                .map(Ineligibility::candidacy)
+                .equals(reason.map(Ineligibility::candidacy));
+        if (candidacyChanged) {
+            version.incrementAndGet();
+        }
+        if (blocksElection(before) && !blocksElection(after)) {
+            return Optional.of(new Event.ReleaseNotified());
+        }
+        return candidacyChanged ? Optional.of(new Event.Tick()) : Optional.empty();
+    }
+
+    private static boolean blocksElection(Map<Source, Ineligibility> reasons) {
+        return reasons.values().stream().anyMatch(ForElection.class::isInstance);
+    }
+
+    private <T> Optional<T> first(Class<T> kind, Predicate<T> applies) {
+        for (var reason : reasons.values()) {
+            boolean over = reason instanceof Ineligibility.Cooldown(var until) && until.hasPassed(ticker.nanos());
+            if (kind.isInstance(reason) && !over && applies.test(kind.cast(reason))) {
+                return Optional.of(kind.cast(reason));
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,135 @@
+package io.incumbent.election.handover;
+
+import io.incumbent.election.Term;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.Ineligibility;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.store.ActiveCommands;
+import io.incumbent.election.store.ActiveCommands.StepDown;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.time.Deadline;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Applies the operator commands that {@link GroupPoller} reads.
+ *
+ * <p>The pause state that is cached here is used only for reporting. Maintenance mode is enforced by the claim
+ * statement, which reads the current state from PostgreSQL. That statement also enforces a cordon, so the cached cordon
+ * only keeps this instance from bidding.
+ */
+public final class CommandHandler {
+
+    private static final Log LOG = Log.of(CommandHandler.class);
+
+    private final Eligibility eligibility;
+    private final Consumer<Event> inbox;
+    private final ElectionStores stores;
+    private final Handover handover;
+
+    /** The IDs of the commands for the latest term that have been started. Each poll lists them until they end. */
+    private final Set<Long> started = new HashSet<>();
+
+    /** The reason for each rejection in the latest term. PostgreSQL may not have recorded it yet. */
+    private final Map<Long, String> rejections = new ConcurrentHashMap<>();
+
+    private Term term = Term.NONE;
+    private volatile Optional<ActiveCommands.Pause> pause = Optional.empty();
+
+    public CommandHandler(Eligibility eligibility, Consumer<Event> inbox, ElectionStores stores, Handover handover) {
+        this.eligibility = eligibility;
+        this.inbox = inbox;
+        this.stores = stores;
+        this.handover = handover;
+    }
+
+    public Optional<ActiveCommands.Pause> pause() {
+        return pause;
+    }
+
+    /** Returns the rejected commands, whose cooldown must not apply. */
+    Set<Long> rejected() {
+        return Set.copyOf(rejections.keySet());
+    }
+
+    /**
+     * Applies the result of a poll. Calls must not overlap.
+     *
+     * @param role the role of this instance when the query was sent
+     * @param sentAt when the query was sent. The cooldown starts at this time, so a slow response does not extend it.
+     * @param pollAgain requests another poll soon
+     */
+    void apply(Poll poll, Role role, long sentAt, Runnable pollAgain) {
+        var commands = poll.commands();
+        eligibility.setAwaitingSuccessor(poll.peers().awaitingSuccessor());
+        eligibility.report(Eligibility.Source.OPERATOR, ineligibility(commands, sentAt));
+        applyPause(commands.pause());
+        if (role instanceof Role.Leader) {
+            commands.stepDowns().forEach(command -> execute(command, pollAgain));
+        } else if (role instanceof Role.Candidate && !commands.stepDowns().isEmpty()) {
+            // A term is visible to operators as soon as it is claimed, so this instance may still be verifying it.
+            pollAgain.run();
+        }
+    }
+
+    private static Optional<Ineligibility> ineligibility(ActiveCommands commands, long sentAt) {
+        if (commands.cordoned()) {
+            return Optional.of(new Ineligibility.Cordoned());
+        }
+        return commands.cooldown().isPositive()
+                ? Optional.of(new Ineligibility.Cooldown(Deadline.after(commands.cooldown(), sentAt)))
+                : Optional.empty();
+    }
+
+    private void applyPause(Optional<ActiveCommands.Pause> current) {
+        var before = pause;
+        pause = current;
+        if (before.isEmpty() && current.isPresent()) {
+            LOG.warn(LogMessage.of("automatic failover paused (maintenance mode). If the leader crashes, there"
+                            + " will be no leader until an operator resumes failover.")
+                    .withQuoted("reason", current.get().reason().orElse("")));
+        } else if (before.isPresent() && current.isEmpty()) {
+            LOG.info("automatic failover resumed");
+            inbox.accept(new Event.ReleaseNotified()); // There may be no leader, so bid immediately.
+        }
+    }
+
+    private void execute(StepDown command, Runnable pollAgain) {
+        if (!command.term().equals(term)) {
+            term = command.term();
+            started.clear();
+            rejections.clear();
+        }
+        long id = command.commandId();
+        var rejection = rejections.get(id);
+        if (rejection != null) {
+            record(id, rejection, () -> {}); // The earlier attempt to record it has failed.
+        } else if (started.add(id)) {
+            if (command.expired()) {
+                reject(id, "the command expired before the leader received it", pollAgain);
+            } else {
+                handover.stepDown(StepDownRequest.fromCommand(command), reply -> reply.failure()
+                        .ifPresentOrElse(reason -> reject(id, reason, pollAgain), pollAgain));
+            }
+        }
+    }
+
+    private void reject(long id, String reason, Runnable pollAgain) {
+        LOG.warn("cannot step down as requested by an operator: " + reason);
+        rejections.put(id, reason);
+        record(id, reason, pollAgain);
+    }
+
+    private void record(long id, String reason, Runnable afterward) {
+        stores.attempt(CallKind.TERM, () -> stores.terms().rejectCommand(id, reason), _ -> afterward.run());
+    }
+}

@@ -1,0 +1,124 @@
+package io.incumbent.election.handover;
+
+import io.incumbent.election.EndReason;
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.Term;
+import io.incumbent.election.handover.HandoverState.PendingRequest;
+import io.incumbent.election.handover.Search.Successor;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.Notification;
+import io.incumbent.election.store.Notification.HandoverMessage;
+import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A {@link HandoverMachine.Step} while it is being computed: a private, mutable copy of the {@link HandoverState}, the
+ * commands so far, and the actions that all rules share.
+ */
+final class DraftStep {
+
+    static final Duration LONG_DRAIN = Duration.ofSeconds(10);
+
+    final List<PendingRequest> requests;
+    long messageNumber;
+    Phase phase;
+    Role role;
+    Nominee nominee;
+    boolean waitsCanceled;
+
+    private final Timing timing;
+    private final long now;
+    private final List<HandoverCommand> commands = new ArrayList<>();
+
+    DraftStep(Timing timing, HandoverState state, long now) {
+        this.timing = timing;
+        this.now = now;
+        this.requests = new ArrayList<>(state.requests());
+        this.messageNumber = state.messageNumber();
+        this.phase = state.phase();
+        this.role = state.role();
+        this.nominee = state.nominee().withoutEndedNomination(role, now);
+        this.waitsCanceled = state.waitsCanceled();
+    }
+
+    HandoverMachine.Step toStep() {
+        var state = new HandoverState(phase, List.copyOf(requests), messageNumber, role, nominee, waitsCanceled);
+        return new HandoverMachine.Step(state, List.copyOf(commands));
+    }
+
+    void emit(HandoverCommand command) {
+        commands.add(command);
+    }
+
+    void drain(Search search, Optional<Successor> successor) {
+        emit(new HandoverCommand.DrainWork());
+        phase = new Phase.Draining(search, successor, Optional.of(after(LONG_DRAIN)));
+    }
+
+    void stepDownFor(HandoverMessage nomination) {
+        stepDown(nomination.term(), Optional.of(nomination.successor()));
+    }
+
+    void stepDown(Term term, Optional<String> successor) {
+        emit(new HandoverCommand.StepDown(request().toEvent(term, successor), successor));
+        // If the election loop is stuck, the term expires within one TTL.
+        phase = new Phase.SteppingDown(term, after(timing.ttl()));
+    }
+
+    void finish(String reasonIfStillLeader) {
+        emit(new HandoverCommand.MarkSteppingDown(false));
+        reply(requests.removeFirst(), reasonIfStillLeader);
+        phase = new Phase.Idle();
+    }
+
+    void reply(PendingRequest pending, String reasonIfStillLeader) {
+        var failure = pending.request().leadershipIn(role).map(_ -> reasonIfStillLeader);
+        emit(new HandoverCommand.Reply(pending.id(), pending.wasLeader(), failure));
+    }
+
+    void publish(Notification notification) {
+        emit(new HandoverCommand.Publish(notification));
+    }
+
+    void onTimeout(Runnable nextPhase) {
+        logTimeout();
+        nextPhase.run();
+    }
+
+    void logTimeout() {
+        emit(new HandoverCommand.LogTimeout(phase));
+    }
+
+    /** A term whose session has ended is of no use, so a handover that is in progress must not prolong it. */
+    boolean skipsWaits() {
+        return waitsCanceled
+                || requests.stream()
+                        .map(PendingRequest::request)
+                        .anyMatch(request -> request.reason() == EndReason.DETACHED
+                                && request.leadershipIn(role).isPresent());
+    }
+
+    StepDownRequest request() {
+        return requests.getFirst().request();
+    }
+
+    Optional<LeaderRecord> leadership() {
+        return request().leadershipIn(role);
+    }
+
+    boolean holds(Term term) {
+        return role instanceof Role.Leader leader && leader.record().term().equals(term);
+    }
+
+    boolean isVerifiedLeader() {
+        return role.verifiedRecord(now).isPresent();
+    }
+
+    Deadline after(Duration delay) {
+        return Deadline.after(delay, now);
+    }
+}

@@ -1,0 +1,70 @@
+package io.incumbent.election.handover;
+
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.Term;
+import io.incumbent.election.loop.PollListener;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.Poll;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Hands leadership over to an instance of higher priority once that instance has been eligible for the failback delay.
+ * Only the leader measures the delay, so it starts again with each term and does not undo a switchover at once.
+ */
+public final class Failback implements PollListener {
+
+    private static final Log LOG = Log.of(Failback.class);
+
+    private final Duration delay;
+    private final Duration retryDelay;
+    private final Handover handover;
+    private final Map<String, Deadline> dueAt = new TreeMap<>();
+    private final AtomicBoolean inProgress = new AtomicBoolean();
+    private Optional<Term> term = Optional.empty();
+
+    public Failback(Duration delay, Timing timing, Handover handover) {
+        this.delay = delay;
+        // An attempt can interrupt the work, so even a short delay must not make it repeat continuously.
+        this.retryDelay = Collections.max(List.of(delay, timing.ttl()));
+        this.handover = handover;
+    }
+
+    @Override
+    public void onPoll(Poll poll, Role role, long sentAt) {
+        var preferred = poll.peers().preferred();
+        var currentTerm = role.verifiedRecord(sentAt).map(LeaderRecord::term);
+        if (!currentTerm.equals(term)) {
+            dueAt.clear();
+        }
+        term = currentTerm;
+        dueAt.keySet().retainAll(preferred.keySet());
+        preferred.keySet().forEach(instance -> dueAt.putIfAbsent(instance, Deadline.after(delay, sentAt)));
+        var successor = dueAt.entrySet().stream()
+                .filter(entry -> entry.getValue().hasPassed(sentAt))
+                .map(Map.Entry::getKey)
+                .max(Comparator.comparing(instance -> preferred.getOrDefault(instance, 0)));
+        if (currentTerm.isPresent()
+                && successor.isPresent()
+                && poll.commands().pause().isEmpty()
+                && inProgress.compareAndSet(false, true)) {
+            dueAt.put(successor.get(), Deadline.after(retryDelay, sentAt));
+            LOG.info(LogMessage.of("failing back to an instance of higher priority")
+                    .with("successor", successor.get()));
+            handover.stepDown(StepDownRequest.failback(currentTerm.get(), successor.get()), reply -> {
+                reply.failure().ifPresent(reason -> LOG.warn("cannot fail back: " + reason));
+                inProgress.set(false);
+            });
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.incumbent.election.handover;
+
+import io.incumbent.election.loop.NotificationListener;
+import io.incumbent.election.loop.PeriodicTask;
+import io.incumbent.election.loop.PollListener;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.Notification;
+import io.incumbent.election.store.Notification.HandoverMessage;
+import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Polls PostgreSQL for operator commands and the state of the other instances. It polls once per renew interval,
+ * immediately after a notification about a command, and continually while a handover message is overdue.
+ */
+public final class GroupPoller implements PeriodicTask, NotificationListener {
+
+    /** Limits the polling rate, because a process that resumes after a pause may receive many notifications at once. */
+    private static final Duration MIN_POLL_INTERVAL = HandoverMachine.RESEND_INTERVAL;
+
+    private final InstanceIdentity identity;
+    private final Timing timing;
+    private final Ticker ticker;
+    private final Consumer<Event> inbox;
+    private final ElectionStores stores;
+    private final Handover handover;
+    private final CommandHandler commands;
+    private final List<PollListener> listeners;
+
+    private volatile Deadline dueAt;
+    private volatile Deadline earliestNextPoll;
+    private long lastSentPoll;
+    private long lastAppliedPoll;
+
+    /** Creates a poller whose first poll is due immediately. */
+    public GroupPoller(
+            InstanceIdentity identity,
+            Timing timing,
+            Ticker ticker,
+            Consumer<Event> inbox,
+            ElectionStores stores,
+            Handover handover,
+            CommandHandler commands,
+            List<PollListener> listeners) {
+        this.identity = identity;
+        this.timing = timing;
+        this.ticker = ticker;
+        this.inbox = inbox;
+        this.stores = stores;
+        this.handover = handover;
+        this.commands = commands;
+        this.listeners = listeners;
+        this.dueAt = new Deadline(ticker.nanos());
+        this.earliestNextPoll = dueAt;
+    }
+
+    /** Makes all instances, including this one, poll immediately. */
+    public void notifyAllInstances() {
+        stores.publish(new Notification.CommandIssued());
+        requestPoll();
+    }
+
+    @Override
+    public void onNotification(Notification notification) {
+        if (notification instanceof Notification.CommandIssued) {
+            requestPoll();
+        }
+    }
+
+    private void requestPoll() {
+        dueAt = new Deadline(ticker.nanos()).later(earliestNextPoll);
+        inbox.accept(new Event.Tick());
+    }
+
+    @Override
+    public Deadline dueAt() {
+        var regular = dueAt;
+        return handover.pollFrom()
+                .map(from -> from.later(earliestNextPoll).earlier(regular))
+                .orElse(regular);
+    }
+
+    @Override
+    public void run(Role role, long now) {
+        dueAt = Deadline.after(timing.renewInterval(), now);
+        earliestNextPoll = Deadline.after(MIN_POLL_INTERVAL, now);
+        long number = ++lastSentPoll;
+        var rejected = commands.rejected();
+        var nominee = handover.awaitedSuccessor();
+        stores.submit(
+                CallKind.TERM_READ,
+                () -> stores.terms().poll(rejected, nominee),
+                response -> response.ifPresent(poll -> apply(poll, number, role, now)));
+    }
+
+    /**
+     * Applies the result of a poll, unless the result of a later poll has already been applied. Responses can arrive
+     * out of order, and an outdated one could undo a cordon, a cooldown or a pause.
+     */
+    private synchronized void apply(Poll poll, long number, Role role, long sentAt) {
+        if (number < lastAppliedPoll) {
+            return;
+        }
+        lastAppliedPoll = number;
+        commands.apply(poll, role, sentAt, this::requestPoll);
+        listeners.forEach(listener -> listener.onPoll(poll, role, sentAt));
+        if (poll.peers().handoverMessage().flatMap(Notification::parse).orElse(null)
+                instanceof HandoverMessage message) {
+            handover.onNotification(message);
+            if (message.isRequest() && message.successor().equals(identity.instance())) {
+                requestPoll(); // The leader's next request will not arrive as a notification either.
+            }
+        }
+        if (poll.peers().reservedForSelf()) {
+            inbox.accept(new Event.ReleaseNotified(true));
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.incumbent.election.handover;
+
+import io.incumbent.election.store.Standbys;
+import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The progress of one request's search for a successor.
+ *
+ * @param deadline the end of the search. A standby that fails does not extend it.
+ * @param preferenceUntil how long to wait for a standby with a higher priority than those that have confirmed
+ * @param backoff the delay before the next query
+ * @param failures the standbys that have declined or have not replied, in order
+ */
+record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, List<Failure> failures) {
+
+    /** Exceeds the minimum time between two bids, so that the standby can bid as soon as the lease is released. */
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(75);
+
+    private static final Duration MAX_BACKOFF = INITIAL_BACKOFF.multipliedBy(16);
+
+    /** @param drained whether the work had already been drained for this standby */
+    record Failure(String instance, String reason, boolean drained) {}
+
+    /** @param supportsPreparation false for an instance of an earlier release, which is nominated without preparing */
+    record Successor(String instance, boolean supportsPreparation) {}
+
+    /**
+     * The result of one query.
+     *
+     * @param successor the best standby that has confirmed its availability, if any
+     * @param conclusive whether the search can end, because another query is unlikely to find a better successor
+     */
+    record Choice(Optional<Successor> successor, boolean conclusive) {}
+
+    Search(Deadline deadline, Deadline preferenceUntil) {
+        this(deadline, preferenceUntil, INITIAL_BACKOFF, List.of());
+    }
+
+    /**
+     * Chooses the standby with the highest priority, and among equals the one that confirmed most recently. Without a
+     * confirmed standby, the search ends only if no other instance is alive and the request has no explicit timeout.
+     */
+    Choice choose(Standbys standbys, StepDownRequest request, long now) {
+        Predicate<String> isCandidate = instance -> request.allowsSuccessor(instance)
+                && failures.stream().noneMatch(failure -> failure.instance().equals(instance));
+        var alive = standbys.alive().stream().filter(isCandidate).toList();
+        return standbys.confirmed().stream()
+                .filter(isCandidate)
+                .max(Comparator.comparing(standbys::priorityOf))
+                .map(best -> new Choice(
+                        Optional.of(new Successor(best, standbys.supportsPreparation(best))),
+                        preferenceUntil.hasPassed(now)
+                                || alive.stream()
+                                        .allMatch(other -> standbys.priorityOf(other) <= standbys.priorityOf(best))))
+                .orElseGet(() -> new Choice(
+                        Optional.empty(),
+                        alive.isEmpty() && request.successorTimeout().isEmpty()));
+    }
+
+    boolean hasMaxBackoff() {
+        return backoff.equals(MAX_BACKOFF);
+    }
+
+    Search withLongerBackoff() {
+        return hasMaxBackoff() ? this : new Search(deadline, preferenceUntil, backoff.multipliedBy(2), failures);
+    }
+
+    Search withFailure(Failure failure) {
+        var all = Stream.concat(failures.stream(), Stream.of(failure)).toList();
+        return new Search(deadline, preferenceUntil, INITIAL_BACKOFF, all);
+    }
+
+    /** Gives another chance to the standbys whose failure did not interrupt the work. */
+    Search withoutHarmlessFailures() {
+        return new Search(
+                deadline,
+                preferenceUntil,
+                backoff,
+                failures.stream().filter(Failure::drained).toList());
+    }
+}

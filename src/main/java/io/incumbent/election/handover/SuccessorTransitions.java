@@ -1,0 +1,168 @@
+package io.incumbent.election.handover;
+
+import io.incumbent.election.handover.Search.Successor;
+import io.incumbent.election.store.Notification;
+import io.incumbent.election.store.Notification.HandoverMessage;
+import io.incumbent.election.store.Notification.HandoverMessage.Kind;
+import io.incumbent.election.store.Standbys;
+import io.incumbent.platform.time.Deadline;
+import java.util.Optional;
+
+/** The handover rules that find a successor, ask it to prepare, nominate it, and move on to another if it fails. */
+final class SuccessorTransitions {
+
+    private final HandoverMachine machine;
+    private final DraftStep draft;
+    private final long now;
+
+    SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) {
+        this.machine = machine;
+        this.draft = draft;
+        this.now = now;
+    }
+
+    Search newSearch() {
+        return new Search(
+                draft.after(machine.searchTimeout(draft.request())),
+                draft.after(machine.timing().renewInterval()));
+    }
+
+    void startSearch() {
+        var search = newSearch();
+        if (canQuery() && !search.deadline().hasPassed(now)) {
+            query(search);
+        } else {
+            endSearch(search, Optional.empty(), false);
+        }
+    }
+
+    private boolean canQuery() {
+        return draft.leadership().isPresent() && draft.isVerifiedLeader() && !draft.skipsWaits();
+    }
+
+    private void query(Search search) {
+        draft.emit(new HandoverCommand.ListStandbys(
+                draft.leadership().orElseThrow().term(), now));
+        draft.phase = new Phase.Querying(search, now, draft.after(machine.responseTimeout()));
+    }
+
+    /** A failed query says nothing about the standbys, so it never ends the search. */
+    void onStandbysListed(Search search, Optional<Standbys> standbys) {
+        var choice = standbys.map(listed -> search.choose(listed, draft.request(), now))
+                .orElse(new Search.Choice(Optional.empty(), false));
+        if (choice.conclusive()) {
+            endSearch(search, choice.successor(), false);
+            return;
+        }
+        draft.leadership().ifPresent(record -> draft.publish(new Notification.StepDownAnnounced(record.bid())));
+        var retryAt = draft.after(search.backoff()).earlier(search.deadline());
+        draft.phase = new Phase.AwaitingStandby(search, choice.successor(), standbys.isEmpty(), retryAt);
+    }
+
+    void retry(Phase.AwaitingStandby awaiting) {
+        var search = awaiting.search();
+        boolean expired = search.deadline().hasPassed(now);
+        if (expired || !canQuery()) {
+            if (expired) {
+                draft.logTimeout();
+            }
+            endSearch(search, awaiting.fallback(), awaiting.queryFailed());
+            return;
+        }
+        var next = search.withLongerBackoff();
+        if (next.hasMaxBackoff()
+                && !search.hasMaxBackoff()
+                && draft.request().forced()
+                && search.failures().isEmpty()) {
+            draft.emit(new HandoverCommand.LogAwaitingStandby(machine.searchTimeout(draft.request())));
+        }
+        query(search.hasMaxBackoff() && draft.request().forced() ? next.withoutHarmlessFailures() : next);
+    }
+
+    /** Asks the successor to prepare, so that the work is not interrupted for a standby that cannot take over. */
+    void endSearch(Search search, Optional<Successor> successor, boolean queryFailed) {
+        boolean canStepDown = successor.isPresent() || draft.request().forced();
+        if (successor.filter(Successor::supportsPreparation).isPresent() && canQuery() && !isOutOfTime(search)) {
+            var giveUpAt = draft.after(machine.preparationTimeout());
+            send(
+                    search,
+                    Kind.PREPARE,
+                    successor.get(),
+                    draft.request().forced() ? giveUpAt.earlier(search.deadline()) : giveUpAt);
+        } else if (draft.request().isShutdown()
+                || (canStepDown && draft.leadership().isPresent())) {
+            draft.drain(search, successor);
+        } else if (queryFailed) {
+            draft.finish("PostgreSQL did not respond to the query for standbys");
+        } else {
+            draft.finish(
+                    search.failures().isEmpty()
+                            ? draft.request().noStandbyReason()
+                            : search.failures().getLast().reason());
+        }
+    }
+
+    /** Returns whether a forced request must proceed, with or without a successor. */
+    private boolean isOutOfTime(Search search) {
+        return draft.request().forced()
+                && (draft.skipsWaits() || search.deadline().hasPassed(now));
+    }
+
+    void send(Search search, Kind kind, Successor successor, Deadline giveUpAt) {
+        long number = successor.supportsPreparation() ? ++draft.messageNumber : 0;
+        var message = new HandoverMessage(
+                kind, successor.instance(), draft.leadership().orElseThrow().term(), number);
+        draft.publish(message);
+        draft.phase =
+                new Phase.AwaitingReply(search, message, now, giveUpAt, draft.after(HandoverMachine.RESEND_INTERVAL));
+    }
+
+    void onReply(Phase.AwaitingReply awaiting, HandoverMessage reply) {
+        switch (reply.kind()) {
+            case PREPARED -> draft.drain(awaiting.search(), Optional.of(new Successor(reply.successor(), true)));
+            case ACCEPTED -> {
+                if (machine.readinessTimeout().isPositive()) {
+                    draft.phase =
+                            new Phase.AwaitingRouting(awaiting.request(), draft.after(machine.readinessTimeout()));
+                } else {
+                    draft.stepDownFor(reply);
+                }
+            }
+            // This reply implies acceptance. It can overtake the acceptance, and the acceptance can be lost.
+            case READY -> draft.stepDownFor(reply);
+            case DECLINED -> onSuccessorFailed(awaiting, "is not eligible or cannot connect to the stores");
+            case PREPARE, NOMINATED -> {}
+        }
+    }
+
+    void onReplyOverdue(Phase.AwaitingReply awaiting) {
+        if (awaiting.giveUpAt().hasPassed(now)) {
+            draft.onTimeout(() -> onSuccessorFailed(awaiting, "did not respond"));
+        } else {
+            draft.emit(new HandoverCommand.Resend(awaiting.request()));
+            var resendAt = draft.after(HandoverMachine.RESEND_INTERVAL).earlier(awaiting.giveUpAt());
+            draft.phase = new Phase.AwaitingReply(
+                    awaiting.search(), awaiting.request(), awaiting.sentAt(), awaiting.giveUpAt(), resendAt);
+        }
+    }
+
+    /** Looks for another standby. Unless the request is forced, one more query is sent even after the deadline. */
+    private void onSuccessorFailed(Phase.AwaitingReply awaiting, String problem) {
+        var failed = awaiting.request().successor();
+        var search =
+                awaiting.search().withFailure(new Search.Failure(failed, failed + " " + problem, awaiting.isDrained()));
+        if (awaiting.isDrained() && isOutOfTime(search)) {
+            draft.stepDown(
+                    awaiting.request().term(), Optional.empty()); // No search follows, so do not restart the work.
+            return;
+        }
+        if (awaiting.isDrained()) {
+            draft.emit(new HandoverCommand.ResumeWork());
+        }
+        if (canQuery() && !isOutOfTime(search)) {
+            query(search);
+        } else {
+            endSearch(search, Optional.empty(), false);
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.incumbent.election.loop;
+
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.protocol.ReadResponse;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
+import io.incumbent.election.protocol.TermResponse;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.Peers;
+import io.incumbent.election.store.Poll;
+import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Lets a preferred instance bid first: one with a higher priority or, after a store outage, the previous leader. While
+ * this instance defers to another, it only probes the lease. Once it has waited, it bids like any other instance until
+ * there is a leader again.
+ *
+ * <p>No store grants or rejects anything because of these rules, so they cannot affect safety. Except for
+ * {@link #onPoll}, all methods must be called on the election thread.
+ */
+public final class BidPrecedence implements TransitionListener, PollListener {
+
+    /** How long a standby leaves a free lease to the instances with the highest priority. */
+    private static final Duration FIRST_DELAY = Duration.ofMillis(200);
+
+    /** The additional wait for each further priority. The longest delay must leave time for the election itself. */
+    private static final Duration DELAY_STEP = Duration.ofMillis(75);
+
+    private static final int MAX_STEPS = 2;
+
+    private final Timing timing;
+    private final Consumer<Event> inbox;
+    private volatile Peers peers = Peers.NONE;
+
+    /** When the lease of the last known leader expires. A failure before then may have interrupted that leader. */
+    private Optional<Deadline> leaderKnownUntil = Optional.empty();
+
+    /** When this instance first saw the lease free since there was last a leader. */
+    private Optional<Long> freeSince = Optional.empty();
+
+    private Optional<Outage> outage = Optional.empty();
+    private boolean isSuccessor;
+
+    /** Whether the latest request was only a probe because of these rules, in which case a bid has to follow. */
+    private boolean isDeferring;
+
+    /**
+     * A failure of a store that may have kept the leader from renewing.
+     *
+     * @param outranked whether another instance had a higher priority. After an outage, all heartbeats are overdue.
+     * @param recoveredAt when both stores had responded again
+     */
+    private record Outage(boolean outranked, Optional<Long> recoveredAt) {}
+
+    public BidPrecedence(Timing timing, Consumer<Event> inbox) {
+        this.timing = timing;
+        this.inbox = inbox;
+    }
+
+    @Override
+    public void onPoll(Poll poll, Role role, long sentAt) {
+        peers = poll.peers();
+    }
+
+    public boolean mayBid(long now) {
+        return earliestBid(now).filter(at -> at.hasPassed(now)).isPresent();
+    }
+
+    /** Returns when this instance may bid, or empty if its wait has not begun yet. */
+    private Optional<Deadline> earliestBid(long now) {
+        var known = peers;
+        if (isSuccessor) {
+            return Optional.of(new Deadline(now));
+        }
+        long higherPriorities = known.preferred().values().stream().distinct().count();
+        var delay = FIRST_DELAY.plus(DELAY_STEP.multipliedBy(Math.min(higherPriorities - 1, MAX_STEPS)));
+        var byPriority = higherPriorities == 0
+                ? Optional.of(new Deadline(now))
+                : freeSince.map(since -> Deadline.after(delay, since));
+        return outage.isPresent() && known.holderMayResume()
+                ? byPriority.flatMap(at -> endOfWait(outage.get()).map(at::later))
+                : byPriority;
+    }
+
+    private Optional<Deadline> endOfWait(Outage recent) {
+        return recent.recoveredAt().map(at -> Deadline.after(timing.resumeWindow(recent.outranked()), at));
+    }
+
+    @Override
+    public Optional<Deadline> wakeAt(Role role, long now) {
+        return isDeferring && freeSince.isPresent() ? earliestBid(now) : Optional.empty();
+    }
+
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        if (before instanceof Role.Standby && step.role() instanceof Role.Bidding) {
+            isDeferring = !mayBid(now);
+        }
+        switch (event) {
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)
+            when rejected.holder().record().isPresent() -> onLeader(Deadline.after(rejected.remaining(), now));
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _) ->
+                freeSince = freeSince.or(() -> Optional.of(now));
+            // A standby reads the term only after the lease store has responded.
+            case Event.TermRead(var _, var response)
+            when response != ReadResponse.FAILED ->
+                outage = outage.map(
+                        it -> new Outage(it.outranked(), it.recoveredAt().or(() -> Optional.of(now))));
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Failed _),
+                    Event.TermResponded(var _, var _, TermResponse.Failed _),
+                    Event.TermRead _ -> onFailure(now);
+            case Event.ReleaseNotified(boolean reservedForSelf) -> isSuccessor |= reservedForSelf;
+            case Event _ -> {}
+        }
+        outage = outage.filter(
+                it -> endOfWait(it).filter(end -> end.hasPassed(now)).isEmpty());
+        if (step.role() instanceof Role.Leader) {
+            onLeader(new Deadline(now));
+            outage = Optional.empty();
+        } else if (wakeAt(step.role(), now).filter(at -> at.hasPassed(now)).isPresent()) {
+            isDeferring = false;
+            inbox.accept(new Event.ReleaseNotified());
+        }
+    }
+
+    private void onLeader(Deadline leaseExpiry) {
+        leaderKnownUntil = Optional.of(leaseExpiry);
+        freeSince = Optional.empty();
+        isSuccessor = false;
+    }
+
+    private void onFailure(long now) {
+        if (outage.isPresent()
+                || leaderKnownUntil.filter(until -> !until.hasPassed(now)).isPresent()) {
+            boolean outranked =
+                    outage.map(Outage::outranked).orElse(!peers.preferred().isEmpty());
+            outage = Optional.of(new Outage(outranked, Optional.empty()));
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.incumbent.election.loop;
+
+import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+
+/**
+ * Writes the instance heartbeat, which shows that this instance is alive and whether it is eligible as a successor. The
+ * heartbeat is written periodically and whenever the {@link Advertisement} changes. A change is retried until
+ * PostgreSQL has stored it.
+ */
+public final class InstanceHeartbeat implements PeriodicTask {
+
+    /** Limits the write rate when the eligibility changes in quick succession. */
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
+
+    private final Timing timing;
+    private final Advertisement advertisement;
+    private final ElectionStores stores;
+    private final Duration interval;
+    private volatile Deadline lastAttemptAt;
+    private volatile long attemptedVersion = -1;
+    private volatile long writtenVersion = -1;
+
+    public InstanceHeartbeat(
+            Timing timing, Advertisement advertisement, ElectionStores stores, Ticker ticker, Duration interval) {
+        this.timing = timing;
+        this.advertisement = advertisement;
+        this.stores = stores;
+        this.interval = interval;
+        this.lastAttemptAt = new Deadline(ticker.nanos() - MIN_INTERVAL.toNanos());
+    }
+
+    @Override
+    public Deadline dueAt() {
+        return Deadline.after(nextDelay(advertisement.version()), lastAttemptAt.nanos());
+    }
+
+    private Duration nextDelay(long version) {
+        if (writtenVersion == version) {
+            return interval;
+        }
+        return attemptedVersion == version ? timing.renewInterval() : MIN_INTERVAL;
+    }
+
+    @Override
+    public void run(Role role, long now) {
+        long version = advertisement.version();
+        lastAttemptAt = new Deadline(now);
+        attemptedVersion = version;
+        stores.execute(CallKind.TERM, stores.terms()::writeHeartbeat, () -> writtenVersion = version);
+    }
+}

@@ -1,0 +1,46 @@
+package io.incumbent.election.loop;
+
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.store.Notification;
+import io.incumbent.platform.config.InstanceIdentity;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Interprets the messages that a {@link NotificationSubscription} receives. Its methods never block. */
+public final class NotificationDispatcher {
+
+    private final InstanceIdentity identity;
+    private final Consumer<Event> inbox;
+    private final List<NotificationListener> listeners;
+
+    /**
+     * Creates the dispatcher.
+     *
+     * @param listeners receive notifications about handovers and operator commands. Any other message makes this
+     *     instance bid.
+     */
+    public NotificationDispatcher(
+            InstanceIdentity identity, Consumer<Event> inbox, List<NotificationListener> listeners) {
+        this.identity = identity;
+        this.inbox = inbox;
+        this.listeners = listeners;
+    }
+
+    public void onMessage(String text) {
+        var notification = Notification.parse(text);
+        notification.ifPresent(parsed -> listeners.forEach(listener -> listener.onNotification(parsed)));
+        if (notification.isEmpty()) {
+            boolean isSuccessor = text.endsWith(" " + identity.instance());
+            inbox.accept(new Event.ReleaseNotified(isSuccessor));
+        }
+    }
+
+    /**
+     * Triggers a poll for operator commands and a bid, because a command or a release may have been among the messages
+     * that this instance did not receive.
+     */
+    public void onMessagesMissed() {
+        listeners.forEach(listener -> listener.onNotification(new Notification.CommandIssued()));
+        inbox.accept(new Event.ReleaseNotified());
+    }
+}

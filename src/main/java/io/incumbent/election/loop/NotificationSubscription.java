@@ -1,0 +1,12 @@
+package io.incumbent.election.loop;
+
+/**
+ * Receives the group's notifications from the lease store and passes them to a {@link NotificationDispatcher}. Each run
+ * of the task restores the subscription if it has ended. A notification can be lost, which delays a takeover but never
+ * affects safety.
+ */
+public interface NotificationSubscription extends PeriodicTask {
+
+    /** Ends the subscription, unless it ends together with the store's client anyway. */
+    default void close() {}
+}

@@ -1,0 +1,120 @@
+package io.incumbent.election.loop;
+
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.LeaseHolder;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.SplitBrain;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.protocol.VerifyResponse;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Periodically compares the lease holder in Redis with the term holder that PostgreSQL reports on a new connection. If
+ * this instance is the leader but PostgreSQL reports another holder or none, the instance steps down immediately.
+ *
+ * <p>Any other mismatch may be a leadership change in progress, or a release that succeeded in only one store. Such a
+ * mismatch is transient, because the leftover lease or term expires within one TTL. The check is therefore repeated
+ * once per renew interval, and reports a split brain only if the same mismatch outlasts the TTL. A failed read is not
+ * treated as a split brain.
+ */
+public final class SplitBrainCheck implements PeriodicTask {
+
+    private final Timing timing;
+    private final ElectionStores stores;
+    private final Consumer<Event> inbox;
+    private final Duration interval;
+    private final Duration maxTransientMismatch;
+    private final SplitBrainLog log;
+
+    private volatile Deadline dueAt;
+    private volatile Optional<PendingMismatch> pendingMismatch = Optional.empty();
+
+    /**
+     * A mismatch that may still be transient.
+     *
+     * @param transientUntil when an abandoned lease or term must have expired. A mismatch that lasts longer is a split
+     *     brain.
+     */
+    private record PendingMismatch(SplitBrain mismatch, Deadline transientUntil) {}
+
+    public SplitBrainCheck(
+            Timing timing,
+            Ticker ticker,
+            ElectionStores stores,
+            Consumer<Event> inbox,
+            Duration interval,
+            SplitBrainLog log) {
+        this.timing = timing;
+        this.stores = stores;
+        this.inbox = inbox;
+        this.interval = interval;
+        // The check reads the stores one after the other, so a call by the former holder may complete in between.
+        this.maxTransientMismatch = timing.ttl().plus(timing.callTimeout().multipliedBy(2));
+        this.log = log;
+        this.dueAt = Deadline.after(interval, ticker.nanos());
+    }
+
+    @Override
+    public Deadline dueAt() {
+        return dueAt;
+    }
+
+    @Override
+    public void run(Role role, long now) {
+        dueAt = Deadline.after(pendingMismatch.isPresent() ? timing.renewInterval() : interval, now);
+        var ownRecord = role.verifiedRecord(now);
+        stores.submit(
+                CallKind.LEASE_READ,
+                () -> stores.lease().holder(timing.callTimeout()),
+                redis -> redis.ifPresent(holder -> readBack(ownRecord, holder, now)));
+    }
+
+    private void readBack(Optional<LeaderRecord> ownRecord, Optional<LeaseHolder> redis, long now) {
+        stores.submit(CallKind.READ_BACK, stores.terms()::readBack, response -> {
+            if (response.isPresent() && response.get() instanceof VerifyResponse.Observed(var postgres)) {
+                log.recordComparison(redis, postgres);
+                evaluate(ownRecord, SplitBrain.between(redis, postgres), postgres, now);
+            }
+        });
+    }
+
+    private void evaluate(
+            Optional<LeaderRecord> ownRecord,
+            Optional<SplitBrain> mismatch,
+            Optional<LeaderRecord> postgres,
+            long now) {
+        if (ownRecord.isPresent()
+                && postgres.filter(holder -> isSameTerm(holder, ownRecord.get()))
+                        .isEmpty()) {
+            inbox.accept(new Event.HolderMismatch(ownRecord.get().bid(), postgres));
+            pendingMismatch = Optional.empty();
+        } else if (mismatch.isEmpty()) {
+            pendingMismatch = Optional.empty();
+        } else if (pendingMismatch
+                .filter(previous -> previous.mismatch().equals(mismatch.get()))
+                .isEmpty()) {
+            pendingMismatch =
+                    Optional.of(new PendingMismatch(mismatch.get(), Deadline.after(maxTransientMismatch, now)));
+            dueAt = Deadline.after(timing.renewInterval(), now);
+        } else if (pendingMismatch
+                .filter(previous -> previous.transientUntil().hasPassed(now))
+                .isPresent()) {
+            log.recordSplitBrain(mismatch.get());
+        }
+    }
+
+    /**
+     * Returns whether both records have the same bid and term. The start time is ignored, because it can differ if a
+     * claim was retried after a lost response.
+     */
+    private static boolean isSameTerm(LeaderRecord first, LeaderRecord second) {
+        return first.bid().equals(second.bid()) && first.term().equals(second.term());
+    }
+}

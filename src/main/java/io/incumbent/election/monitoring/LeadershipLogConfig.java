@@ -1,0 +1,26 @@
+package io.incumbent.election.monitoring;
+
+import io.smallrye.config.ConfigMapping;
+import io.smallrye.config.WithDefault;
+import java.util.Optional;
+import org.jboss.logging.Logger.Level;
+
+/** Settings for the log format and for the level at which leadership changes are logged. */
+@ConfigMapping(prefix = "incumbent.log")
+public interface LeadershipLogConfig {
+
+    /**
+     * The level at which an instance logs that it has gained or lost leadership. If unset, gaining leadership is logged
+     * at ERROR and losing it at FATAL, so that both events reach on-call staff.
+     */
+    Optional<Level> leadershipLevel();
+
+    /**
+     * Whether to write each log line as a JSON object, with its key-value pairs as JSON fields. JSON logs are two to
+     * three times as large as text logs.
+     *
+     * @implNote {@code application.properties} copies this value to {@code quarkus.log.console.json.enabled}.
+     */
+    @WithDefault("false")
+    boolean json();
+}

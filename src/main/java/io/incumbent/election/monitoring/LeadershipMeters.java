@@ -1,0 +1,93 @@
+package io.incumbent.election.monitoring;
+
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.TermResponse;
+import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.time.Ticker;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Derives metrics from the transitions of the election state machine. Only one thread may report transitions. */
+public final class LeadershipMeters {
+
+    private final MeterRegistry registry;
+    private final boolean usesRedis;
+    private final LeaderlessTime leaderless = new LeaderlessTime();
+    private final Map<String, Double> lastGrantedSeconds = new ConcurrentHashMap<>();
+
+    /** @param ticker the clock that provides the timestamps of the transitions */
+    public LeadershipMeters(MeterRegistry registry, Ticker ticker, LeaseStoreType leaseStore) {
+        this.registry = registry;
+        this.usesRedis = leaseStore == LeaseStoreType.REDIS;
+        for (var store : usesRedis ? List.of("redis", "postgres") : List.of("postgres")) {
+            List.of("granted", "refused", "unanswered").forEach(outcome -> renewalCounter(store, outcome));
+            Gauge.builder(
+                            "incumbent.beat.last.granted.timestamp",
+                            () -> lastGrantedSeconds.getOrDefault(store, Double.NaN))
+                    .tag("store", store)
+                    .register(registry);
+        }
+        FunctionCounter.builder("incumbent.leaderless", leaderless, time -> time.total(ticker.nanos()) / 1e9)
+                .register(registry);
+    }
+
+    /** Registers the gauge that identifies this instance. Call this once the instance ID is final. */
+    public void registerInstance(InstanceIdentity identity) {
+        Gauge.builder("incumbent.instance.info", () -> 1)
+                .tag("instance_id", identity.instance())
+                .tag("hostname", identity.hostname())
+                .register(registry);
+    }
+
+    public void onTransition(Role before, Event event, Role after, long now) {
+        leaderless.onTransition(after, now);
+        if (before instanceof Role.Leader) {
+            recordRenewal(event);
+        }
+    }
+
+    /** Counts the event if it is a store's response to a renewal, and ignores it otherwise. */
+    private void recordRenewal(Event event) {
+        if (event instanceof Event.LeaseResponded(var _, var _, var response)) {
+            var store = usesRedis ? "redis" : "postgres";
+            switch (response) {
+                case LeaseResponse.Granted _ when usesRedis -> recordGranted(store);
+                // Count only the term's grant, so that a granted lease cannot hide failing term renewals.
+                case LeaseResponse.Granted _ -> {}
+                case LeaseResponse.Rejected _ ->
+                    renewalCounter(store, "refused").increment();
+                case LeaseResponse.Failed _ ->
+                    renewalCounter(store, "unanswered").increment();
+                // This is a late response to the original lease request, so it does not count as a renewal.
+                case LeaseResponse.Reserved _ -> {}
+            }
+        } else if (event instanceof Event.TermResponded(var _, var _, var response)) {
+            switch (response) {
+                case TermResponse.Granted _ -> recordGranted("postgres");
+                case TermResponse.Rejected _ ->
+                    renewalCounter("postgres", "refused").increment();
+                case TermResponse.Failed _ ->
+                    renewalCounter("postgres", "unanswered").increment();
+                // This is a late response to the original claim, so it does not count as a renewal.
+                case TermResponse.Reserved _, TermResponse.Cordoned _ -> {}
+            }
+        }
+    }
+
+    private void recordGranted(String store) {
+        renewalCounter(store, "granted").increment();
+        lastGrantedSeconds.put(store, System.currentTimeMillis() / 1e3);
+    }
+
+    private Counter renewalCounter(String store, String outcome) {
+        return registry.counter("incumbent.beats", "store", store, "outcome", outcome);
+    }
+}

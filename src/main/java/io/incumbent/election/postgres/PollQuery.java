@@ -1,0 +1,85 @@
+package io.incumbent.election.postgres;
+
+import io.incumbent.election.Term;
+import io.incumbent.election.store.ActiveCommands;
+import io.incumbent.election.store.ActiveCommands.Pause;
+import io.incumbent.election.store.ActiveCommands.StepDown;
+import io.incumbent.election.store.Peers;
+import io.incumbent.election.store.Poll;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Reads the operator commands and the state of the other instances, and records rejected commands. */
+record PollQuery(InstanceIdentity identity, int priority) {
+
+    private static final String FILE = "election/poll.sql";
+    private static final SqlStatement POLL = SqlStatement.load(FILE, "poll");
+    private static final SqlStatement REJECT_COMMAND = SqlStatement.load(FILE, "reject_command");
+
+    Poll poll(Connection connection, Set<Long> rejectedCommands, Optional<String> nominee) throws SQLException {
+        var stepDowns = new ArrayList<StepDown>();
+        Sql.RowMapper<Poll> mapper = row -> {
+            if (row.getLong("id") > 0) {
+                stepDowns.add(readStepDown(row));
+            }
+            return new Poll(readCommands(row, stepDowns), readPeers(row));
+        };
+        return POLL.with("group_name", identity.group())
+                .with("instance", identity.instance())
+                .with("priority", priority)
+                .with(
+                        "rejected_commands",
+                        rejectedCommands.stream().map(String::valueOf).collect(Collectors.joining(",")))
+                .with("nominee", nominee.orElse(""))
+                .query(connection, mapper)
+                .getLast();
+    }
+
+    int rejectCommand(Connection connection, long commandId, String reason) throws SQLException {
+        return REJECT_COMMAND.with("id", commandId).with("reason", reason).execute(connection);
+    }
+
+    private static StepDown readStepDown(ResultSet row) throws SQLException {
+        return new StepDown(
+                row.getLong("id"),
+                new Term(row.getLong("term")),
+                Sql.optionalString(row, "successor"),
+                row.getBoolean("expired"));
+    }
+
+    private static ActiveCommands readCommands(ResultSet row, List<StepDown> stepDowns) throws SQLException {
+        var reason = Sql.optionalString(row, "reason");
+        return new ActiveCommands(
+                Sql.optionalInstant(row, "paused_at").map(pausedAt -> new Pause(pausedAt, reason)),
+                row.getBoolean("cordoned"),
+                Duration.ofMillis(row.getLong("cooldown_millis")),
+                row.getLong("latest_uncordon"),
+                List.copyOf(stepDowns));
+    }
+
+    private static Peers readPeers(ResultSet row) throws SQLException {
+        var instances = (String[]) row.getArray("preferred_instances").getArray();
+        var priorities = (Integer[]) row.getArray("preferred_priorities").getArray();
+        var preferred = new TreeMap<String, Integer>();
+        for (int i = 0; i < instances.length; i++) {
+            preferred.put(instances[i], priorities[i]);
+        }
+        return new Peers(
+                preferred,
+                row.getBoolean("holder_may_resume"),
+                row.getBoolean("awaiting_successor"),
+                row.getBoolean("reserved_for_self"),
+                Sql.optionalString(row, "handover_message"));
+    }
+}

@@ -1,0 +1,161 @@
+package io.incumbent.election.redis;
+
+import io.incumbent.election.Bid;
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.Term;
+import io.incumbent.election.loop.TransitionListener;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.LeaseHolder;
+import io.incumbent.election.protocol.LeaseHolder.Origin;
+import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.protocol.ReadResponse;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.LeaseStore;
+import io.incumbent.election.store.Notification;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Wraps the lease store to handle a misconfiguration in which instances with different databases share a group and a
+ * Redis server. After detecting such a deployment, this instance does not bid until the lease has been free for one
+ * TTL. A leader is therefore always succeeded by an instance that uses the same database.
+ *
+ * <p>The lease contains the ID of its holder's database, which usually reveals the conflict. However, a copy of a
+ * database has the same ID, for example in a staging environment that was restored from production. That case is
+ * detected indirectly. A leader renews its lease only while PostgreSQL renews its term, so if one bid keeps renewing
+ * the lease while this database records no leader, the bid must belong to another database.
+ */
+public final class OtherDatabaseGuard implements LeaseStore, TransitionListener {
+
+    private static final Log LOG = Log.of(OtherDatabaseGuard.class);
+
+    private final LeaseStore lease;
+    private final String group;
+    private final Timing timing;
+    private final Ticker ticker;
+
+    private Optional<SuspectedHolder> suspect = Optional.empty();
+
+    /** When this instance may bid again after detecting another deployment, or empty if none has been detected. */
+    private volatile Optional<Deadline> deferUntil = Optional.empty();
+
+    /**
+     * A lease holder that claims to be the leader although this database records no leader.
+     *
+     * @param expiresAt the latest time at which the lease expires if it is not renewed
+     */
+    private record SuspectedHolder(Bid bid, Deadline expiresAt) {}
+
+    public OtherDatabaseGuard(LeaseStore lease, String group, Timing timing, Ticker ticker) {
+        this.lease = lease;
+        this.group = group;
+        this.timing = timing;
+        this.ticker = ticker;
+    }
+
+    @Override
+    public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
+        if (record.isEmpty() && deferUntil.isPresent()) {
+            var response = probe(timeout);
+            if (deferUntil.isPresent()) {
+                return response;
+            }
+        }
+        return lease.acquire(bid, record, timeout);
+    }
+
+    @Override
+    public LeaseResponse probe(Duration timeout) {
+        var response = lease.probe(timeout);
+        var until = deferUntil;
+        long now = ticker.nanos();
+        if (until.isEmpty()) {
+            return response;
+        }
+        if (response instanceof LeaseResponse.Rejected rejected) {
+            deferUntil = deferralDeadline(now);
+            return new LeaseResponse.Rejected(
+                    asOtherDatabase(rejected.holder()), Term.NONE, rejected.remaining(), rejected.rawValue());
+        }
+        deferUntil = until.filter(deadline -> !deadline.hasPassed(now));
+        return deferUntil
+                .<LeaseResponse>map(deadline -> new LeaseResponse.Reserved(deadline.remaining(now)))
+                .orElse(response);
+    }
+
+    /**
+     * Returns the time until which this instance must not bid. The delay is one TTL, which gives the other deployment
+     * enough time to replace or restart its leader.
+     */
+    private Optional<Deadline> deferralDeadline(long now) {
+        return Optional.of(Deadline.after(timing.ttl(), now));
+    }
+
+    private static LeaseHolder asOtherDatabase(LeaseHolder holder) {
+        return new LeaseHolder(holder.bid(), Optional.empty(), Origin.OTHER_DATABASE);
+    }
+
+    /** Detects another deployment by inspecting each rejected bid and the PostgreSQL term query that follows it. */
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)) {
+            if (rejected.holder().origin() == Origin.OTHER_DATABASE) {
+                deferUntil = deferUntil.or(() -> deferralDeadline(now)); // RedisRecordLog reports this case.
+            }
+            var holder = rejected.holder().bid();
+            var expiresAt = Deadline.after(
+                    rejected.remaining().plus(timing.callTimeout().multipliedBy(2)), now);
+            // A lease without a leader record belongs to a candidate in an ongoing election, so it is not suspicious.
+            suspect = rejected.holder().record().map(_ -> suspect.filter(
+                            known -> known.bid().equals(holder))
+                    .orElse(new SuspectedHolder(holder, expiresAt)));
+        } else if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _)) {
+            suspect = Optional.empty();
+        } else if (event instanceof Event.TermRead(var _, ReadResponse response)) {
+            if (response == ReadResponse.HELD) {
+                deferUntil = Optional.empty();
+            }
+            suspect = suspect.filter(_ -> response == ReadResponse.FREE);
+            suspect.filter(known -> known.expiresAt().hasPassed(now))
+                    .ifPresent(known -> deferToDatabaseCopy(known.bid(), now));
+        }
+    }
+
+    private void deferToDatabaseCopy(Bid holder, long now) {
+        deferUntil = deferralDeadline(now);
+        LOG.error(LogMessage.of("this group and Redis server are also used with another database, which is"
+                        + " a copy of this one. PostgreSQL has no record of the leader that holds the lease in"
+                        + " Redis. This instance will not try to acquire leadership while that leader or one"
+                        + " of its successors is active. Configure a different group or Redis server for the"
+                        + " copy (for example, a staging environment restored from production).")
+                .with("key", "incumbent.election.group")
+                .with("value", group)
+                .with("otherInstance", LogText.sanitizeValue(holder.instance())));
+    }
+
+    @Override
+    public boolean release(Bid bid, Optional<String> successor, Duration timeout) {
+        return lease.release(bid, successor, timeout);
+    }
+
+    @Override
+    public void publish(Notification notification, Duration timeout) {
+        lease.publish(notification, timeout);
+    }
+
+    /**
+     * Returns the lease holder. If another deployment has been detected, the holder is marked as
+     * {@link Origin#OTHER_DATABASE} to avoid a false split-brain report.
+     */
+    @Override
+    public Optional<LeaseHolder> holder(Duration timeout) {
+        return lease.holder(timeout).map(holder -> deferUntil.isEmpty() ? holder : asOtherDatabase(holder));
+    }
+}

@@ -1,0 +1,48 @@
+package io.incumbent.election.session;
+
+import io.incumbent.election.Term;
+import io.incumbent.platform.time.Deadline;
+import java.util.Optional;
+
+/** Who the latest term belongs to. A term passes from one session to nobody else. */
+sealed interface Grant {
+
+    /** No term has been granted or given up yet. */
+    record None() implements Grant {}
+
+    /**
+     * The session may be working.
+     *
+     * @param until the latest deadline that the session was given
+     * @param extendUntil when the extensions end, or empty if the work is not being stopped
+     * @param toldToStop whether the session has been sent {@link Response.Stop}
+     */
+    record Active(Term term, long session, Deadline until, Optional<Deadline> extendUntil, boolean toldToStop)
+            implements Grant {}
+
+    /** The session has confirmed that its work has stopped. It alone may resume under the term. */
+    record Paused(Term term, long session) implements Grant {}
+
+    /**
+     * No session may ever work under the term again.
+     *
+     * @param endAt when to ask the election to end the term, if it has not ended by then
+     */
+    record Spent(Term term, Ending cause, Deadline endAt) implements Grant {}
+
+    enum Ending {
+        DISCONNECTED("its session has disconnected"),
+        OVERRAN("its session reached its deadline without confirming that it had stopped"),
+        UNRESPONSIVE("no session is ready to work");
+
+        private final String description;
+
+        Ending(String description) {
+            this.description = description;
+        }
+
+        String description() {
+            return description;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.incumbent.election.session;
+
+import io.incumbent.election.Term;
+import java.util.regex.Pattern;
+
+/** A line that a client sends. A client waits for the response before it sends the next one. */
+sealed interface Request {
+
+    int VERSION = 1;
+
+    Pattern FORMAT = Pattern.compile("(?<name>[A-Z]+)(?: (?<number>[0-9]{1,18}))?\r?");
+
+    /** Opens the session. */
+    record Attach(long version) implements Request {}
+
+    /** The client does no work, and will start none until it receives {@link Response.Run}. */
+    record Idle() implements Request {}
+
+    /**
+     * The client's work is in progress, and it asks for a later deadline.
+     *
+     * @param stopping whether the work has been told to stop, for any reason
+     */
+    record Working(Term term, boolean stopping) implements Request {}
+
+    record Invalid() implements Request {}
+
+    static Request parse(String line) {
+        var fields = FORMAT.matcher(line);
+        if (!fields.matches()) {
+            return new Invalid();
+        }
+        if (fields.group("number") == null) {
+            return fields.group("name").equals("IDLE") ? new Idle() : new Invalid();
+        }
+        long number = Long.parseLong(fields.group("number"));
+        return switch (fields.group("name")) {
+            case "ATTACH" -> new Attach(number);
+            case "WORKING" -> new Working(new Term(number), false);
+            case "STOPPING" -> new Working(new Term(number), true);
+            default -> new Invalid();
+        };
+    }
+}

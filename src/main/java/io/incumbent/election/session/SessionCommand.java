@@ -1,0 +1,23 @@
+package io.incumbent.election.session;
+
+import io.incumbent.election.Term;
+
+/** A side effect that the {@link SessionMachine} requests. */
+sealed interface SessionCommand {
+
+    /** Sends a line. A deadline in it must first be saved in the runtime directory. */
+    record Send(long session, Response response) implements SessionCommand {}
+
+    record Close(long session) implements SessionCommand {}
+
+    /** Makes this instance eligible or ineligible. */
+    record ReportAvailability(boolean available) implements SessionCommand {}
+
+    /** Ends a term that no session can work under, without waiting for a standby. */
+    record EndTerm(Term term, Grant.Ending cause) implements SessionCommand {}
+
+    record LogGranted(long session, Term term) implements SessionCommand {}
+
+    /** Reports that the work was not confirmed to have stopped by its deadline. */
+    record LogOverrun(long session, Term term) implements SessionCommand {}
+}

@@ -1,0 +1,53 @@
+package io.incumbent.election.session;
+
+import io.incumbent.election.Term;
+import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The session state machine: a function from a state, an event, the leadership and the current time to a new state and
+ * a list of commands. It uses no I/O, threads, clocks, or logging. {@link SessionTransition} contains the rules.
+ *
+ * @param period the configured leadership validity period
+ * @param stopTimeout how long the deadline of a session is still extended after its work was told to stop
+ */
+record SessionMachine(String group, Duration period, Duration stopTimeout) {
+
+    /** The result of applying one event: the new state and the commands to execute, in order. */
+    record Step(SessionState state, List<SessionCommand> commands) {}
+
+    /** The term that this instance holds, and the end of its validity period, which may have passed. */
+    record Held(Term term, Deadline validUntil) {}
+
+    Step step(SessionState state, SessionEvent event, Optional<Held> held, long now) {
+        return new SessionTransition(this, state, held, now).apply(event);
+    }
+
+    /** Returns when the next {@link SessionEvent.Tick} is due, or empty if none is needed. */
+    Optional<Deadline> wakeAt(SessionState state, Optional<Held> held) {
+        var grantDeadline =
+                switch (state.grant()) {
+                    case Grant.Active active -> Optional.of(active.until());
+                    case Grant.Spent spent ->
+                        held.filter(it -> it.term().equals(spent.term())).map(_ -> spent.endAt());
+                    case Grant.None _, Grant.Paused _ -> Optional.<Deadline>empty();
+                };
+        return Stream.concat(
+                        grantDeadline.stream(),
+                        state.sessions().values().stream().flatMap(session -> session.readyUntil().stream()))
+                .reduce(Deadline::earlier);
+    }
+
+    /** Returns how long an idle session counts as ready. A client sends four requests in this time. */
+    Duration readyFor() {
+        return period.dividedBy(2);
+    }
+
+    /** Returns the remaining time at which a client stops its work. */
+    Duration stopMargin() {
+        return period.dividedBy(4);
+    }
+}

@@ -1,0 +1,192 @@
+package io.incumbent.election.session;
+
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Serves the session protocol on a Unix domain socket. One thread accepts connections and splits their input into
+ * lines. No call blocks, so a client that stops reading cannot delay another client or the election.
+ */
+public final class SessionSocket {
+
+    static final int MAX_SESSIONS = 256;
+
+    /** The longest request, including its line feed. */
+    static final int MAX_LINE_BYTES = 128;
+
+    private static final Log LOG = Log.of(SessionSocket.class);
+    private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(100);
+
+    private final Path path;
+    private final Sessions sessions;
+    private final ServerSocketChannel server;
+    private final Selector selector;
+    private final Thread thread = Thread.ofPlatform().name("sessions").daemon().unstarted(this::run);
+    private final AtomicInteger openConnections = new AtomicInteger();
+    private volatile boolean closing;
+
+    private SessionSocket(Path path, Sessions sessions) throws IOException {
+        this.path = path;
+        this.sessions = sessions;
+        this.server = SocketFile.listen(path);
+        this.selector = Selector.open();
+        server.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+    }
+
+    /**
+     * Starts listening.
+     *
+     * @throws io.quarkus.runtime.configuration.ConfigurationException if the path cannot be used
+     */
+    public static SessionSocket open(Path path, Sessions sessions) {
+        try {
+            var socket = new SessionSocket(path, sessions);
+            socket.thread.start();
+            return socket;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Closes all connections and deletes the file. */
+    public void close() throws InterruptedException {
+        closing = true;
+        selector.wakeup();
+        thread.join();
+    }
+
+    private void run() {
+        try (selector;
+                server) {
+            while (!closing) {
+                selector.select(this::onReady);
+            }
+            // Delete the file while still listening, so that it cannot belong to the next process yet.
+            Files.deleteIfExists(path);
+            for (var key : selector.keys()) {
+                if (key.attachment() instanceof Client client) {
+                    sessions.drop(client.id);
+                }
+            }
+        } catch (IOException e) {
+            LOG.error(LogMessage.of("the session socket has failed, so no application can attach"), e);
+        }
+    }
+
+    private void onReady(SelectionKey key) {
+        try {
+            if (key.attachment() instanceof Client client) {
+                client.read();
+            } else {
+                accept();
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.error(LogMessage.of("cannot serve a connection to the session socket"), e);
+            // If the process is out of file descriptors, the socket stays ready.
+            LockSupport.parkNanos(ACCEPT_RETRY_DELAY.toNanos());
+        }
+    }
+
+    private void accept() throws IOException {
+        var channel = server.accept();
+        if (channel == null) {
+            return;
+        }
+        var client = new Client(channel);
+        boolean isFull = openConnections.incrementAndGet() > MAX_SESSIONS;
+        channel.configureBlocking(false);
+        if (isFull) {
+            client.send(new Response.Rejected("this instance already has " + MAX_SESSIONS + " sessions").line());
+            client.close();
+            return;
+        }
+        client.id = sessions.open(client);
+        channel.register(selector, SelectionKey.OP_READ, client);
+    }
+
+    private final class Client implements Sessions.Connection {
+
+        private final SocketChannel channel;
+        private final ByteBuffer input = ByteBuffer.allocate(MAX_LINE_BYTES);
+        private long id;
+
+        Client(SocketChannel channel) {
+            this.channel = channel;
+        }
+
+        void read() {
+            int count;
+            try {
+                count = channel.read(input);
+            } catch (ClosedChannelException _) {
+                return; // The instance has closed the connection.
+            } catch (SocketException _) {
+                count = -1; // The kernel reports a reset if the client closes its end before it has read everything.
+            } catch (IOException _) {
+                sessions.drop(id);
+                return;
+            }
+            if (count < 0) {
+                sessions.onClosedByClient(id);
+            } else {
+                passLines();
+            }
+        }
+
+        private void passLines() {
+            int start = 0;
+            for (int i = 0; i < input.position(); i++) {
+                if (input.get(i) == '\n') {
+                    sessions.onLine(id, new String(input.array(), start, i - start, StandardCharsets.US_ASCII));
+                    start = i + 1;
+                }
+            }
+            input.flip().position(start).compact();
+            if (!input.hasRemaining()) {
+                input.clear();
+                sessions.onLine(id, ""); // No request is this long, so reject it like any other invalid line.
+            }
+        }
+
+        /**
+         * A write fails if the client has closed its end. That is left for the next read to report, because it proves
+         * that the client's work has ended.
+         */
+        @Override
+        public boolean send(String line) {
+            var bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.UTF_8));
+            try {
+                channel.write(bytes);
+                return !bytes.hasRemaining();
+            } catch (IOException _) {
+                return true;
+            }
+        }
+
+        @Override
+        public void close() {
+            openConnections.decrementAndGet();
+            try {
+                channel.close();
+            } catch (IOException e) {
+                LOG.debug("cannot close a session's connection", e);
+            }
+            selector.wakeup(); // The file descriptor is closed by the next selection.
+        }
+    }
+}

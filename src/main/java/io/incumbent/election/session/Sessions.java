@@ -1,0 +1,270 @@
+package io.incumbent.election.session;
+
+import io.incumbent.election.Term;
+import io.incumbent.election.TermWork;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.Ineligibility;
+import io.incumbent.election.loop.CurrentRole;
+import io.incumbent.election.loop.TransitionListener;
+import io.incumbent.election.protocol.Command;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
+import io.incumbent.election.restart.RuntimeDirectory;
+import io.incumbent.election.session.SessionMachine.Held;
+import io.incumbent.election.store.SerialExecutor;
+import io.incumbent.election.store.Threads;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Connects the {@link SessionMachine} to the election. It feeds the machine events, one at a time and together with
+ * the latest role, and executes its commands. An event is normally processed on the thread that reports it.
+ */
+public final class Sessions implements TermWork, TransitionListener {
+
+    private static final Log LOG = Log.of(Sessions.class);
+
+    /** The instance's end of a client's connection. Neither method may block. */
+    public interface Connection {
+
+        /** Sends a line, and returns false if the connection cannot take it. */
+        boolean send(String line);
+
+        void close();
+    }
+
+    private final SessionMachine machine;
+    private final Ticker ticker;
+    private final Threads threads;
+    private final CurrentRole currentRole;
+    private final Eligibility eligibility;
+    private final RuntimeDirectory directory;
+    private final Consumer<Term> endTerm;
+    private final SerialExecutor serial = new SerialExecutor();
+    private final AtomicLong lastId = new AtomicLong();
+
+    /** Completes when the process must exit without waiting for the application. */
+    private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
+
+    // Only tasks of the serial executor use the following fields.
+    private final Map<Long, Connection> connections = new HashMap<>();
+    private final List<Runnable> awaitingStop = new ArrayList<>();
+    private SessionState state = SessionState.INITIAL;
+    private Optional<Deadline> timer = Optional.empty();
+
+    /** @param endTerm starts ending a term without waiting for a standby, and does not block */
+    public Sessions(
+            SessionSettings settings,
+            Ticker ticker,
+            Threads threads,
+            CurrentRole currentRole,
+            Eligibility eligibility,
+            RuntimeDirectory directory,
+            Consumer<Term> endTerm) {
+        this.machine = new SessionMachine(settings.group(), settings.period(), settings.stopTimeout());
+        this.ticker = ticker;
+        this.threads = threads;
+        this.currentRole = currentRole;
+        this.eligibility = eligibility;
+        this.directory = directory;
+        this.endTerm = endTerm;
+        eligibility.reportQuietly(Eligibility.Source.SESSION, Optional.of(new Ineligibility.Detached()));
+    }
+
+    /** Registers a new connection, and returns the number that identifies it. */
+    public long open(Connection connection) {
+        long id = lastId.incrementAndGet();
+        serial.execute(() -> connections.put(id, connection));
+        return id;
+    }
+
+    public void onLine(long id, String line) {
+        serial.execute(() -> {
+            if (connections.containsKey(id)) {
+                process(new SessionEvent.Received(id, Request.parse(line)));
+            }
+        });
+    }
+
+    /** Reports that the client has closed the connection, or that its process has died. */
+    public void onClosedByClient(long id) {
+        serial.execute(() -> {
+            close(id);
+            process(new SessionEvent.ClosedByClient(id));
+        });
+    }
+
+    /** Closes a connection. Its session counts as working until its deadline. */
+    public void drop(long id) {
+        serial.execute(() -> {
+            close(id);
+            process(new SessionEvent.Dropped(id));
+        });
+    }
+
+    /** Asks the session to stop, and waits until it has, or for at most the stop timeout plus one validity period. */
+    @Override
+    public void drain() throws InterruptedException {
+        var stopped = new CompletableFuture<Boolean>();
+        serial.execute(() -> {
+            awaitingStop.add(() -> stopped.complete(true));
+            process(new SessionEvent.DrainRequested());
+        });
+        var _ = threads.await(stopped.applyToEither(abandoned, Function.identity()), Deadline.MAX_DELAY);
+    }
+
+    @Override
+    public void resume() {
+        serial.execute(() -> process(new SessionEvent.Resumed()));
+    }
+
+    /** Ends every drain immediately. If the session is still working, the lease and the term are left to expire. */
+    public void stopWaiting() {
+        abandoned.complete(false);
+    }
+
+    /**
+     * Wraps the executor of the election's commands, so that nothing is released while a session may be working. A
+     * handover has drained the session by then, but a leader that a store contradicts steps down on its own.
+     *
+     * <p>The election publishes its new role before it issues a release. Any later request therefore sees that the term
+     * has ended. A release applies only to its own bid and earlier ones, so it may be late.
+     */
+    public Consumer<Command> delayingReleases(Consumer<Command> executor) {
+        return command -> {
+            if (command instanceof Command.ReleaseTerm || command instanceof Command.ReleaseLease) {
+                serial.execute(() -> release(() -> executor.accept(command)));
+            } else {
+                executor.accept(command);
+            }
+        };
+    }
+
+    private void release(Runnable release) {
+        if (!state.isActive()) {
+            release.run();
+            return;
+        }
+        awaitingStop.add(() -> {
+            // A stopped instance must not use the stores, because their clients may already be closed.
+            if (!(currentRole.get() instanceof Role.Stopped)) {
+                release.run();
+            }
+        });
+    }
+
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        if (!held(before).equals(held(step.role()))) {
+            serial.execute(() -> process(new SessionEvent.Tick()));
+        }
+    }
+
+    private static Optional<Held> held(Role role) {
+        return role instanceof Role.Leader leader
+                ? Optional.of(new Held(leader.record().term(), leader.trustedUntil()))
+                : Optional.empty();
+    }
+
+    private void process(SessionEvent event) {
+        var held = held(currentRole.get());
+        var step = machine.step(state, event, held, ticker.nanos());
+        state = step.state();
+        machine.wakeAt(state, held).ifPresent(this::setTimer);
+        step.commands().forEach(this::execute);
+        if (!state.isActive()) {
+            var waiting = List.copyOf(awaitingStop);
+            awaitingStop.clear();
+            waiting.forEach(Runnable::run);
+        }
+    }
+
+    /** Schedules a tick, unless an earlier one is already scheduled. */
+    private void setTimer(Deadline wakeAt) {
+        var deadline = timer.map(wakeAt::earlier).orElse(wakeAt);
+        if (!timer.equals(Optional.of(deadline))) {
+            timer = Optional.of(deadline);
+            threads.schedule(deadline.remaining(ticker.nanos()), () -> serial.execute(() -> onTimer(deadline)));
+        }
+    }
+
+    private void onTimer(Deadline deadline) {
+        if (timer.equals(Optional.of(deadline))) {
+            timer = Optional.empty();
+        }
+        process(new SessionEvent.Tick());
+    }
+
+    private void execute(SessionCommand command) {
+        switch (command) {
+            case SessionCommand.Send(long id, var response) -> send(id, response);
+            case SessionCommand.Close(long id) -> close(id);
+            case SessionCommand.ReportAvailability(boolean available) -> {
+                eligibility.report(
+                        Eligibility.Source.SESSION,
+                        available ? Optional.empty() : Optional.of(new Ineligibility.Detached()));
+                LOG.info(available ? "application attached" : "application detached");
+            }
+            // The handover must not run on the election thread, which may be the current one.
+            case SessionCommand.EndTerm(var term, var cause) ->
+                threads.schedule(Duration.ZERO, () -> {
+                    endTerm.accept(term);
+                    LOG.info(LogMessage.of("ending the term because " + cause.description())
+                            .with("term", term));
+                });
+            case SessionCommand.LogGranted(long id, var term) ->
+                LOG.info(LogMessage.of("application session is active")
+                        .with("session", id)
+                        .with("term", term));
+            case SessionCommand.LogOverrun(long id, var term) ->
+                LOG.warn(LogMessage.of("application session reached its deadline without confirming that its work had"
+                                + " stopped; only fencing protects against that work now")
+                        .with("session", id)
+                        .with("term", term));
+        }
+    }
+
+    private void send(long id, Response response) {
+        var connection = connections.get(id);
+        if (connection != null && !(saveDeadline(response) && connection.send(response.line()))) {
+            drop(id);
+        }
+    }
+
+    /** After a crash, the next process must know the deadline before it releases this instance's term. */
+    private boolean saveDeadline(Response response) {
+        try {
+            switch (response) {
+                case Response.Run run -> directory.recordValidityPeriod(run.validFor());
+                case Response.Stop stop -> directory.recordValidityPeriod(stop.validFor());
+                case Response.Attached _, Response.Wait _, Response.Wake _, Response.Rejected _ -> {}
+            }
+            return true;
+        } catch (UncheckedIOException e) {
+            LOG.error(
+                    LogMessage.of("cannot save a session's deadline in the runtime directory; closing the session"), e);
+            return false;
+        }
+    }
+
+    private void close(long id) {
+        var connection = connections.remove(id);
+        if (connection != null) {
+            connection.close();
+        }
+    }
+}

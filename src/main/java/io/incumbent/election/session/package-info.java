@@ -1,0 +1,17 @@
+/**
+ * Application sessions, which extend the guarantee of a single leader to the work of a running application. The wire
+ * protocol is specified in {@code docs/session-protocol.md}.
+ *
+ * <p>{@link io.incumbent.election.session.SessionMachine} makes all decisions, as a pure state machine.
+ * {@link io.incumbent.election.session.Sessions} connects it to the election, and
+ * {@link io.incumbent.election.session.SessionSocket} to the Unix domain socket. The rules are:
+ *
+ * <ul>
+ *   <li>The instance is eligible only while a session is able to start or continue work.
+ *   <li>A term is granted to at most one session. When that session ends, the term ends too.
+ *   <li>A session is never given a deadline beyond the leadership validity period.
+ *   <li>Nothing is released in a store while a session may still be working: until it has confirmed its stop, has
+ *       closed its connection, or has reached the latest deadline that it was given.
+ * </ul>
+ */
+package io.incumbent.election.session;

@@ -1,0 +1,70 @@
+package io.incumbent.election.status;
+
+import io.incumbent.election.LeadershipState;
+import io.incumbent.election.history.GroupSnapshot;
+import io.incumbent.election.history.GroupSnapshot.InstanceRow;
+import io.incumbent.election.history.GroupSnapshot.TermRow;
+import io.incumbent.election.history.JobRun;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.status.GroupStatus.Leader;
+import io.incumbent.election.status.GroupStatus.State;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Evaluates a group that runs an {@code incumbent run --once} job, and therefore has no leader between runs. */
+final class Jobs {
+
+    private Jobs() {}
+
+    /**
+     * Returns whether an instance is trying in vain to become or remain the leader. That is an outage even if the
+     * latest term belonged to a job.
+     */
+    static boolean needsLeader(TermRow term, GroupSnapshot snapshot, Optional<LeadershipState> local) {
+        var roles = new Roles(snapshot, local);
+        return Blocker.current(Optional.of(term), local).isPresent()
+                || snapshot.instances().stream().anyMatch(row -> switch (roles.roleOf(row)) {
+                    case SUSPENDED -> true;
+                    case LEADER, STOPPED, NO_HEARTBEAT -> false;
+                    case STANDBY, CORDONED, COOLDOWN, INELIGIBLE, UNHEALTHY, BACKOFF -> hasWaitedTooLong(row, term);
+                });
+    }
+
+    /** Every invocation of a job waits briefly for its election, so only a wait longer than a failover counts. */
+    private static boolean hasWaitedTooLong(InstanceRow row, TermRow term) {
+        var termEnd = term.releasedAt().orElse(Roles.expiry(term));
+        var waitingSince = Collections.max(List.of(row.startedAt(), termEnd));
+        var failover = row.ttl().orElse(Duration.ZERO).plus(Timing.TAKEOVER_ALLOWANCE);
+        return row.lastHeartbeat().isAfter(waitingSince.plus(failover));
+    }
+
+    static Summary running(Leader leader) {
+        return new Summary(
+                State.HEALTHY,
+                "Leader: %s (job running)".formatted(leader.name()),
+                "%s holds term %d for a run of the job. A job needs no standby."
+                        .formatted(leader.name(), leader.term()));
+    }
+
+    static Summary idle(JobRun last) {
+        var summary = new Summary(
+                State.IDLE,
+                "Idle",
+                "The job is not running. Its last run, on %s, %s.".formatted(last.hostname(), describeResult(last)));
+        return Integer.valueOf(0).equals(last.exitCode())
+                ? summary
+                : summary.withAction("Check the job's output on %s.".formatted(last.hostname()));
+    }
+
+    private static String describeResult(JobRun run) {
+        return switch (run.outcome()) {
+            case "exited" -> "exited with code " + run.exitCode();
+            case "timed_out" -> "timed out";
+            case "interrupted" -> "was interrupted";
+            case JobRun.UNKNOWN -> "has an unknown outcome, because its term ended before a result was recorded";
+            default -> "ended (" + run.outcome().replace('_', ' ') + ")";
+        };
+    }
+}

@@ -1,0 +1,97 @@
+package io.incumbent.election.status;
+
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.LeadershipState;
+import io.incumbent.election.LeadershipState.Application;
+import io.incumbent.election.LeadershipState.Pause;
+import io.incumbent.election.LeadershipState.PublicRole;
+import io.incumbent.election.LeadershipState.Stores;
+import io.incumbent.election.eligibility.ApplicationHealth;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.loop.CurrentRole;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.StoreCalls;
+import io.incumbent.election.store.StoreCalls.Store;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+
+/** Describes this instance's view of the election, from memory. This class is thread-safe. */
+public final class LeadershipStateReader {
+
+    private final InstanceIdentity identity;
+    private final Timing timing;
+    private final Ticker ticker;
+    private final CurrentRole currentRole;
+    private final StoreCalls calls;
+    private final Eligibility eligibility;
+    private final ApplicationHealth application;
+    private final WaitDiagnosis diagnosis;
+    private final StateObserver observer = new StateObserver();
+
+    public LeadershipStateReader(
+            InstanceIdentity identity,
+            Timing timing,
+            Ticker ticker,
+            CurrentRole currentRole,
+            StoreCalls calls,
+            Eligibility eligibility,
+            ApplicationHealth application,
+            WaitDiagnosis diagnosis) {
+        this.identity = identity;
+        this.timing = timing;
+        this.ticker = ticker;
+        this.currentRole = currentRole;
+        this.calls = calls;
+        this.eligibility = eligibility;
+        this.application = application;
+        this.diagnosis = diagnosis;
+    }
+
+    public LeadershipState read() {
+        var role = currentRole.get();
+        long now = ticker.nanos();
+        var record = role.verifiedRecord(now);
+        var leader = record.or(() -> role.knownLeader(now));
+        var health =
+                application.status().map(status -> new Application(status.healthy(), status.detail(), status.since()));
+        boolean eligible = eligibility.forElection().isEmpty();
+        var pause = diagnosis.pause().map(current -> new Pause(current.since(), current.reason()));
+        var publicRole = publicRole(role, eligible, now);
+        var stores = new Stores(calls.status(Store.REDIS), calls.status(Store.POSTGRES));
+        var wait = diagnosis.waitingFor(role, now);
+        var snapshot = new StateObserver.Snapshot(
+                publicRole, leader, wait.map(Wait::code), stores.withoutLastErrors(), eligible, pause);
+        var revision = observer.observe(snapshot, wait);
+        return new LeadershipState(
+                identity.group(),
+                identity.instance(),
+                publicRole,
+                record.map(LeaderRecord::term),
+                record.isPresent() && role instanceof Role.Leader leaderRole
+                        ? leaderRole.trustedUntil().remaining(now)
+                        : Duration.ZERO,
+                leader,
+                revision.number(),
+                revision.waitingFor(),
+                stores,
+                health,
+                eligibility.isAllowedByOperator(),
+                pause,
+                timing.worstCaseFailover());
+    }
+
+    private static PublicRole publicRole(Role role, boolean eligible, long now) {
+        return switch (role) {
+            case Role.Leader _ -> role.verifiedRecord(now).isPresent() ? PublicRole.LEADER : PublicRole.UNVERIFIED;
+            case Role.Standby _ -> PublicRole.FOLLOWER;
+            // A standby bids once per renew interval just to check that the leader is still alive. Keep reporting it as
+            // a follower during those bids.
+            case Role.Candidate _ ->
+                eligible && role.knownLeader(now).isEmpty() ? PublicRole.CANDIDATE : PublicRole.FOLLOWER;
+            case Role.SteppingDown steppingDown -> steppingDown.stopping() ? PublicRole.STOPPED : PublicRole.FOLLOWER;
+            case Role.Stopped _ -> PublicRole.STOPPED;
+        };
+    }
+}

@@ -1,0 +1,44 @@
+package io.incumbent.election.status;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A condition that prevents this instance from joining the election or becoming the leader. An active leader does
+ * not count as such a condition.
+ *
+ * @param remaining the time until the condition clears automatically, or empty if that is not known
+ */
+public record Wait(Code code, String detail, Optional<Duration> remaining) {
+
+    /** The kind of condition. The API exposes these names in lowercase. */
+    public enum Code {
+        DATABASE,
+        REGISTRATION,
+        APPLICATION,
+        OPERATOR,
+        PAUSED,
+        /** This instance holds the term, but its validity period has expired. */
+        RENEWAL,
+        REDIS_UNREACHABLE,
+        DATABASE_UNREACHABLE,
+        /** PostgreSQL responds, but the new connection that is needed to verify a term cannot be opened. */
+        READ_BACK_UNREACHABLE,
+        /** This instance was granted terms that it could not verify. */
+        CANDIDACY,
+        /** A deployment with a different database uses the same group on the same Redis server. */
+        OTHER_DATABASE,
+        /** The lease was written by another program, or the term never expires and has no valid TTL. */
+        IMPOSSIBLE_RECORD,
+        /** Another bid holds the lease but has no term yet. */
+        LEASE,
+        /** Another bid holds the term but not the lease. */
+        TERM;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.incumbent.election.status;
+
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.Ineligibility;
+import io.incumbent.election.loop.TransitionListener;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
+import io.incumbent.election.protocol.TermResponse;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.status.Wait.Code;
+import io.incumbent.election.store.ActiveCommands.Pause;
+import io.incumbent.election.store.StoreCalls.Store;
+import io.incumbent.platform.database.connection.DatabaseErrorMessage;
+import io.incumbent.platform.database.schema.DatabaseReadiness;
+import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.logging.OutageLog;
+import io.incumbent.platform.time.Deadline;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Determines why this instance sees no leader. {@link #waitingFor} is safe to call from any thread. */
+public final class WaitDiagnosis implements TransitionListener {
+
+    private final DatabaseReadiness database;
+    private final Function<Store, Optional<OutageLog.Status>> storeStatus;
+    private final Eligibility eligibility;
+    private final Supplier<Optional<Pause>> pause;
+    private volatile boolean joined;
+
+    /** The rejection of the most recent bid, if it was rejected. */
+    private volatile Optional<Rejection> lastRejection = Optional.empty();
+
+    /** Whether a leader has been observed since this instance last tried to verify a term. */
+    private volatile boolean leaderSeenSinceVerification;
+
+    /**
+     * Why a store rejected a bid.
+     *
+     * @param expiresAt when the conflicting record expires unless it is renewed
+     */
+    private record Rejection(Code code, String detail, Deadline expiresAt) {}
+
+    /**
+     * Creates the diagnosis.
+     *
+     * @param storeStatus returns the result of the last call to a store, or empty before the first call
+     */
+    public WaitDiagnosis(
+            DatabaseReadiness database,
+            Function<Store, Optional<OutageLog.Status>> storeStatus,
+            Eligibility eligibility,
+            Supplier<Optional<Pause>> pause) {
+        this.database = database;
+        this.storeStatus = storeStatus;
+        this.eligibility = eligibility;
+        this.pause = pause;
+    }
+
+    @Override
+    public void onJoined() {
+        joined = true;
+    }
+
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        lastRejection = switch (event) {
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
+                Optional.of(toRejection(rejected, now));
+            case Event.TermResponded(var _, var _, TermResponse.Rejected rejected)
+            when rejected.holder().isPresent() ->
+                Optional.of(toRejection(rejected, rejected.holder().get(), now));
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _) -> Optional.empty();
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _) ->
+                Optional.empty(); // The designated successor is about to take over.
+            case Event _ -> lastRejection;
+        };
+        if (before instanceof Role.Verifying) {
+            leaderSeenSinceVerification = false;
+        }
+        if (step.role()
+                .verifiedRecord(now)
+                .or(() -> step.role().knownLeader(now))
+                .isPresent()) {
+            leaderSeenSinceVerification = true;
+        }
+    }
+
+    private static Rejection toRejection(LeaseResponse.Rejected rejected, long now) {
+        var holder = LogText.sanitizeValue(rejected.holder().bid().toString());
+        var expiresAt = Deadline.after(rejected.remaining(), now);
+        return switch (rejected.holder().origin()) {
+            case GROUP -> new Rejection(Code.LEASE, "the lease is held by " + holder, expiresAt);
+            case OTHER_DATABASE ->
+                new Rejection(
+                        Code.OTHER_DATABASE,
+                        "the lease is held by an instance that uses a different database: " + holder,
+                        expiresAt);
+            case FOREIGN ->
+                new Rejection(
+                        Code.IMPOSSIBLE_RECORD,
+                        "waiting for a lease that was not written by Incumbent to expire: " + holder,
+                        expiresAt);
+        };
+    }
+
+    private static Rejection toRejection(TermResponse.Rejected rejected, LeaderRecord holder, long now) {
+        var expiresAt = Deadline.after(rejected.remaining(), now);
+        var bid = LogText.sanitizeValue(holder.bid().toString());
+        var description = "term " + holder.term() + " held by " + bid;
+        return rejected.remaining().compareTo(Timing.MAX_TTL) > 0
+                ? new Rejection(
+                        Code.IMPOSSIBLE_RECORD,
+                        description
+                                + " does not expire and has no valid TTL. If its holder is no longer running,"
+                                + " release the term with: UPDATE leadership SET released_at ="
+                                + " clock_timestamp() WHERE bid = '" + bid + "'",
+                        expiresAt)
+                : new Rejection(Code.TERM, description + " has not expired yet", expiresAt);
+    }
+
+    public Optional<Wait> waitingFor(Role role, long now) {
+        if (!joined && !(role instanceof Role.Stopped)) {
+            return database.isReady()
+                    ? indefiniteWait(Code.REGISTRATION, "this instance is registering its ID in PostgreSQL")
+                    : indefiniteWait(
+                            Code.DATABASE,
+                            DatabaseErrorMessage.redact(database.status().message()));
+        }
+        return switch (role) {
+            case Role.Leader leader ->
+                leader.trustedUntil().hasPassed(now)
+                        ? waitForUnreachableStore()
+                                .or(() -> indefiniteWait(
+                                        Code.RENEWAL,
+                                        "the leadership validity period has expired; this instance resumes"
+                                                + " as the leader once it has renewed both the lease and the term"))
+                        : Optional.empty();
+            // While no leader can be elected, an instance keeps cycling through these three roles.
+            case Role.Standby _, Role.Candidate _, Role.SteppingDown _ ->
+                role.knownLeader(now).isPresent()
+                        ? Optional.empty()
+                        : waitWhilePaused()
+                                .or(() -> waitAfterFailedVerification(role, now))
+                                .or(this::waitForUnreachableStore)
+                                .or(this::waitWhileIneligible)
+                                .or(() -> waitAfterRejectedBid(now));
+            case Role.Stopped _ -> Optional.empty();
+        };
+    }
+
+    Optional<Pause> pause() {
+        return pause.get();
+    }
+
+    private Optional<Wait> waitWhileIneligible() {
+        return eligibility.forElection().flatMap(reason -> switch (reason) {
+            case Ineligibility.Unhealthy _, Ineligibility.Detached _ ->
+                indefiniteWait(Code.APPLICATION, reason.description());
+            case Ineligibility.ByOperator _ -> indefiniteWait(Code.OPERATOR, reason.description());
+        });
+    }
+
+    private Optional<Wait> waitWhilePaused() {
+        return pause.get()
+                .flatMap(current -> indefiniteWait(
+                        Code.PAUSED,
+                        "an operator has paused automatic failover, so there is no leader until it is resumed"
+                                + current.reason()
+                                        .map(reason -> " (reason: " + reason + ")")
+                                        .orElse("")));
+    }
+
+    private Optional<Wait> waitAfterFailedVerification(Role role, long now) {
+        return role instanceof Role.Standby standby
+                        && standby.failedVerifications() > 0
+                        && !leaderSeenSinceVerification
+                        && eligibility.unhealthy().isEmpty()
+                ? Optional.of(new Wait(
+                        Code.CANDIDACY,
+                        "this instance could not verify the term that it was granted and will try again later"
+                                + " (consecutive failures: " + standby.failedVerifications() + ")",
+                        Optional.of(standby.bidAt().remaining(now))))
+                : Optional.empty();
+    }
+
+    private Optional<Wait> waitForUnreachableStore() {
+        return waitIfUnreachable(Store.REDIS, Code.REDIS_UNREACHABLE, "Redis is not responding or is rejecting writes")
+                .or(() -> waitIfUnreachable(
+                        Store.POSTGRES,
+                        Code.DATABASE_UNREACHABLE,
+                        "PostgreSQL is not responding or is rejecting writes"))
+                .or(() -> waitIfUnreachable(
+                        Store.READ_BACK,
+                        Code.READ_BACK_UNREACHABLE,
+                        "cannot open a new PostgreSQL connection to verify a term"));
+    }
+
+    private Optional<Wait> waitIfUnreachable(Store store, Code code, String description) {
+        return storeStatus
+                .apply(store)
+                .filter(status -> !status.reachable())
+                .flatMap(status ->
+                        indefiniteWait(code, description + " (" + status.code().orElse("no response") + ")"));
+    }
+
+    private Optional<Wait> waitAfterRejectedBid(long now) {
+        return lastRejection.map(rejection -> new Wait(
+                rejection.code(),
+                rejection.detail(),
+                rejection.expiresAt().hasPassed(now)
+                        ? Optional.empty()
+                        : Optional.of(rejection.expiresAt().remaining(now))));
+    }
+
+    private static Optional<Wait> indefiniteWait(Code code, String detail) {
+        return Optional.of(new Wait(code, detail, Optional.empty()));
+    }
+}

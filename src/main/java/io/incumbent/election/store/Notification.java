@@ -1,0 +1,95 @@
+package io.incumbent.election.store;
+
+import io.incumbent.election.Bid;
+import io.incumbent.election.Term;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A handover or operator command message that an instance broadcasts through the lease store. Losing one causes a delay
+ * but never affects safety. Lease releases use the same channel but are not represented by this type.
+ */
+public sealed interface Notification {
+
+    /** The leader is about to step down and asks the standbys to confirm that they are available. */
+    record StepDownAnnounced(Bid bid) implements Notification {}
+
+    /** An operator has issued a command. */
+    record CommandIssued() implements Notification {}
+
+    /**
+     * A message between a leader and the standby that it wants to hand over to.
+     *
+     * @param term the term of the leader
+     * @param number identifies the leader's request, and is repeated in the reply. It is 0 in an exchange with an
+     *     instance of an earlier release, which knows only {@code NOMINATED}, {@code ACCEPTED} and {@code READY}.
+     */
+    record HandoverMessage(Kind kind, String successor, Term term, long number) implements Notification {
+
+        public enum Kind {
+            /** The leader is still working, and asks whether the standby could take over. */
+            PREPARE,
+            /** The standby is eligible, and has just reached both stores and logged in to PostgreSQL. */
+            PREPARED,
+            /** The leader has drained its work, and asks the standby to take over. */
+            NOMINATED,
+            /** The standby has repeated its preparation, and will take over. */
+            ACCEPTED,
+            /** The standby has accepted, and has reported itself as ready to a load balancer. */
+            READY,
+            /** The standby cannot take over. */
+            DECLINED
+        }
+
+        public boolean isRequest() {
+            return kind == Kind.PREPARE || kind == Kind.NOMINATED;
+        }
+
+        public HandoverMessage reply(Kind replyKind) {
+            return new HandoverMessage(replyKind, successor, term, number);
+        }
+
+        public boolean isReplyTo(HandoverMessage request) {
+            return !isRequest() && equals(request.reply(kind));
+        }
+    }
+
+    Pattern HANDOVER_PATTERN = Pattern.compile("(?<kind>prepared?|nominated|accepted|ready|declined)"
+            + " (?<successor>[\\w.-]+) (?<term>\\d{1,18})(?: (?<number>\\d{1,18}))?");
+
+    String COMMAND_ISSUED_TEXT = "ordered by an operator";
+
+    /**
+     * Returns the text that is published on the channel. It always has several words, which distinguishes it from
+     * a release notification.
+     */
+    default String text() {
+        return switch (this) {
+            case StepDownAnnounced(var bid) -> "leaving " + bid;
+            case CommandIssued() -> COMMAND_ISSUED_TEXT;
+            case HandoverMessage(var kind, var successor, var term, long number) ->
+                kind.name().toLowerCase(Locale.ROOT) + " " + successor + " " + term + (number > 0 ? " " + number : "");
+        };
+    }
+
+    /**
+     * Parses a notification about a handover or an operator command. Returns empty for any other text, which should
+     * trigger a bid.
+     */
+    static Optional<Notification> parse(String text) {
+        if (text.equals(COMMAND_ISSUED_TEXT)) {
+            return Optional.of(new CommandIssued());
+        }
+        var matcher = HANDOVER_PATTERN.matcher(text);
+        if (!matcher.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(new HandoverMessage(
+                HandoverMessage.Kind.valueOf(matcher.group("kind").toUpperCase(Locale.ROOT)),
+                matcher.group("successor"),
+                new Term(Long.parseLong(matcher.group("term"))),
+                Long.parseLong(Objects.requireNonNullElse(matcher.group("number"), "0"))));
+    }
+}

@@ -1,0 +1,103 @@
+package io.incumbent.election.store;
+
+import io.incumbent.election.Bid;
+import io.incumbent.election.EndReason;
+import io.incumbent.election.Term;
+import io.incumbent.election.protocol.ReadResponse;
+import io.incumbent.election.protocol.TermResponse;
+import io.incumbent.election.protocol.VerifyResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The store that holds terms and instances. Every call has its own timeout. A rejection is a normal return value. If
+ * the store does not respond in time, the call throws a {@link RuntimeException} but may still have taken effect.
+ */
+public interface TermStore {
+
+    /**
+     * Registers this instance under its current ID and reads the ID of the database.
+     *
+     * @return false if another process has already registered the instance ID
+     */
+    boolean registerInstance();
+
+    /**
+     * Opens the connection on which {@link #verify} will read this bid's claim back, unless it is already open. This
+     * happens before the claim, so that an instance that cannot verify a term is never granted one.
+     */
+    void prepareReadBack(Bid bid);
+
+    /**
+     * Warms up the statements for the next claim, and opens the connection for its read-back unless one is still open.
+     *
+     * @return whether this instance could claim and verify a term, which a cordon or a replica would prevent
+     */
+    boolean prepareClaim();
+
+    /** Closes the connection that {@link #prepareClaim} has opened, unless a bid is using it. Does not block. */
+    void discardPreparedClaim();
+
+    /**
+     * Claims a term greater than {@code highestTerm} for this bid. A bid that already holds a term is granted the same
+     * term again. An existing term that would last longer than its holder's TTL is capped to that TTL. A cordoned
+     * instance is never granted a term.
+     */
+    TermResponse claim(Bid bid, Term highestTerm);
+
+    /** Renews the term for another TTL. An expired term can be renewed as long as no newer term has been claimed. */
+    TermResponse renew(Bid bid, Term term);
+
+    /**
+     * Returns whether the term is held. Like {@link #claim}, this caps an expiry that is more than one TTL in the
+     * future. If the leader is about to step down, the same statement confirms that this instance is available as a
+     * standby.
+     */
+    ReadResponse read();
+
+    /**
+     * Releases the term that this bid holds, if any. A claim for this bid that arrives later is rejected.
+     *
+     * @param successor the instance to reserve the next term for briefly, or empty for an open election
+     */
+    void release(Bid bid, EndReason reason, Optional<String> successor);
+
+    /** Releases the term and the signal claims of the given crashed instances. */
+    void releaseCrashed(List<String> instances);
+
+    /**
+     * Records that this instance, which holds {@code term}, is about to step down, and returns its possible successors.
+     */
+    Standbys announceStepDown(Term term);
+
+    /**
+     * Reads the current leader to verify a claim. Uses the connection from {@link #prepareReadBack}, or a new
+     * connection if it has already been used.
+     */
+    VerifyResponse verify(Bid bid);
+
+    /** Reads the current leader on a new connection to the primary. */
+    VerifyResponse readBack();
+
+    /**
+     * Reads the operator commands that apply to this instance and the state of its peers, and refreshes its heartbeat.
+     *
+     * @param rejectedCommands commands that this instance has rejected, whether or not the store has recorded that
+     * @param nominee the standby whose reply this leader is waiting for
+     */
+    Poll poll(Set<Long> rejectedCommands, Optional<String> nominee);
+
+    /** Records why this leader rejects an operator command. */
+    void rejectCommand(long commandId, String reason);
+
+    /** Writes an instance heartbeat. */
+    void writeHeartbeat();
+
+    /**
+     * Records why there was no leader.
+     *
+     * @return the number of gaps that were updated
+     */
+    int recordGapCause(GapCause cause);
+}

@@ -1,7 +1,0 @@
-package io.incumbent.election.stores;
-
-/** The server that holds a group's lease and delivers its notifications. The term is always in PostgreSQL. */
-public enum LeaseStoreType {
-    REDIS,
-    POSTGRESQL
-}

@@ -1,0 +1,152 @@
+package io.incumbent.election.wiring;
+
+import io.incumbent.election.eligibility.ApplicationHealth;
+import io.incumbent.election.eligibility.HealthBackoff;
+import io.incumbent.election.handover.CommandHandler;
+import io.incumbent.election.handover.Failback;
+import io.incumbent.election.handover.GroupPoller;
+import io.incumbent.election.handover.Handover;
+import io.incumbent.election.handover.HandoverWindow;
+import io.incumbent.election.handover.UnhealthyLeader;
+import io.incumbent.election.history.GapReport;
+import io.incumbent.election.loop.BidPrecedence;
+import io.incumbent.election.loop.BlockingTask;
+import io.incumbent.election.loop.ClockJumpWatch;
+import io.incumbent.election.loop.CommandExecutor;
+import io.incumbent.election.loop.CrashRelease;
+import io.incumbent.election.loop.CurrentRole;
+import io.incumbent.election.loop.ElectionDriver;
+import io.incumbent.election.loop.InstanceHeartbeat;
+import io.incumbent.election.loop.LeadershipNotifier;
+import io.incumbent.election.loop.NotificationDispatcher;
+import io.incumbent.election.loop.Registrar;
+import io.incumbent.election.loop.SplitBrainCheck;
+import io.incumbent.election.loop.SplitBrainLog;
+import io.incumbent.election.loop.TermConfirmation;
+import io.incumbent.election.monitoring.LeaderChangeLog;
+import io.incumbent.election.monitoring.LeaderlessMonitor;
+import io.incumbent.election.monitoring.LeadershipLog;
+import io.incumbent.election.protocol.Election;
+import io.incumbent.election.redis.OtherDatabaseGuard;
+import io.incumbent.election.restart.RuntimeDirectory;
+import io.incumbent.election.session.SessionSettings;
+import io.incumbent.election.session.Sessions;
+import io.incumbent.election.status.LeadershipStateReader;
+import io.incumbent.election.status.WaitDiagnosis;
+import io.incumbent.election.store.ClaimPreparation;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.LeaseStoreType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Assembles the election for production, the tests and the simulation. It starts no thread and calls no store. */
+public final class ElectionFactory {
+
+    private ElectionFactory() {}
+
+    public static ElectionComponents create(ElectionSettings settings, Environment environment) {
+        var identity = settings.identity();
+        var timing = settings.timing();
+        var ticker = environment.clocks().ticker();
+        var threads = environment.threads();
+        var inbox = environment.inbox();
+        var advertisement = environment.advertisement();
+        var eligibility = advertisement.eligibility();
+        var backend = environment.stores();
+        var calls = backend.calls();
+
+        // A lease in PostgreSQL cannot belong to a group that uses another database.
+        var guard = Optional.of(new OtherDatabaseGuard(backend.lease(), identity.group(), timing, ticker))
+                .filter(_ -> settings.leaseStore() == LeaseStoreType.REDIS);
+        var lease = guard.isPresent() ? guard.get() : backend.lease();
+        var stores = new ElectionStores(lease, backend.terms(), calls, timing.callTimeout());
+
+        var currentRole = new CurrentRole(ticker);
+        var directory = new RuntimeDirectory(environment.host().restartFile(), ticker);
+        var application = new ApplicationHealth(eligibility, environment.host().healthCheck());
+        var preparation = new ClaimPreparation(stores, threads);
+        var handover =
+                new Handover(identity, timing, ticker, threads, currentRole, advertisement, inbox, stores, preparation);
+        var sessions = environment
+                .host()
+                .sessionStopTimeout()
+                .map(stopTimeout -> new SessionSettings(identity.group(), timing.trust(), stopTimeout))
+                .map(it -> new Sessions(
+                        it, ticker, threads, currentRole, eligibility, directory, handover::onSessionEnded));
+        var handoverWindow = new HandoverWindow();
+        var precedence = new BidPrecedence(timing, inbox);
+        var backoff = new HealthBackoff(eligibility, ticker, timing.renewInterval());
+        var unhealthyLeader = new UnhealthyLeader(currentRole, eligibility, backoff, handover);
+        var operators = new CommandHandler(eligibility, inbox, stores, handover);
+        var pollListeners = new ArrayList<>(List.of(precedence, unhealthyLeader));
+        settings.failbackDelay()
+                .ifPresent(delay -> pollListeners.add(new Failback(delay, settings.timing(), handover)));
+        var poller = new GroupPoller(identity, timing, ticker, inbox, stores, handover, operators, pollListeners);
+        var dispatcher = new NotificationDispatcher(identity, inbox, List.of(handover, poller));
+        var subscription = backend.subscribe().apply(stores, dispatcher);
+        var notifier = new LeadershipNotifier();
+        var diagnosis = new WaitDiagnosis(backend.database(), calls::status, eligibility, operators::pause);
+        var gaps = new GapReport(backend.terms()::recordGapCause, ticker);
+        var splitBrains = new SplitBrainLog(environment.meters());
+
+        // The notifier precedes the logs, so that slow console output cannot delay the reaction to a lost leadership.
+        var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence));
+        sessions.ifPresent(listeners::add);
+        guard.ifPresent(listeners::add);
+        listeners.addAll(List.of(
+                new LeadershipLog(
+                        identity,
+                        timing,
+                        settings.leadershipLevel(),
+                        splitBrains,
+                        environment.meters(),
+                        ticker,
+                        settings.leaseStore()),
+                new LeaderChangeLog(backend.termBefore(), threads),
+                new LeaderlessMonitor(timing, diagnosis, calls::status, gaps),
+                environment.observer()));
+
+        var tasks = new ArrayList<>(List.of(
+                new InstanceHeartbeat(timing, advertisement, stores, ticker, settings.heartbeatInterval()),
+                new CrashRelease(timing, stores, ticker, directory),
+                poller,
+                subscription,
+                new SplitBrainCheck(timing, ticker, stores, inbox, settings.consistencyCheckInterval(), splitBrains),
+                new BlockingTask(timing.renewInterval(), ticker, threads, gaps)));
+        if (environment.host().healthCheck().isPresent()) {
+            tasks.add(new BlockingTask(timing.renewInterval(), ticker, threads, application::check));
+            tasks.add(new BlockingTask(timing.renewInterval(), ticker, threads, unhealthyLeader));
+        }
+
+        CommandExecutor.Drain drain = (timeout, done) -> backend.fencedWork()
+                .drain(timeout, () -> notifier.workInProgress().thenRun(done));
+        var executor = new CommandExecutor(timing, ticker, stores, preparation, inbox, drain);
+        var driver = new ElectionDriver(
+                new Election(timing, environment.random()),
+                currentRole,
+                ticker,
+                new ClockJumpWatch(ticker, environment.clocks().wallClock(), timing),
+                () -> eligibility.forElection().isEmpty() && precedence.mayBid(ticker.nanos()),
+                new Registrar(identity, timing, ticker, stores, backend.database(), directory, environment.random()),
+                sessions.map(it -> it.delayingReleases(executor)).orElse(executor),
+                List.copyOf(listeners),
+                List.copyOf(tasks));
+        return new ElectionComponents(
+                driver,
+                currentRole,
+                stores,
+                subscription,
+                notifier,
+                new LeadershipStateReader(
+                        identity, timing, ticker, currentRole, calls, eligibility, application, diagnosis),
+                handover,
+                handoverWindow,
+                poller,
+                operators,
+                new TermConfirmation(ticker, stores, inbox),
+                directory,
+                sessions,
+                splitBrains);
+    }
+}

@@ -1,0 +1,148 @@
+package io.incumbent.election.wiring;
+
+import io.incumbent.election.monitoring.LeadershipLogConfig;
+import io.incumbent.election.postgres.InstanceHeartbeatConfig;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.platform.config.ConfigRules;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.quarkus.runtime.configuration.ConfigurationException;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jboss.logging.Logger.Level;
+
+/**
+ * The validated settings of the election.
+ *
+ * @param leadershipLevel the level at which changes of leadership are logged, or empty for the default levels
+ */
+public record ElectionSettings(
+        InstanceIdentity identity,
+        Timing timing,
+        LeaseStoreType leaseStore,
+        Optional<Duration> failbackDelay,
+        Duration heartbeatInterval,
+        Duration consistencyCheckInterval,
+        Optional<Level> leadershipLevel) {
+
+    static ElectionSettings of(
+            InstanceIdentity identity,
+            ElectionConfig config,
+            InstanceHeartbeatConfig heartbeat,
+            LeadershipLogConfig log) {
+        int renewalsPerCheck = config.renewalsPerConsistencyCheck();
+        ConfigRules.requireAtLeast("incumbent.election.renewals-per-consistency-check", renewalsPerCheck, 1, 10);
+        config.failbackDelay()
+                .ifPresent(delay -> ConfigRules.requireBetween(
+                        "incumbent.election.failback-delay",
+                        delay,
+                        Duration.ZERO,
+                        Duration.ofDays(30),
+                        Duration.ofMinutes(5)));
+        return new ElectionSettings(
+                identity,
+                timing(config),
+                config.leaseStore(),
+                config.failbackDelay(),
+                heartbeat.heartbeatInterval(),
+                config.renewInterval().multipliedBy(renewalsPerCheck),
+                log.leadershipLevel());
+    }
+
+    /**
+     * Returns the configured timing.
+     *
+     * @throws ConfigurationException if the timing settings are out of range or inconsistent
+     */
+    public static Timing timing(ElectionConfig config) {
+        try {
+            return new Timing(
+                    config.ttl(),
+                    config.renewInterval(),
+                    config.margin(),
+                    config.callTimeout(),
+                    config.drainTimeout(),
+                    config.leaseStore() == LeaseStoreType.REDIS ? config.redisOutage() : Timing.RedisOutage.STEP_DOWN);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Creates the identity of this process, with an ID that is not registered yet.
+     *
+     * @throws ConfigurationException if a name would need escaping in a key, a column or a log line, or if an instance
+     *     ID is configured
+     */
+    public static InstanceIdentity identity(
+            ElectionConfig election, InstanceConfig instance, String version, RandomGenerator random) {
+        election.instanceId().ifPresent(ElectionSettings::rejectInstanceId);
+        var hostname = election.hostname().or(ElectionSettings::systemHostname).orElse("unknown");
+        return new InstanceIdentity(
+                ConfigRules.requireValidName("incumbent.election.group", election.group()),
+                ConfigRules.requireValidName(
+                        "incumbent.instance.name", instance.name().orElseGet(() -> instanceNameFrom(hostname))),
+                hostname,
+                version,
+                nonce(random),
+                random);
+    }
+
+    /**
+     * Returns a value that is unique to this process. It includes the time, because clones of a virtual machine can
+     * share the state of their random number generator.
+     */
+    private static String nonce(RandomGenerator random) {
+        return "%016x%016x-%d-%d"
+                .formatted(
+                        random.nextLong(),
+                        random.nextLong(),
+                        ProcessHandle.current().pid(),
+                        System.nanoTime());
+    }
+
+    /**
+     * Rejects a configured instance ID, because two processes with the same ID could both be the leader in one term.
+     */
+    private static void rejectInstanceId(String id) {
+        throw new ConfigurationException("incumbent.election.instance-id is '" + id
+                + "', but the instance ID cannot be configured because it must be different on every start."
+                + " Set incumbent.instance.name instead; a random suffix is appended to it to form the ID");
+    }
+
+    private static String instanceNameFrom(String hostname) {
+        var sanitized = hostname.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[^A-Za-z0-9]+", "");
+        return sanitized.isEmpty() ? "instance" : sanitized.substring(0, Math.min(sanitized.length(), 100));
+    }
+
+    private static Optional<String> systemHostname() {
+        return Optional.ofNullable(System.getenv("HOSTNAME"))
+                .filter(name -> !name.isBlank())
+                .or(ElectionSettings::kernelHostname)
+                .or(ElectionSettings::resolvedHostname);
+    }
+
+    private static Optional<String> kernelHostname() {
+        try (var file = new FileInputStream("/proc/sys/kernel/hostname")) {
+            return Optional.of(new String(file.readAllBytes(), StandardCharsets.UTF_8).strip())
+                    .filter(name -> !name.isEmpty());
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** The fallback for systems without {@code /proc}. Java returns the hostname only if it can resolve it. */
+    private static Optional<String> resolvedHostname() {
+        try {
+            return Optional.of(InetAddress.getLocalHost().getHostName());
+        } catch (UnknownHostException _) {
+            return Optional.empty();
+        }
+    }
+}

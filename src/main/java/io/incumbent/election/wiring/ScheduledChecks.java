@@ -1,0 +1,76 @@
+package io.incumbent.election.wiring;
+
+import io.incumbent.election.loop.CurrentRole;
+import io.incumbent.election.postgres.AbandonedSignalsCheck;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.redis.RedisEvictionCheck;
+import io.incumbent.platform.logging.Log;
+import io.quarkus.scheduler.Scheduled;
+import io.quarkus.scheduler.Scheduled.ConcurrentExecution;
+import io.quarkus.scheduler.ScheduledExecution;
+import jakarta.inject.Singleton;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Runs each check when this instance has joined the election, and then once a minute until it stops. */
+@Singleton
+final class ScheduledChecks {
+
+    private static final Log LOG = Log.of(ScheduledChecks.class);
+
+    private final RedisEvictionCheck redisEviction;
+    private final AbandonedSignalsCheck abandonedSignals;
+
+    ScheduledChecks(RedisEvictionCheck redisEviction, AbandonedSignalsCheck abandonedSignals) {
+        this.redisEviction = redisEviction;
+        this.abandonedSignals = abandonedSignals;
+    }
+
+    @Scheduled(every = "1m", concurrentExecution = ConcurrentExecution.SKIP, skipExecutionIf = ElectionStopped.class)
+    CompletionStage<Void> checkRedisEviction() {
+        return runAsync("RedisEvictionCheck", redisEviction::run);
+    }
+
+    @Scheduled(every = "1m", concurrentExecution = ConcurrentExecution.SKIP, skipExecutionIf = ElectionStopped.class)
+    CompletionStage<Void> checkAbandonedSignals() {
+        return runAsync("AbandonedSignalsCheck", abandonedSignals::run);
+    }
+
+    /**
+     * Runs a check on a new virtual thread. A Quarkus worker thread is not used, because Quarkus would wait for it at
+     * shutdown.
+     */
+    private static CompletionStage<Void> runAsync(String name, Check check) {
+        return CompletableFuture.runAsync(() -> run(name, check), Thread::startVirtualThread);
+    }
+
+    private static void run(String name, Check check) {
+        try {
+            check.run();
+        } catch (Exception e) {
+            // Log at debug level only, because the election already logs store outages.
+            LOG.debug("background task failed: " + name, e);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Check {
+        void run() throws Exception;
+    }
+
+    /** Skips the checks after this instance has left the election, because the stores may already be closed. */
+    @Singleton
+    static final class ElectionStopped implements Scheduled.SkipPredicate {
+
+        private final CurrentRole currentRole;
+
+        ElectionStopped(CurrentRole currentRole) {
+            this.currentRole = currentRole;
+        }
+
+        @Override
+        public boolean test(ScheduledExecution execution) {
+            return currentRole.get() instanceof Role.Stopped;
+        }
+    }
+}

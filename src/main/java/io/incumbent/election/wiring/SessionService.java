@@ -1,0 +1,51 @@
+package io.incumbent.election.wiring;
+
+import io.incumbent.election.TermWork;
+import io.incumbent.election.eligibility.ApplicationConfig;
+import io.incumbent.election.session.SessionSocket;
+import io.incumbent.election.session.Sessions;
+import jakarta.inject.Singleton;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The application's part in a term. It does nothing unless {@code incumbent.application.socket} is set. */
+@Singleton
+public final class SessionService implements TermWork {
+
+    private final Optional<Sessions> sessions;
+    private final Optional<Path> path;
+    private volatile Optional<SessionSocket> socket = Optional.empty();
+
+    SessionService(ElectionComponents election, ApplicationConfig config) {
+        this.sessions = election.sessions();
+        this.path = config.socket();
+    }
+
+    /** Starts listening. Applications can attach before the instance has joined the election. */
+    public void start() {
+        socket = sessions.map(it -> SessionSocket.open(path.orElseThrow(), it));
+    }
+
+    @Override
+    public void drain() throws InterruptedException {
+        if (sessions.isPresent()) {
+            sessions.get().drain();
+        }
+    }
+
+    @Override
+    public void resume() {
+        sessions.ifPresent(Sessions::resume);
+    }
+
+    /** See {@link Sessions#stopWaiting}. */
+    public void stopWaiting() {
+        sessions.ifPresent(Sessions::stopWaiting);
+    }
+
+    public void stop() throws InterruptedException {
+        if (socket.isPresent()) {
+            socket.get().close();
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.incumbent.platform.config;
+
+import io.quarkus.datasource.common.runtime.DataSourceUtil;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
+
+/**
+ * The URL of a PostgreSQL data source. Users can override it for each data source, for example to bypass a pooler.
+ *
+ * @param key the setting in which the user has configured the URL
+ */
+public record DataSourceUrl(String key, String value) {
+
+    public static final String MAIN_KEY = "incumbent.database.url";
+
+    /** The data sources that an instance keeps using after it has set up the schema. */
+    public static final List<String> IN_SERVICE =
+            List.of(DataSourceUtil.DEFAULT_DATASOURCE_NAME, "coordination", "verify");
+
+    private static final String DIRECT_KEY = "incumbent.schema.direct-url";
+
+    /** Returns the URL of a data source that application.properties declares. */
+    public static DataSourceUrl of(Config config, String dataSource) {
+        var ownKey =
+                "quarkus.datasource." + (DataSourceUtil.isDefault(dataSource) ? "" : dataSource + ".") + "jdbc.url";
+        var url = read(config, ownKey);
+        var key = (dataSource.equals("setup") ? Stream.of(MAIN_KEY, DIRECT_KEY) : Stream.of(MAIN_KEY))
+                .filter(shared -> read(config, shared).equals(url))
+                .findFirst()
+                .orElse(ownKey);
+        return new DataSourceUrl(key, url.orElse(""));
+    }
+
+    private static Optional<String> read(Config config, String key) {
+        return config.getOptionalValue(key, String.class).map(String::strip);
+    }
+}

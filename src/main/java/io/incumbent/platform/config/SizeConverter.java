@@ -1,0 +1,38 @@
+package io.incumbent.platform.config;
+
+import io.quarkus.runtime.configuration.MemorySize;
+import jakarta.annotation.Priority;
+import java.math.BigDecimal;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.eclipse.microprofile.config.spi.Converter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a size such as {@code 1M}, {@code 1MB} or {@code 1.5 MiB}. All units are powers of 1024, as in PostgreSQL.
+ * Registered in {@code META-INF/services}.
+ */
+@Priority(300) // Replaces the converter of Quarkus (200), which accepts only single-letter units.
+public final class SizeConverter implements Converter<MemorySize> {
+
+    private static final long serialVersionUID = 1;
+    private static final String UNITS = "KMGTPE";
+    private static final Pattern SIZE = Pattern.compile("(\\d+)\\h*B?|(\\d+(?:\\.\\d+)?)\\h*([" + UNITS + "])I?B?");
+
+    @Override
+    public @Nullable MemorySize convert(String value) {
+        var size = SIZE.matcher(TextFile.strip(value).toUpperCase(Locale.ROOT));
+        if (size.matches()) {
+            var bytes = size.group(1) != null
+                    ? new BigDecimal(size.group(1))
+                    : new BigDecimal(size.group(2))
+                            .multiply(BigDecimal.valueOf(1024).pow(UNITS.indexOf(size.group(3)) + 1));
+            if (bytes.toBigInteger().bitLength() < Long.SIZE) {
+                return new MemorySize(bytes.toBigInteger());
+            }
+        } else if (value.isBlank()) {
+            return null;
+        }
+        throw new IllegalArgumentException("Invalid size. Specify a number and a unit, such as 512KB or 10MB");
+    }
+}

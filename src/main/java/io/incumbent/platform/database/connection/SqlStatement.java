@@ -1,0 +1,169 @@
+package io.incumbent.platform.database.connection;
+
+import io.incumbent.platform.config.Resources;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGStatement;
+
+/**
+ * Immutable SQL with named parameters, such as {@code :group_name}. Keep it in a private constant, so that it is parsed
+ * only once and {@code SqlStatementsTest} can check how it is bound. Values are converted as described in {@link Sql}.
+ */
+public final class SqlStatement {
+
+    /** Matches a parameter, and everything in which a colon does not start one. */
+    private static final Pattern TOKEN = Pattern.compile("""
+              (?<verbatim> :: | \\b[Ee]'(?:[^'\\\\]++|\\\\.|'')*+' | '[^']*+' | "[^"]*+"
+                         | (?<!\\w)(?<tag>\\$\\w*\\$) .*? \\k<tag> )
+            | (?<lineComment> ^\\h*--[^\\n]*\\n | \\h*--[^\\n]* )
+            | /\\* (?<blockComment>.*?) \\*/
+            | (?<![\\w)]) : (?<parameter>[A-Za-z_]\\w*)
+            | [?'"] | /\\* | (?<!\\w)\\$
+            """, Pattern.COMMENTS | Pattern.DOTALL | Pattern.MULTILINE);
+
+    private final String text;
+
+    /** The name of each placeholder in the text. A name appears once for every use. */
+    private final List<String> names;
+
+    /** The value of each placeholder, or null if it is not bound yet. */
+    private final @Nullable Object[] values;
+
+    private final boolean cached;
+
+    private SqlStatement(String text, List<String> names, @Nullable Object[] values, boolean cached) {
+        this.text = text;
+        this.names = names;
+        this.values = values;
+        this.cached = cached;
+    }
+
+    /** Parses one statement, or several that are separated by semicolons. Comments are not sent to the server. */
+    public static SqlStatement of(String sql) {
+        var names = new ArrayList<String>();
+        var text = TOKEN.matcher(sql).replaceAll(token -> {
+            if (token.group("parameter") != null) {
+                names.add(token.group("parameter"));
+                return "?";
+            } else if (token.group("verbatim") != null) {
+                return Matcher.quoteReplacement(token.group());
+            } else if (token.group("lineComment") != null) {
+                return "";
+            } else if (token.group("blockComment") != null
+                    && !token.group("blockComment").contains("/*")) {
+                return " ";
+            }
+            throw new IllegalArgumentException(
+                    "positional parameter, unclosed quote, or unclosed or nested comment at: "
+                            + sql.substring(token.start()));
+        });
+        return new SqlStatement(
+                text.strip().replaceFirst(";$", ""), List.copyOf(names), new Object[names.size()], true);
+    }
+
+    /** Parses the statement that follows the line {@code -- name: <name>} in a file of the resource directory sql. */
+    public static SqlStatement load(String file, String name) {
+        return of(source(file, name));
+    }
+
+    /** Returns the text that {@link #load} would parse, including its comments. */
+    public static String source(String file, String name) {
+        var sections = Arrays.stream(Resources.readString("/sql/" + file).split("(?m)^-- name: "))
+                .filter(section -> section.lines().limit(1).anyMatch(name::equals))
+                .toList();
+        if (sections.size() != 1) {
+            throw new IllegalArgumentException(file + " has " + sections.size() + " statements named " + name);
+        }
+        return sections.getFirst().substring(name.length());
+    }
+
+    /**
+     * Returns a copy that is never prepared under a name. PostgreSQL plans each execution for its actual values, so it
+     * can drop a filter such as {@code :source IS NULL OR source = :source} and use a partial index.
+     */
+    public SqlStatement uncached() {
+        return new SqlStatement(text, names, values, false);
+    }
+
+    /** Returns a copy in which every use of the parameter is bound to the value. */
+    public SqlStatement with(String name, Object value) {
+        int first = names.indexOf(name);
+        if (first < 0 || values[first] != null) {
+            throw new IllegalArgumentException("parameter :" + name + " is unused or already bound in: " + text);
+        }
+        var bound = values.clone();
+        for (int i = first; i < bound.length; i++) {
+            if (names.get(i).equals(name)) {
+                bound[i] = value;
+            }
+        }
+        return new SqlStatement(text, names, bound, cached);
+    }
+
+    /**
+     * Appends a statement that is sent in the same round trip. Both must be completely bound.
+     *
+     * <p>In autocommit mode, they form one transaction, but only if no value is an empty {@code Optional}. A null has
+     * no type, which can make the driver split the round trip into two transactions.
+     */
+    public SqlStatement then(SqlStatement next) {
+        var allValues = Arrays.copyOf(boundValues(), values.length + next.values.length);
+        System.arraycopy(next.boundValues(), 0, allValues, values.length, next.values.length);
+        return new SqlStatement(text + ";\n" + next.text, List.of(), allValues, cached && next.cached);
+    }
+
+    /** Returns the update count of the first statement, or -1 if that statement is a query. */
+    public int execute(Connection connection) throws SQLException {
+        return Sql.execute(prepare(connection), values);
+    }
+
+    /** Returns the rows of the last query. */
+    public <T> List<T> query(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
+        return Sql.query(prepare(connection), mapper, values);
+    }
+
+    public <T> Optional<T> queryFirst(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
+        return query(connection, mapper).stream().findFirst();
+    }
+
+    /** Returns the first row of a query that always produces one. */
+    public <T> T queryOne(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
+        return query(connection, mapper).getFirst();
+    }
+
+    private PreparedStatement prepare(Connection connection) throws SQLException {
+        var _ = boundValues();
+        var statement = connection.prepareStatement(text);
+        if (!cached) {
+            statement.unwrap(PGStatement.class).setPrepareThreshold(0);
+        }
+        return statement;
+    }
+
+    private @Nullable Object[] boundValues() {
+        int missing = Arrays.asList(values).indexOf(null);
+        if (missing >= 0) {
+            throw new IllegalStateException("parameter :" + names.get(missing) + " is not bound in: " + text);
+        }
+        return values;
+    }
+
+    /** Returns the name of each placeholder in {@link #toString}. */
+    public List<String> parameters() {
+        return names;
+    }
+
+    /** Returns the text that is passed to the driver. It contains no values. */
+    @Override
+    public String toString() {
+        return text;
+    }
+}

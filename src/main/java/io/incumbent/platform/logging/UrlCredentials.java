@@ -1,0 +1,132 @@
+package io.incumbent.platform.logging;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds the credentials in a URL, or in a comma-separated list of URLs.
+ *
+ * <p>The URL may be malformed, and its password is often not percent-encoded. A parser would then mistake part of the
+ * password for a host, a port or a path. This class therefore treats everything that could be a password as one.
+ */
+public final class UrlCredentials {
+
+    static final String REDACTED = "***";
+
+    /** The user information in the example URLs of error messages. */
+    private static final String PLACEHOLDER = "user:password@host";
+
+    private static final Pattern LIST_SEPARATOR = Pattern.compile(",\\s*(?=(?:rediss?|unix|https?)://)");
+    private static final Pattern SCHEME = Pattern.compile("(?i)\\s*(?:jdbc:)?[a-z][a-z0-9+.-]*://");
+    private static final Pattern IPV6_HOST = Pattern.compile("\\[[0-9A-Fa-f:.%]+](?::\\d+)?");
+    private static final Pattern END_OF_AUTHORITY = Pattern.compile("[/?#]|\\z");
+
+    /** The names of common parameters. No password is likely to contain one of them between & and =. */
+    private static final String PARAMETER =
+            "(?i:user|password|ssl\\w*|db|application_?name|options|currentSchema|prepareThreshold|\\w+Timeout)=";
+
+    /** Matches a well-formed URL up to a common parameter. Any later {@code @} belongs to a parameter. */
+    private static final Pattern UP_TO_PARAMETER = Pattern.compile(
+            "(?s)(?:.*?@)??(?:(?:[\\w.~-]++|\\[[^]]*+])(?::\\d++)?,?)*+(?:/[^@?]*+)?\\?(?:[^@]*?&)??" + PARAMETER);
+
+    private static final Pattern PASSWORD_VALUE =
+            Pattern.compile("(?s)(?<=(?i:password)=).*?(?=&" + PARAMETER + "|\\z)");
+
+    /** Allows quotation marks and a missing slash, so that an error message can show these mistakes. */
+    private static final Pattern START_OF_URL = Pattern.compile("(?i)[\\s\"']*(?:jdbc:|[a-z][a-z0-9+.-]*:/)");
+
+    /** Matches a connection string of another client, such as {@code Host=db;Pwd=secret}. */
+    private static final Pattern KEYWORDS = Pattern.compile("[^?]*[;,\\s]\\w+\\s*=");
+
+    private static final Pattern QUERY = Pattern.compile("(?s)\\?.*=");
+
+    private record Range(int start, int end) {}
+
+    private UrlCredentials() {}
+
+    /** Returns whether a value resembles a URL. Any other value must not be shown, because its structure is unknown. */
+    public static boolean isUrl(String value) {
+        return START_OF_URL.matcher(value).lookingAt()
+                && !KEYWORDS.matcher(value).lookingAt();
+    }
+
+    /** Replaces the user information and the value of each password parameter. */
+    public static String redact(String urls) {
+        var redacted = new StringBuilder(urls);
+        find(urls).reversed().stream()
+                .map(range -> withRestOfQuery(urls, range))
+                .forEach(range -> redacted.replace(range.start(), range.end(), REDACTED));
+        return redacted.toString();
+    }
+
+    /** Returns the passwords, and what remains of them if a parser takes a special character for syntax. */
+    static Stream<String> passwords(String urls) {
+        var inUserInfo = find(urls).stream()
+                .flatMap(range -> Stream.of(range, withRestOfQuery(urls, range)))
+                .map(range -> urls.substring(range.start(), range.end()).split(":", 2))
+                .flatMap(userAndPassword -> Stream.of(userAndPassword).skip(1));
+        var inParameters = PASSWORD_VALUE.matcher(urls).results().map(MatchResult::group);
+        var passwords = Stream.concat(inUserInfo, inParameters)
+                .flatMap(password -> Stream.of(password, password.replace("\\", "")))
+                .flatMap(password -> Stream.of(password, password.split("[&#,]", -1)[0]));
+        return KEYWORDS.matcher(urls).lookingAt() ? Stream.concat(Stream.of(urls), passwords) : passwords;
+    }
+
+    /** In {@code host:80?token=a@b}, the text after the {@code @} could be a host or the rest of a token. */
+    private static Range withRestOfQuery(String urls, Range range) {
+        boolean mayEndInQuery = urls.startsWith("@", range.end())
+                && QUERY.matcher(urls).region(range.start(), range.end()).find();
+        return mayEndInQuery ? new Range(range.start(), urls.length()) : range;
+    }
+
+    /** Returns disjoint ranges, in order. */
+    private static List<Range> find(String urls) {
+        var ranges = new ArrayList<Range>();
+        var separator = LIST_SEPARATOR.matcher(urls);
+        int start = 0;
+        while (separator.find()) {
+            findInUrl(urls, start, separator.start(), ranges);
+            start = separator.end();
+        }
+        findInUrl(urls, start, urls.length(), ranges);
+        return ranges;
+    }
+
+    private static void findInUrl(String text, int urlStart, int end, List<Range> ranges) {
+        int start = skip(SCHEME.matcher(text).region(urlStart, end));
+        int at = text.startsWith(PLACEHOLDER, start) ? -1 : endOfUserInfo(text, start, end);
+        if (at > start) {
+            ranges.add(new Range(start, at));
+        }
+        var password = PASSWORD_VALUE.matcher(text).region(start, end);
+        while (password.find()) {
+            if (password.start() > at) {
+                ranges.add(new Range(password.start(), password.end()));
+            } else if (password.end() > at) {
+                ranges.set(ranges.size() - 1, new Range(start, password.end()));
+            }
+        }
+    }
+
+    /** Returns the index of the {@code @} that ends the user information, or an index below {@code start} if none. */
+    private static int endOfUserInfo(String text, int start, int end) {
+        var upToParameter = UP_TO_PARAMETER.matcher(text).region(start, end);
+        int lastAt = text.lastIndexOf('@', (upToParameter.lookingAt() ? upToParameter.end() : end) - 1);
+        int colon = text.indexOf(':', skip(IPV6_HOST.matcher(text).region(start, end)));
+        if (colon >= 0 && colon < lastAt) {
+            return lastAt;
+        }
+        // There is no password without a colon, but a username can be a token.
+        var authority = END_OF_AUTHORITY.matcher(text).region(start, end);
+        return authority.find() ? text.lastIndexOf('@', authority.start() - 1) : lastAt;
+    }
+
+    /** Returns the start of the matcher's region, or the end of the match that starts there. */
+    private static int skip(Matcher matcher) {
+        return matcher.lookingAt() ? matcher.end() : matcher.regionStart();
+    }
+}

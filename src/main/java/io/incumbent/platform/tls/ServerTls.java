@@ -1,0 +1,106 @@
+package io.incumbent.platform.tls;
+
+import io.incumbent.platform.config.ConfigRules;
+import io.incumbent.platform.config.TextFile;
+import io.quarkus.runtime.configuration.ConfigurationException;
+import io.quarkus.tls.TlsConfiguration;
+import io.quarkus.tls.TlsConfigurationRegistry;
+import io.quarkus.vertx.http.runtime.CertificateConfig;
+import io.quarkus.vertx.http.runtime.VertxHttpConfig;
+import io.quarkus.vertx.http.runtime.VertxHttpConfig.InsecureRequests;
+import io.quarkus.vertx.http.runtime.management.ManagementConfig;
+import io.quarkus.vertx.http.runtime.options.TlsUtils;
+import io.smallrye.config.SmallRyeConfig;
+import io.vertx.core.Vertx;
+import jakarta.inject.Singleton;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Loads the certificates of the HTTP servers as Quarkus does. Quarkus loads them only when it starts to listen, which
+ * {@code incumbent check} never does, and its errors do not name the setting.
+ */
+@Singleton
+public class ServerTls {
+
+    private static final Duration MIN_RELOAD_PERIOD = Duration.ofSeconds(30);
+
+    private final SmallRyeConfig config;
+    private final TlsConfigurationRegistry registry;
+    private final Vertx vertx;
+
+    ServerTls(SmallRyeConfig config, TlsConfigurationRegistry registry, Vertx vertx) {
+        this.config = config;
+        this.registry = registry;
+        this.vertx = vertx;
+    }
+
+    /**
+     * Returns whether the HTTP API has a certificate.
+     *
+     * @throws ConfigurationException if the TLS settings would prevent the server from starting
+     */
+    public boolean loadForApi() {
+        var http = config.getConfigMapping(VertxHttpConfig.class);
+        boolean hasCertificate =
+                load("quarkus.http", http.tlsConfigurationName(), http.ssl().certificate());
+        if (!hasCertificate && http.insecureRequests().orElse(InsecureRequests.ENABLED) != InsecureRequests.ENABLED) {
+            throw new ConfigurationException("quarkus.http.insecure-requests requires HTTPS, but there is no"
+                    + " certificate. Set quarkus.http.ssl.certificate.files and"
+                    + " quarkus.http.ssl.certificate.key-files.");
+        }
+        return hasCertificate;
+    }
+
+    /** Like {@link #loadForApi}, for the management interface. */
+    public boolean loadForManagement() {
+        var management = config.getConfigMapping(ManagementConfig.class);
+        return load(
+                "quarkus.management",
+                management.tlsConfigurationName(),
+                management.ssl().certificate());
+    }
+
+    private boolean load(String server, Optional<String> name, CertificateConfig certificate) {
+        var configuration = name.isPresent() ? registry.get(name.get()) : registry.getDefault();
+        if (name.isPresent() && configuration.isEmpty()) {
+            throw new ConfigurationException(
+                    "%s.tls-configuration-name is %s, but there are no quarkus.tls.%<s.* settings. Correct the name."
+                            .formatted(server, name.get()));
+        }
+        // The registry takes precedence, and has already loaded its files.
+        boolean inRegistry =
+                configuration.map(TlsConfiguration::getKeyStoreOptions).isPresent();
+        var prefix = server + ".ssl.certificate";
+        if (!inRegistry && (name.isPresent() || !loadFiles(prefix, certificate))) {
+            return false;
+        }
+        certificate
+                .reloadPeriod()
+                .ifPresent(period -> ConfigRules.requireAtLeast(
+                        prefix + ".reload-period", period, MIN_RELOAD_PERIOD, Duration.ofMinutes(1)));
+        return true;
+    }
+
+    @SuppressWarnings("deprecation") // Quarkus still reads key-store-key-password.
+    private boolean loadFiles(String prefix, CertificateConfig certificate) {
+        try {
+            var _ = TlsUtils.computeTrustOptions(certificate, certificate.trustStorePassword());
+            var keys = TlsUtils.computeKeyStoreOptions(
+                    certificate,
+                    certificate.keyStorePassword(),
+                    certificate.keyStoreAliasPassword().or(certificate::keyStoreKeyPassword));
+            return keys != null && keys.getKeyManagerFactory(vertx) != null;
+        } catch (Exception e) {
+            var cause = e instanceof FileSystemException file
+                    ? file.getFile() + ": " + TextFile.describe(file)
+                    : e.getMessage();
+            throw new ConfigurationException(
+                    ("cannot use the certificate in %s.* (%s). Set %1$s.files and %1$s.key-files to readable PEM files,"
+                                    + " or correct the key store settings.")
+                            .formatted(prefix, cause),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.incumbent.run;
+
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.LeadershipState;
+import io.incumbent.platform.logging.DurationText;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.run.lifecycle.JobEnding;
+import io.incumbent.run.lifecycle.RecordedRun;
+import io.incumbent.run.lifecycle.RunDecision;
+import io.incumbent.run.lifecycle.RunResult;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * The exit code and the explanation for an invocation of {@code incumbent run --once}.
+ *
+ * @param routine whether the message is only logged. Any other message is printed at every log level.
+ */
+record JobReport(int exitCode, String message, boolean routine) {
+
+    // Exit codes from sysexits.h. An outage has its own code, because monitoring usually treats a skip as a success.
+    static final int EX_UNAVAILABLE = 69;
+    static final int EX_TEMPFAIL = 75;
+
+    static JobReport of(JobEnding ending, LeadershipState state) {
+        var job = "job \"%s\"".formatted(state.group());
+        return switch (ending) {
+            case JobEnding.Ran ran -> ofResult(job, ran.result());
+            case JobEnding.Skipped(var reason, var run) ->
+                new JobReport(
+                        EX_TEMPFAIL,
+                        "skipping %s: %s".formatted(job, describe(reason, run)),
+                        reason == RunDecision.SkipReason.DUPLICATE);
+            case JobEnding.LeaderWithoutRun(var waited) ->
+                new JobReport(
+                        EX_TEMPFAIL,
+                        ("skipping %s: %s is the leader, but recorded no run within %s. It may be running an earlier"
+                                        + " release, or a daemon in the same group.")
+                                .formatted(
+                                        job,
+                                        state.leader()
+                                                .map(LeaderRecord::instance)
+                                                .orElse("another instance"),
+                                        DurationText.of(waited)),
+                        false);
+            case JobEnding.NoLeader(var waited) -> unavailable(noLeaderMessage(state, waited));
+            case JobEnding.Unconfirmed(var waited, var cause) ->
+                unavailable("giving up on %s because its runs could not be checked or recorded within %s: %s"
+                        .formatted(job, DurationText.of(waited), cause));
+        };
+    }
+
+    static String unknownOutcome(String group, RecordedRun run) {
+        return "the outcome of the previous run of job \"%s\" is unknown: it started %s, and recorded no result"
+                .formatted(group, where(run));
+    }
+
+    private static JobReport ofResult(String job, RunResult result) {
+        var noRetry = " It is not started again in this window.";
+        return switch (result) {
+            case RunResult.Exited(int exitCode) -> new JobReport(exitCode, job + " exited with code " + exitCode, true);
+            case RunResult.TimedOut _ ->
+                new JobReport(RunLog.TIMED_OUT, job + " was stopped because it exceeded --timeout", false);
+            case RunResult.LostLeadership _ ->
+                unavailable(job + " was interrupted because this instance could not renew its leadership." + noRetry);
+            case RunResult.Stopped _ -> unavailable(job + " was interrupted by a shutdown or a switchover." + noRetry);
+            case RunResult.NotStarted _ ->
+                unavailable(job + " did not start, because this instance stopped being the leader just after it had"
+                        + " recorded the run. No other host starts it in this window.");
+        };
+    }
+
+    private static String describe(RunDecision.SkipReason reason, RecordedRun run) {
+        var template =
+                switch (reason) {
+                    case DUPLICATE -> "it already started %s";
+                    case DIFFERENT_COMMAND ->
+                        "a different command started in the same group and window, %s. Give each job its own --group.";
+                    case INTERRUPTED -> "it already started %s, and was interrupted";
+                    case OUTCOME_UNKNOWN -> "it already started %s, and the outcome of that run is unknown";
+                    case STILL_RUNNING ->
+                        "the run that started %s is still going. To stop a job that hangs, set --timeout.";
+                };
+        return template.formatted(where(run));
+    }
+
+    private static String where(RecordedRun run) {
+        return "on %s at %s".formatted(run.hostname(), run.startedAt().truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    private static String noLeaderMessage(LeadershipState state, Duration waited) {
+        var cause = state.waitingFor();
+        return LogMessage.of("giving up on the job because group \"%s\" has had no leader for %s: %s"
+                        .formatted(
+                                state.group(),
+                                DurationText.of(waited),
+                                cause.map(LeadershipState.WaitingFor::detail)
+                                        .orElse("this instance could not acquire leadership")))
+                .with("waitingFor", cause.map(LeadershipState.WaitingFor::code).orElse("election"))
+                .with("status", EX_UNAVAILABLE)
+                .toString();
+    }
+
+    private static JobReport unavailable(String message) {
+        return new JobReport(EX_UNAVAILABLE, message, false);
+    }
+}

@@ -1,0 +1,22 @@
+package io.incumbent.run.lifecycle;
+
+import io.incumbent.election.Term;
+import java.time.Duration;
+
+/** Why an invocation of {@code incumbent run --once} ends. */
+public sealed interface JobEnding {
+
+    /** This invocation recorded a run. */
+    record Ran(Term term, RunResult result) implements JobEnding {}
+
+    /** Another invocation's run prevents this one. */
+    record Skipped(RunDecision.SkipReason reason, RecordedRun run) implements JobEnding {}
+
+    /** Another instance is the leader, but has recorded no run. It runs a daemon, or an earlier release. */
+    record LeaderWithoutRun(Duration waited) implements JobEnding {}
+
+    record NoLeader(Duration waited) implements JobEnding {}
+
+    /** The runs could not be read, or the start of this run could not be confirmed. */
+    record Unconfirmed(Duration waited, String cause) implements JobEnding {}
+}

@@ -1,0 +1,194 @@
+package io.incumbent.run.lifecycle;
+
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.run.lifecycle.JobPhase.InRun;
+import io.incumbent.run.lifecycle.JobPhase.RecordingResult;
+import io.incumbent.run.lifecycle.JobPhase.Waiting;
+import io.incumbent.run.lifecycle.ProgramEvent.Observed;
+import io.incumbent.run.lifecycle.ProgramState.Goal;
+import io.incumbent.run.lifecycle.ProgramState.Phase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The lifecycle of a {@code --once} job. The job starts only after its run has been recorded, and only under the term
+ * that recorded it. While its processes exist, {@link ProgramLifecycle} supervises them. However they end, the
+ * invocation ends too.
+ */
+public final class JobLifecycle implements Lifecycle {
+
+    static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+
+    /** How long to keep trying to store the result. After that, the outcome of the run remains unknown. */
+    public static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ProgramPolicy policy;
+    private final Optional<Duration> timeout;
+    private final ProgramLifecycle program;
+
+    /** @param timeout how long the job may run, or empty for no limit */
+    public JobLifecycle(ProgramPolicy policy, Optional<Duration> timeout) {
+        this.policy = policy;
+        this.timeout = timeout;
+        this.program = new ProgramLifecycle(policy);
+    }
+
+    @Override
+    public ProgramState initialState(long now) {
+        var giveUpAt = Deadline.after(policy.leaderTimeout(), now);
+        return new ProgramState(new Waiting(giveUpAt, Optional.of(new Deadline(now)), Optional.empty()), Goal.RUN);
+    }
+
+    @Override
+    public Step step(ProgramState state, ProgramEvent event, long now) {
+        var goal = state.goal().after(event);
+        if (!(state.phase() instanceof JobPhase phase)) {
+            return to(state.phase(), goal);
+        }
+        return switch (phase) {
+            case Waiting waiting -> whileWaiting(waiting, goal, event, now);
+            case InRun run -> duringRun(run, goal, event, now);
+            case RecordingResult(var term, var result, var giveUpAt)
+            when event instanceof ProgramEvent.ResultRecorded || giveUpAt.hasPassed(now) ->
+                to(
+                        new ProgramState.Finished(),
+                        goal,
+                        new ProgramCommand.UnblockRelease(),
+                        new ProgramCommand.EndJob(new JobEnding.Ran(term, result)));
+            case RecordingResult recording -> to(recording, goal);
+        };
+    }
+
+    @Override
+    public Optional<Deadline> wakeAt(ProgramState state, long now) {
+        if (!(state.phase() instanceof JobPhase phase)) {
+            return Optional.empty();
+        }
+        return switch (phase) {
+            // A check that is overdue is waiting for a change of leadership.
+            case Waiting waiting ->
+                Optional.of(waiting.checkAt()
+                        .filter(checkAt -> !checkAt.hasPassed(now))
+                        .map(waiting.giveUpAt()::earlier)
+                        .orElse(waiting.giveUpAt()));
+            case InRun run ->
+                Stream.concat(
+                                program.wakeAt(new ProgramState(run.program(), state.goal()), now).stream(),
+                                run.timeoutAt().filter(_ -> run.stopReason().isEmpty()).stream())
+                        .reduce(Deadline::earlier);
+            case RecordingResult recording -> Optional.of(recording.giveUpAt());
+        };
+    }
+
+    private Step whileWaiting(Waiting waiting, Goal goal, ProgramEvent event, long now) {
+        var nextCheck = Optional.of(Deadline.after(CHECK_INTERVAL, now));
+        return switch (event) {
+            case Observed observed -> checkOrGiveUp(waiting, goal, observed, now);
+            case ProgramEvent.RunsChecked(RunDecision.Recorded recorded) -> prepareStart(recorded, goal);
+            case ProgramEvent.RunsChecked(RunDecision.Skip(var reason, var run)) ->
+                end(goal, new JobEnding.Skipped(reason, run));
+            case ProgramEvent.RunsChecked(RunDecision.Vacant _) ->
+                to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.empty()), goal);
+            case ProgramEvent.CheckFailed(var cause) ->
+                to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.of(cause)), goal);
+            case ProgramEvent.Requested _, ProgramEvent.FailuresCounted _ -> to(waiting, goal);
+            case ProgramEvent.Exited _, ProgramEvent.ResultRecorded _ -> to(waiting, goal);
+        };
+    }
+
+    private Step checkOrGiveUp(Waiting waiting, Goal goal, Observed observed, long now) {
+        if (goal.isPermanent()) {
+            return to(new ProgramState.Finished(), goal);
+        }
+        if (waiting.giveUpAt().hasPassed(now)) {
+            return end(goal, reasonToGiveUp(waiting, observed));
+        }
+        if (waiting.checkAt().filter(checkAt -> checkAt.hasPassed(now)).isEmpty()) {
+            return to(waiting, goal);
+        }
+        var checking = new Waiting(waiting.giveUpAt(), Optional.empty(), waiting.failure());
+        if (policy.startable(observed, goal).isPresent()) {
+            return to(checking, goal, new ProgramCommand.RecordRun());
+        }
+        return observed.otherLeader() ? to(checking, goal, new ProgramCommand.ReadRuns()) : to(waiting, goal);
+    }
+
+    private JobEnding reasonToGiveUp(Waiting waiting, Observed observed) {
+        var waited = policy.leaderTimeout();
+        if (observed.trust().isEmpty() && !observed.otherLeader()) {
+            return new JobEnding.NoLeader(waited);
+        }
+        return observed.otherLeader() && waiting.failure().isEmpty()
+                ? new JobEnding.LeaderWithoutRun(waited)
+                : new JobEnding.Unconfirmed(waited, waiting.failure().orElse("PostgreSQL did not respond in time"));
+    }
+
+    private static Step prepareStart(RunDecision.Recorded recorded, Goal goal) {
+        var term = recorded.term();
+        var run = new InRun(term, new ProgramState.Starting(term, 0), Optional.empty(), Optional.empty());
+        var block = new ProgramCommand.BlockRelease();
+        return recorded.unknown()
+                .map(previous -> to(run, goal, new ProgramCommand.ReportUnknownOutcome(previous), block))
+                .orElseGet(() -> to(run, goal, block));
+    }
+
+    private Step duringRun(InRun run, Goal goal, ProgramEvent event, long now) {
+        boolean timedOut = run.timeoutAt().filter(at -> at.hasPassed(now)).isPresent();
+        var programGoal = timedOut && !goal.isPermanent() ? Goal.STOP : goal;
+        var step = program.step(new ProgramState(run.program(), programGoal), event, now);
+        var stopReason = run.stopReason().orElseGet(() -> stopReason(timedOut, goal));
+        return switch (step.state().phase()) {
+            case ProgramState.Starting _, ProgramState.BackingOff _ ->
+                stay(run, goal, step, run.timeoutAt(), Optional.empty());
+            case ProgramState.Running _ -> {
+                var timeoutAt = run.timeoutAt().or(() -> timeout.map(limit -> Deadline.after(limit, now)));
+                yield stay(run, goal, step, timeoutAt, Optional.empty());
+            }
+            case ProgramState.Terminating _, ProgramState.Killing _ ->
+                stay(run, goal, step, run.timeoutAt(), Optional.of(stopReason));
+            case ProgramState.Abandoned abandoned -> new Step(new ProgramState(abandoned, goal), step.commands());
+            // A daemon would wait for its next start here. Its commands are dropped, so the release stays blocked.
+            case ProgramState.Idle _, ProgramState.ReadingHistory _, ProgramState.Finished _, JobPhase _ -> {
+                var result = result(run, event, stopReason);
+                yield to(
+                        new RecordingResult(run.term(), result, Deadline.after(RESULT_TIMEOUT, now)),
+                        goal,
+                        new ProgramCommand.RecordResult(run.term(), result));
+            }
+        };
+    }
+
+    private static RunResult stopReason(boolean timedOut, Goal goal) {
+        if (goal != Goal.RUN) {
+            return new RunResult.Stopped();
+        }
+        return timedOut ? new RunResult.TimedOut() : new RunResult.LostLeadership();
+    }
+
+    private static RunResult result(InRun run, ProgramEvent event, RunResult stopReason) {
+        if (run.program() instanceof ProgramState.Starting starting && starting.failures() == 0) {
+            return new RunResult.NotStarted();
+        }
+        return run.program() instanceof ProgramState.Running
+                        && event instanceof ProgramEvent.Exited(int exitCode, boolean deadlineExpired)
+                        && !deadlineExpired
+                ? new RunResult.Exited(exitCode)
+                : stopReason;
+    }
+
+    private static Step stay(
+            InRun run, Goal goal, Step step, Optional<Deadline> timeoutAt, Optional<RunResult> stopReason) {
+        var next = new InRun(run.term(), step.state().phase(), timeoutAt, stopReason);
+        return new Step(new ProgramState(next, goal), step.commands());
+    }
+
+    private static Step end(Goal goal, JobEnding ending) {
+        return to(new ProgramState.Finished(), goal, new ProgramCommand.EndJob(ending));
+    }
+
+    private static Step to(Phase phase, Goal goal, ProgramCommand... commands) {
+        return new Step(new ProgramState(phase, goal), List.of(commands));
+    }
+}

@@ -1,0 +1,30 @@
+package io.incumbent.run.lifecycle;
+
+import io.incumbent.election.Term;
+import io.incumbent.platform.time.Deadline;
+import java.util.Optional;
+
+/** The phases that only a {@code --once} job has. A job passes through each of them at most once, in this order. */
+public sealed interface JobPhase extends ProgramState.Phase {
+
+    /**
+     * Waiting to become the leader and record a run, or to read the run of another invocation.
+     *
+     * @param checkAt when the runs may be checked next, or empty while a check is in progress
+     * @param failure why the latest check failed, or empty if it did not
+     */
+    record Waiting(Deadline giveUpAt, Optional<Deadline> checkAt, Optional<String> failure) implements JobPhase {}
+
+    /**
+     * The run has been recorded.
+     *
+     * @param program the phase of the job's processes
+     * @param timeoutAt when the job is stopped, or empty if it has no timeout or has not started yet
+     * @param stopReason why the job is being stopped, or empty if it is not
+     */
+    record InRun(Term term, ProgramState.Phase program, Optional<Deadline> timeoutAt, Optional<RunResult> stopReason)
+            implements JobPhase {}
+
+    /** The job is gone. The term is kept until its result is stored, so that nobody reads the outcome as unknown. */
+    record RecordingResult(Term term, RunResult result, Deadline giveUpAt) implements JobPhase {}
+}

@@ -1,0 +1,75 @@
+package io.incumbent.run.lifecycle;
+
+import io.incumbent.election.Term;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** What the recorded runs of a group mean for one invocation. */
+public sealed interface RunDecision {
+
+    /**
+     * No run stands in the way.
+     *
+     * @param unknown the previous run, if its outcome is unknown
+     */
+    record Vacant(Optional<RecordedRun> unknown) implements RunDecision {}
+
+    /**
+     * The run of this invocation is recorded.
+     *
+     * @param unknown the previous run, if its outcome is unknown
+     */
+    record Recorded(Term term, Optional<RecordedRun> unknown) implements RunDecision {}
+
+    /** The invocation must not start the job because of another run. */
+    record Skip(SkipReason reason, RecordedRun run) implements RunDecision {}
+
+    enum SkipReason {
+        /** The same command runs or ran in this window. This is the only reason that needs no attention. */
+        DUPLICATE,
+        DIFFERENT_COMMAND,
+        INTERRUPTED,
+        OUTCOME_UNKNOWN,
+        /** A run outside this window has not ended yet. */
+        STILL_RUNNING
+    }
+
+    /**
+     * Decides for an invocation. Only a leader may act on {@link Vacant}, in the fenced transaction that read the runs.
+     *
+     * @param runs the latest runs, newest first, including all that can be within the window
+     */
+    static RunDecision of(
+            String instance, InvocationTime invoked, Duration window, String commandDigest, List<RecordedRun> runs) {
+        var unknown = runs.stream()
+                .filter(run -> !run.instance().equals(instance))
+                .findFirst()
+                .filter(run -> run.status() == RecordedRun.Status.UNKNOWN);
+        // An earlier attempt may have committed although its response was lost.
+        var own = runs.stream().filter(run -> run.instance().equals(instance)).findFirst();
+        if (own.isPresent()) {
+            return new Recorded(own.get().term(), unknown);
+        }
+        return runs.stream()
+                .filter(run -> invoked.isWithin(window, run.invoked()))
+                .findFirst()
+                .<RunDecision>map(run -> new Skip(reasonToSkip(run, commandDigest), run))
+                .or(() -> runs.stream()
+                        .filter(run -> run.status() == RecordedRun.Status.RUNNING)
+                        .findFirst()
+                        .map(run -> new Skip(SkipReason.STILL_RUNNING, run)))
+                .orElseGet(() -> new Vacant(unknown));
+    }
+
+    private static SkipReason reasonToSkip(RecordedRun run, String commandDigest) {
+        if (!run.commandDigest().orElse(commandDigest).equals(commandDigest)) {
+            return SkipReason.DIFFERENT_COMMAND;
+        }
+        return switch (run.status()) {
+            case RUNNING, FINISHED -> SkipReason.DUPLICATE;
+            case INTERRUPTED -> SkipReason.INTERRUPTED;
+            case UNKNOWN -> SkipReason.OUTCOME_UNKNOWN;
+        };
+    }
+}

@@ -1,0 +1,74 @@
+package io.incumbent.webhook.dispatch.queue;
+
+import io.incumbent.platform.database.connection.SqlStatement;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+
+/**
+ * One form of the statement in {@code claim.sql}, which explains why it varies. Each form is parsed only once.
+ *
+ * @param limit an upper bound on the rows of each kind
+ */
+record ClaimVariant(Set<Option> options, boolean newestFirst, int limit, int sources) {
+
+    private static final String TEMPLATE = SqlStatement.source("webhook/claim.sql", "claim");
+    private static final Pattern OPTIONAL_LINE = Pattern.compile("(?m)^.* -- if (\\w+)\\R");
+
+    /** Pull workers choose the limit and the number of sources, so the cache must be bounded. */
+    private static final int MAX_CACHED = 256;
+
+    private static final Map<ClaimVariant, SqlStatement> CACHE = new ConcurrentHashMap<>();
+
+    /** Selects the lines that are marked with its name. */
+    enum Option {
+        ONE_SCAN,
+        EACH_SOURCE,
+        NAMED_SOURCES,
+        LIST_SOURCES,
+        SKIP_SOURCES,
+        EXCLUDE_IDS,
+        SKIP_LARGER
+    }
+
+    static ClaimVariant of(ClaimRequest request, SizeLimit sizeLimit, boolean hasMark, int limit) {
+        var sources = request.sources();
+        EnumSet<Option> options;
+        if (!sources.inverted()) {
+            options = EnumSet.of(Option.EACH_SOURCE, Option.NAMED_SOURCES);
+        } else if (sources.names().isEmpty()) {
+            options = EnumSet.of(Option.ONE_SCAN);
+        } else if (hasMark) {
+            // Listing the sources would scan all of their dead index entries, and a mark indicates that there are many.
+            options = EnumSet.of(Option.ONE_SCAN, Option.SKIP_SOURCES);
+        } else {
+            options = EnumSet.of(Option.EACH_SOURCE, Option.LIST_SOURCES);
+        }
+        if (!request.excluded().isEmpty()) {
+            options.add(Option.EXCLUDE_IDS);
+        }
+        if (sizeLimit instanceof SizeLimit.SkipLarger) {
+            options.add(Option.SKIP_LARGER);
+        }
+        return new ClaimVariant(
+                options, request.newestFirst(), limit, sources.names().size());
+    }
+
+    SqlStatement statement() {
+        if (CACHE.size() > MAX_CACHED) {
+            CACHE.clear();
+        }
+        return CACHE.computeIfAbsent(this, ClaimVariant::parse);
+    }
+
+    private SqlStatement parse() {
+        return SqlStatement.of(OPTIONAL_LINE
+                .matcher(TEMPLATE)
+                .replaceAll(line -> options.contains(Option.valueOf(line.group(1))) ? "$0" : "")
+                .replace("{direction}", newestFirst ? "DESC" : "ASC")
+                .replace("{limit}", Integer.toString(limit))
+                .replace("{sources}", Integer.toString(sources)));
+    }
+}

@@ -1,0 +1,43 @@
+-- The statements of InstanceTable. Each writes only this instance's own row.
+
+-- name: register
+INSERT INTO instance_metadata AS i
+    (instance, group_name, hostname, version, name, nonce, candidacy, connections_max, takes_orders,
+     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message)
+VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, :connections_max, true,
+        :stale_after_ms * interval '1 ms', :ttl_ms * interval '1 ms', :margin_ms * interval '1 ms',
+        :renew_interval_ms * interval '1 ms', :priority, 0, NULL)
+ON CONFLICT (instance) DO NOTHING;
+-- This is a separate statement, so that it sees the row of another process that registered the same ID concurrently.
+SELECT coalesce((SELECT id FROM database_identity), '00000000-0000-0000-0000-000000000000')::text
+  FROM instance_metadata WHERE instance = :instance AND nonce = :nonce;
+
+-- name: upsert
+-- Writes a heartbeat, or marks a bid and all earlier ones as released, so that a late claim is rejected. A claim, a
+-- release and a cordon all lock this row, which serializes them.
+--
+-- The row is recreated if it has been deleted, and its nonce never changes. A candidacy that an operator set is
+-- preserved, unless this instance is draining.
+INSERT INTO instance_metadata AS i
+    (instance, group_name, hostname, version, name, nonce, candidacy, connections_max, takes_orders,
+     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message)
+VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, :connections_max, true,
+        :stale_after_ms * interval '1 ms', :ttl_ms * interval '1 ms', :margin_ms * interval '1 ms',
+        :renew_interval_ms * interval '1 ms', :priority, :released_bid, nullif(:handover_message, ''))
+ON CONFLICT (instance) DO UPDATE SET
+       candidacy = CASE WHEN excluded.candidacy = 'draining'
+                          OR i.candidacy IN ('standing', 'unhealthy', 'detached', 'backoff', 'ineligible')
+                        THEN excluded.candidacy ELSE i.candidacy END,
+       handover_message = excluded.handover_message,
+       last_heartbeat_at = CASE WHEN :is_heartbeat THEN clock_timestamp() ELSE i.last_heartbeat_at END,
+       released_bid = greatest(i.released_bid, excluded.released_bid);
+
+-- name: list_standbys
+-- Lists the possible successors. Standbys confirm once per renew interval, so a confirmation older than two intervals
+-- is ignored. An instance with a priority sends a heartbeat just as often, so it counts as gone after one TTL.
+SELECT i.instance, i.priority, coalesce(i.stands_by_for = :term AND i.last_heartbeat_at
+           BETWEEN clock_timestamp() - 2 * i.heartbeat AND clock_timestamp() + 2 * i.heartbeat, false) AS confirmed
+  FROM instances v JOIN instance_metadata i USING (instance)
+ WHERE v.group_name = :group_name AND v.may_take_over
+   AND (i.priority IS NULL OR i.last_heartbeat_at >= clock_timestamp() - i.ttl)
+ ORDER BY i.last_heartbeat_at DESC;

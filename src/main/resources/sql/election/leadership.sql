@@ -1,0 +1,182 @@
+-- The statements of LeadershipTable. A claim sends begin_claim, the upsert in instance_metadata.sql, cap_expiry and
+-- claim in one round trip.
+--
+-- Results truncate text at 300 characters, which only a value from another program can exceed. They report an infinite
+-- expiry as 100 years.
+
+-- name: begin_claim
+-- Sets the timeouts, uses generic plans so that the statements are planned only once, and makes the commit durable.
+SELECT set_config('lock_timeout', :timeout, true), set_config('statement_timeout', :timeout, true),
+       set_config('plan_cache_mode', 'force_generic_plan', true),
+       CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
+            THEN set_config('synchronous_commit', 'on', true) END
+   FOR KEY SHARE;
+-- Takes the fence lock, which waits for fenced work in progress. This happens only if the term is free, because later
+-- fenced work queues behind the lock.
+SELECT pg_advisory_xact_lock(hashtextextended(:group_name, 'leadership'::regclass::oid::bigint))
+ WHERE NOT EXISTS (SELECT FROM leadership l
+                    WHERE l.group_name = :group_name AND l.released_at IS NULL AND l.expires_at > clock_timestamp())
+   FOR KEY SHARE;
+
+-- name: cap_expiry
+-- Shortens a term whose expiry is more than one TTL in the future, which can only happen if a clock was wrong. This is
+-- safe because the holder acts for less than one TTL after each renewal, and its next renewal extends the term again.
+--
+-- The clock is read under the row lock, so if a concurrent renewal commits first, both the condition and the new expiry
+-- are evaluated again. A row without a valid TTL is left unchanged, because there is no way to know how long its holder
+-- may keep acting.
+UPDATE leadership l SET expires_at = clock_timestamp() + l.ttl
+ WHERE l.group_name = :group_name AND l.released_at IS NULL AND l.ttl > interval '0' AND l.ttl <= interval '1 hour'
+   AND l.expires_at > clock_timestamp() + l.ttl;
+
+-- name: claim
+-- Claims the term, and otherwise returns the current row. This must be separate from begin_claim, because a statement
+-- does not see changes that were committed while it waited for a lock. If the term became free after begin_claim, this
+-- statement tries to take the fence lock without waiting. If the term was released while this statement waited for the
+-- row lock, the clock is read again, so that the two terms do not overlap in the history.
+--
+-- A reservation that starts in the future is ignored, because it results from a backward clock jump and would lock out
+-- every other instance. A reservation of a minute or more is also ignored, because Incumbent never writes one.
+WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
+cordon AS MATERIALIZED (
+    SELECT EXISTS (SELECT FROM instance_metadata WHERE instance = :instance AND candidacy = 'cordoned') AS cordoned),
+before AS MATERIALIZED (SELECT * FROM leadership WHERE group_name = :group_name),
+claimed AS (
+    INSERT INTO leadership AS l
+        (group_name, term, bid, instance, hostname, elected_at, renewed_at, expires_at, ttl, stamp)
+    SELECT :group_name,
+           1 + greatest(:highest_term, (SELECT max(term) FROM leadership_history WHERE group_name = :group_name)),
+           :bid, :instance, :hostname, at, at, at + :ttl_ms * interval '1 ms', :ttl_ms * interval '1 ms', :stamp
+      FROM clock, cordon
+     WHERE NOT cordoned
+       AND NOT EXISTS (SELECT FROM instance_metadata WHERE instance = :instance AND released_bid >= :bid_number)
+    ON CONFLICT (group_name) DO UPDATE SET
+           term = CASE WHEN l.bid = excluded.bid THEN l.term ELSE greatest(l.term + 1, excluded.term) END,
+           elected_at = CASE WHEN l.bid = excluded.bid THEN l.elected_at
+                             WHEN l.released_at > excluded.elected_at THEN clock_timestamp()
+                             ELSE excluded.elected_at END,
+           bid = excluded.bid, instance = excluded.instance, hostname = excluded.hostname,
+           renewed_at = excluded.renewed_at, expires_at = excluded.expires_at, released_at = NULL,
+           ttl = excluded.ttl, stamp = excluded.stamp, successor = NULL, reservation = NULL
+     WHERE CASE WHEN l.bid = excluded.bid THEN l.released_at IS NULL
+                WHEN l.released_at IS NOT NULL AND NOT coalesce(
+                         l.successor <> excluded.instance AND l.reservation < interval '1 minute'
+                         AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation, false)
+                  OR l.paused_by IS NULL AND l.expires_at <= excluded.elected_at
+                THEN pg_try_advisory_xact_lock(hashtextextended(l.group_name, 'leadership'::regclass::oid::bigint)) END
+    RETURNING l.*),
+closed AS (
+    UPDATE leadership_history h
+       SET lost_reason = 'expired',
+           lost_at = greatest(h.gained_at, least(c.elected_at, coalesce(b.released_at, b.expires_at)))
+      FROM claimed c LEFT JOIN before b USING (group_name)
+     WHERE h.group_name = c.group_name AND h.lost_at IS NULL AND h.term < c.term),
+opened AS (
+    INSERT INTO leadership_history (group_name, term, bid, instance, hostname, gained_at, gained_reason)
+    SELECT group_name, term, bid, instance, hostname, elected_at, 'elected' FROM claimed
+    ON CONFLICT (group_name, term) DO NOTHING),
+-- Records the gap since the previous term ended, if there is one. The cause is not_running if no instance sent
+-- heartbeats during most of the gap. alive.until is the latest time at which an instance became stale, and alive.since
+-- is the earliest start time of any live instance.
+gap AS (
+    INSERT INTO leadership_gap (group_name, term, began_at, ended_at, ended_by, instance, hostname, renewed_at, cause)
+    SELECT c.group_name, b.term, over.at, c.elected_at, c.term, b.instance, b.hostname, b.renewed_at,
+           CASE WHEN alive.since - greatest(over.at, alive.until) > (c.elected_at - over.at) / 2 THEN 'not_running'
+                ELSE coalesce((SELECT h.lost_reason FROM leadership_history h
+                                WHERE h.group_name = b.group_name AND h.term = b.term), 'expired') END
+      FROM claimed c JOIN before b USING (group_name),
+           LATERAL (SELECT coalesce(b.released_at, b.expires_at)) over (at),
+           LATERAL (SELECT max(last_heartbeat_at + stale_after)
+                               FILTER (WHERE last_heartbeat_at + stale_after < c.elected_at),
+                           min(started_at) FILTER (WHERE last_heartbeat_at + stale_after >= c.elected_at)
+                      FROM instance_metadata i WHERE i.group_name = c.group_name) alive (until, since)
+     WHERE b.term < c.term AND over.at < c.elected_at AND isfinite(over.at)
+    ON CONFLICT DO NOTHING)
+SELECT granted, left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostname, l.elected_at,
+       l.released_at IS NOT NULL AS released,
+       CASE WHEN l.expires_at = 'infinity' THEN 3153600000000 WHEN l.expires_at > clock_timestamp()
+            THEN ceil(1000 * extract(epoch FROM l.expires_at - clock_timestamp()))::bigint ELSE 0 END AS left_millis,
+       cordoned, l.paused_by IS NOT NULL AS paused, r.successor, r.reserved_millis
+  FROM (SELECT true AS granted, false AS cordoned, * FROM claimed
+         UNION ALL
+        SELECT false, * FROM cordon LEFT JOIN before ON true WHERE NOT EXISTS (SELECT FROM claimed)) l
+  LEFT JOIN LATERAL (
+       SELECT left(l.successor, 300) AS successor,
+              greatest(1, ceil(1000 * extract(epoch FROM l.released_at + l.reservation - clock_timestamp())))::bigint
+                  AS reserved_millis
+        WHERE l.successor IS NOT NULL AND l.reservation < interval '1 minute'
+          AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation) r ON true;
+
+-- name: renew
+-- Extends the term if the bid still holds it, and otherwise returns the current row. Records a gap if the term had
+-- already expired.
+WITH durable AS MATERIALIZED (
+    SELECT CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
+                THEN set_config('synchronous_commit', 'on', true) END),
+renewed AS (
+    UPDATE leadership l
+       SET renewed_at = clock_timestamp(), expires_at = clock_timestamp() + :ttl_ms * interval '1 ms',
+           ttl = :ttl_ms * interval '1 ms', stamp = :stamp
+      FROM durable
+     WHERE l.group_name = :group_name AND l.bid = :bid AND l.term = :term AND l.released_at IS NULL
+    RETURNING l.*),
+gap AS (
+    INSERT INTO leadership_gap (group_name, term, began_at, ended_at, ended_by, instance, hostname, renewed_at, cause)
+    SELECT r.group_name, r.term, b.expires_at, r.renewed_at, r.term, r.instance, r.hostname, b.renewed_at, 'expired'
+      FROM renewed r JOIN leadership b USING (group_name)
+     WHERE b.term = r.term AND b.bid = r.bid AND b.expires_at < r.renewed_at AND isfinite(b.expires_at)
+    ON CONFLICT DO NOTHING)
+SELECT granted, left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostname, l.elected_at,
+       l.released_at IS NOT NULL AS released,
+       CASE WHEN l.expires_at = 'infinity' THEN 3153600000000 WHEN l.expires_at > clock_timestamp()
+            THEN ceil(1000 * extract(epoch FROM l.expires_at - clock_timestamp()))::bigint ELSE 0 END AS left_millis
+  FROM (SELECT true AS granted, * FROM renewed
+         UNION ALL
+        SELECT false, * FROM leadership WHERE group_name = :group_name AND NOT EXISTS (SELECT FROM renewed)) l;
+
+-- name: read_back
+-- Reads the current leader to verify a claim. The query returns a row even if the group has never had a leader, so the
+-- caller can always check whether the server is a replica.
+SELECT NOT pg_is_in_recovery() AS granted,
+       left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostname, l.elected_at,
+       l.released_at IS NOT NULL AS released,
+       CASE WHEN l.expires_at = 'infinity' THEN 3153600000000 WHEN l.expires_at > clock_timestamp()
+            THEN ceil(1000 * extract(epoch FROM l.expires_at - clock_timestamp()))::bigint ELSE 0 END AS left_millis
+  FROM (SELECT) route LEFT JOIN leadership l ON l.group_name = :group_name
+   FOR KEY SHARE OF route;
+
+-- name: read
+-- Returns whether the term is held. If the leader is about to step down, this also confirms this instance as a standby,
+-- without ever waiting for a row lock.
+WITH leader AS MATERIALIZED (
+    SELECT * FROM leadership WHERE group_name = :group_name AND released_at IS NULL AND expires_at > clock_timestamp()),
+confirmed AS (
+    UPDATE instance_metadata SET last_heartbeat_at = clock_timestamp(), stands_by_for = l.term
+      FROM leader l
+     WHERE instance_metadata.instance = (
+           SELECT i.instance FROM leader l JOIN instance_metadata h USING (instance), instance_metadata i
+            WHERE h.candidacy <> 'standing' AND i.candidacy = 'standing' AND i.instance <> l.instance
+              AND i.instance = :instance AND :candidacy = 'standing'
+              FOR UPDATE OF i SKIP LOCKED))
+SELECT EXISTS (SELECT FROM leader) AS held;
+
+-- name: durable_commit
+-- With synchronous_commit = off, the server responds before the commit is on disk, so a crash could undo a term under
+-- which its holder is already acting. With local, a synchronous replica may not have the commit. Stricter settings such
+-- as remote_apply are left unchanged. The setting is read at commit and lasts only until the end of the transaction, so
+-- this expression works behind a connection pooler and anywhere in the transaction.
+SELECT CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
+            THEN set_config('synchronous_commit', 'on', true) END
+   FOR KEY SHARE;
+
+-- name: release
+-- Releases the term that the bid holds. It follows durable_commit and the upsert that marks the bid as released.
+WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
+released AS (
+    UPDATE leadership l
+       SET released_at = clock.at, successor = nullif(:successor, ''), reservation = :reservation_ms * interval '1 ms'
+      FROM clock
+     WHERE l.group_name = :group_name AND l.bid = :bid AND l.released_at IS NULL)
+UPDATE leadership_history h SET lost_reason = :reason, lost_at = greatest(h.gained_at, clock.at)
+  FROM clock
+ WHERE h.group_name = :group_name AND h.bid = :bid AND h.lost_at IS NULL;

@@ -1,0 +1,70 @@
+-- The statements of PollQuery.
+
+-- name: poll
+-- Returns one row for each pending step-down command, or a single row if there is none. All other columns are the same
+-- in every row; see the records ActiveCommands and Peers for their meaning.
+--
+-- The statement also refreshes the instance heartbeat, so that other instances detect a crashed standby within one TTL
+-- without an additional round trip. It never waits for a row lock, a disk flush or a synchronous replica. The heartbeat
+-- also dates the confirmation in stands_by_for, which must not be extended here because it shows that the standby is
+-- bidding. A recent confirmation is therefore left alone, and an older one is cleared.
+WITH refreshed AS (
+    UPDATE instance_metadata SET last_heartbeat_at = clock_timestamp(), stands_by_for = NULL
+     WHERE instance = (
+           SELECT i.instance FROM instance_metadata i
+            WHERE i.instance = :instance
+              AND (i.stands_by_for IS NULL
+                   OR i.last_heartbeat_at NOT BETWEEN clock_timestamp() - i.heartbeat AND clock_timestamp())
+              FOR UPDATE OF i SKIP LOCKED)
+    RETURNING set_config('synchronous_commit', 'off', true)),
+-- If several commands made this instance step down, the longest cooldown applies. Uncordoning the instance cancels the
+-- cooldown, and so does its reelection after a failed handover.
+cooldown AS (
+    SELECT greatest(0, 1000 * extract(epoch FROM
+           max(coalesce(h.lost_at, clock_timestamp()) + b.stand_back) - clock_timestamp()))::bigint AS millis
+      FROM leadership_orders b JOIN leadership_history h USING (group_name, term)
+     WHERE b.group_name = :group_name AND h.instance = :instance AND b.stand_back > '0'
+       AND b.refused IS NULL AND b.id <> ALL (string_to_array(:rejected_commands, ',')::bigint[])
+       AND coalesce(h.lost_reason, 'stepped_down') = 'stepped_down'
+       AND NOT EXISTS (SELECT FROM leadership_orders u
+                        WHERE u.instance = :instance AND u.action = 'uncordon' AND u.id > b.id)
+       AND NOT EXISTS (SELECT FROM leadership_history later
+                        WHERE later.group_name = h.group_name AND later.term > h.term AND later.instance = h.instance
+                          AND later.lost_reason IS DISTINCT FROM 'unverified')),
+preferred AS (
+    SELECT coalesce(array_agg(m.instance), '{}') AS instances,
+           coalesce(array_agg(coalesce(m.priority, 0)), '{}') AS priorities
+      FROM instance_metadata m
+     WHERE m.group_name = :group_name AND coalesce(m.priority, 0) > :priority AND m.candidacy = 'standing'
+       AND m.last_heartbeat_at BETWEEN clock_timestamp() - m.ttl AND clock_timestamp() + m.ttl
+       AND NOT EXISTS (SELECT FROM leadership l WHERE l.group_name = m.group_name AND l.instance = m.instance))
+SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', false) AS cordoned,
+       cooldown.millis AS cooldown_millis,
+       (SELECT max(u.id) FROM leadership_orders u
+         WHERE u.group_name = :group_name AND u.instance = :instance AND u.action = 'uncordon') AS latest_uncordon,
+       o.id, o.term, o.instance AS successor,
+       o.ordered_at NOT BETWEEN clock_timestamp() - greatest('10 s', 2 * i.heartbeat) AND clock_timestamp() AS expired,
+       preferred.instances AS preferred_instances, preferred.priorities AS preferred_priorities,
+       holder.candidacy IN ('standing', 'cordoned', 'backoff') AS holder_may_resume,
+       (SELECT h.instance = :instance
+               AND coalesce(h.lost_reason, 'stepped_down') IN ('stepped_down', 'unhealthy', 'failback')
+          FROM leadership_history h
+         WHERE h.group_name = :group_name AND h.lost_reason IS DISTINCT FROM 'unverified'
+         ORDER BY h.term DESC LIMIT 1) AS awaiting_successor,
+       l.successor = :instance AND l.reservation < interval '1 minute'
+           AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation AS reserved_for_self,
+       left(CASE WHEN :nominee <> '' THEN (SELECT handover_message FROM instance_metadata WHERE instance = :nominee)
+                 WHEN l.expires_at > clock_timestamp() THEN holder.handover_message END, 600) AS handover_message
+  FROM cooldown CROSS JOIN preferred
+  LEFT JOIN instance_metadata i ON i.instance = :instance
+  LEFT JOIN leadership l ON l.group_name = :group_name
+  LEFT JOIN instance_metadata holder
+    ON holder.instance = l.instance AND l.instance <> :instance AND l.released_at IS NULL
+  LEFT JOIN leadership_orders p ON p.id = l.paused_by
+  LEFT JOIN leadership_orders o
+    ON o.group_name = l.group_name AND o.term = l.term AND l.instance = :instance AND l.released_at IS NULL
+   AND o.action IN ('step-down', 'transfer') AND o.refused IS NULL
+ ORDER BY o.id;
+
+-- name: reject_command
+UPDATE leadership_orders SET refused = :reason WHERE id = :id;

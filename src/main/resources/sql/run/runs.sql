@@ -1,0 +1,48 @@
+-- The runs of a job that "incumbent run --once" starts. A run is stored in the row of its term.
+
+-- name: clock
+-- The row lock keeps a pooler from sending this statement to a standby, which has another clock.
+SELECT clock_timestamp() AS at FROM (SELECT) route FOR KEY SHARE OF route;
+
+-- name: recent
+-- Returns the runs of all terms that were open at :since or later. The 100 terms before them are read as well, to find
+-- the previous run among the terms of invocations that skipped the job.
+--
+-- An earlier release records no run. Its term ends as 'exited' if it ran the job, and the start of that term stands
+-- for the time of the invocation.
+SELECT h.term, h.instance, h.hostname, h.run_command_digest,
+       coalesce(lower(h.run_invoked), h.gained_at) AS invoked_earliest,
+       coalesce(upper(h.run_invoked), h.gained_at) AS invoked_latest,
+       coalesce(h.run_started_at, h.gained_at) AS started_at,
+       CASE WHEN h.run_outcome = 'interrupted' THEN 'INTERRUPTED'
+            WHEN h.run_outcome IS NOT NULL OR h.run_started_at IS NULL THEN 'FINISHED'
+            WHEN h.lost_at IS NULL AND l.expires_at > clock_timestamp() THEN 'RUNNING'
+            ELSE 'UNKNOWN' END AS status
+  FROM (SELECT) route, leadership_history h
+  LEFT JOIN leadership l ON l.group_name = h.group_name AND l.term = h.term
+ WHERE h.group_name = :group_name
+   AND h.term >= coalesce((SELECT term FROM leadership_history
+                            WHERE group_name = :group_name AND gained_at < :since
+                            ORDER BY gained_at DESC, term DESC OFFSET 100 LIMIT 1), 0)
+   AND (h.run_started_at IS NOT NULL OR h.lost_reason = 'exited')
+ ORDER BY h.term DESC
+   FOR KEY SHARE OF route;
+
+-- name: record_start
+-- Runs in the fenced transaction that read the recent runs. The interval is rounded outward, because PostgreSQL stores
+-- only microseconds. No row is updated if an earlier attempt of the same invocation has committed in the meantime.
+UPDATE leadership_history
+   SET run_started_at = clock_timestamp(),
+       run_invoked = tstzrange(:earliest::timestamptz - interval '1 microsecond',
+                               :latest::timestamptz + interval '1 microsecond', '[]'),
+       run_command_digest = :command_digest
+ WHERE group_name = :group_name AND term = :term AND instance = :instance AND run_started_at IS NULL;
+
+-- name: record_result
+-- This write is not fenced. It changes only the invocation's own run, and the result remains true after the term has
+-- ended, which is the usual case for a job that an outage interrupted.
+UPDATE leadership_history
+   SET run_ended_at = greatest(run_started_at, clock_timestamp() - :delay_ms * interval '1 millisecond'),
+       run_outcome = :outcome, run_exit_code = :exit_code::integer
+ WHERE group_name = :group_name AND term = :term AND instance = :instance
+   AND run_started_at IS NOT NULL AND run_outcome IS NULL;

@@ -1,0 +1,101 @@
+-- The read-only statements behind the API and the metrics.
+
+-- name: select_entries
+-- Lists the newest signals. The statement is planned for its actual values, so a filter that is null has no effect on
+-- the plan.
+SELECT s.id, s.source, s.key, d.ordering_key, d.status, s.received_at, s.received_by, s.received_term,
+       d.due_at, d.attempt, d.finished_at, d.detail
+  FROM deliveries d JOIN signals s ON s.id = d.signal
+ WHERE d.group_name = :group_name AND s.group_name = :group_name
+   AND (:source::text IS NULL OR s.source = :source)
+   AND (:before::uuid IS NULL OR d.signal < :before)
+   -- The redundant condition repeats the predicates of the partial indexes, so that the planner uses those indexes
+   -- instead of scanning finished deliveries.
+   AND (:status::text IS NULL OR d.status = :status
+        AND (NOT d.held AND d.attempt = 0 OR NOT d.held AND d.attempt > 0 OR d.held AND d.ordering_key IS NOT NULL))
+   -- The index is ordered by source and then by key, so the query does one index lookup per source. This is cheap
+   -- because a group has few sources.
+   AND (:key::text IS NULL OR d.signal = ANY (ARRAY(
+        WITH RECURSIVE k (group_name, key, source) AS (
+            SELECT :group_name::text, :key::text, (SELECT min(source) FROM signals WHERE group_name = :group_name)
+             UNION ALL
+            SELECT k.group_name, k.key,
+                   (SELECT min(source) FROM signals i WHERE i.group_name = k.group_name AND i.source > k.source)
+              FROM k WHERE k.source IS NOT NULL)
+        SELECT i.id FROM k JOIN signals i USING (group_name, source, key))))
+ ORDER BY d.signal DESC LIMIT :limit;
+
+-- name: select_details
+SELECT s.id, s.source, s.key, d.ordering_key, d.status, s.received_at, s.received_by, s.received_term,
+       d.due_at, d.attempt, d.finished_at, d.detail, s.content_type, s.traceparent, s.tracestate, s.headers, s.json,
+       s.body, d.retried_at, d.retried_by, d.claimed_by, d.claimed_term, d.claimed_at, d.past
+  FROM signals s JOIN deliveries d ON d.signal = s.id
+ WHERE s.id = :id AND s.group_name = :group_name;
+
+-- name: select_time_since_queued
+SELECT (1000 * extract(epoch FROM clock_timestamp() - greatest(s.received_at, d.retried_at)))::bigint
+  FROM signals s
+  JOIN deliveries d ON d.signal = s.id
+ WHERE s.id = :id AND s.group_name = :group_name;
+
+-- name: select_traffic
+-- Counts recent signals by source and minute. The first 48 bits (12 hexadecimal digits) of a signal ID are its
+-- timestamp in milliseconds, so the query finds the newest deliveries by primary key and never reads the signals table.
+SELECT coalesce(json_agg(m), '[]') FROM (
+    SELECT source,
+           to_timestamp(('x' || left(replace(signal::text, '-', ''), 12))::bit(48)::bigint / 60000 * 60)
+               AS minute,
+           count(*) AS received, count(*) FILTER (WHERE status = 'COMPLETED') AS completed,
+           count(*) - count(finished_at) AS open,
+           max(finished_at) FILTER (WHERE status = 'COMPLETED') AS "completedAt",
+           max(claimed_at) FILTER (WHERE status IN ('FAILED', 'DEAD')) AS "failedAt"
+      FROM (SELECT * FROM deliveries WHERE group_name = :group_name AND signal > :since
+             ORDER BY signal DESC LIMIT 50000) d
+     GROUP BY 1, 2 ORDER BY 2, 1) m;
+
+-- name: count_queue
+-- Each subquery scans an index in order and stops at a limit, so the cost does not grow with the tables. The limit is
+-- QueueCounts.MAX_COUNT. It is not a parameter, because the generic plan would then depend on the table size.
+WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
+first AS MATERIALIZED (
+    SELECT status, due_at FROM deliveries
+     WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held
+       AND attempt = 0 ORDER BY due_at, arrival LIMIT 10000),
+again AS MATERIALIZED (
+    SELECT status, due_at FROM deliveries
+     WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held
+       AND attempt > 0 ORDER BY due_at, arrival LIMIT 10000),
+ordered AS MATERIALIZED (
+    SELECT held FROM deliveries
+     WHERE group_name = :group_name AND ordering_key IS NOT NULL AND status IN ('QUEUED', 'FAILED', 'PROCESSING')
+     ORDER BY source, ordering_key, arrival LIMIT 10000),
+dead AS MATERIALIZED (
+    SELECT 1 FROM deliveries WHERE group_name = :group_name AND status = 'DEAD' ORDER BY signal LIMIT 10000),
+waiting AS MATERIALIZED (
+    SELECT w.*, w.due_at <= clock.at AS due FROM (TABLE first UNION ALL TABLE again) AS w CROSS JOIN clock)
+SELECT (SELECT count(*) FROM waiting WHERE status = 'QUEUED') AS queued,
+       (SELECT count(*) FROM waiting WHERE status = 'FAILED') AS failed,
+       (SELECT count(*) FROM waiting WHERE status = 'PROCESSING' AND NOT due) AS processing,
+       (SELECT count(*) FROM waiting WHERE status = 'PROCESSING' AND due) AS expired_claims,
+       (SELECT count(*) FROM ordered WHERE held) AS held,
+       (SELECT count(*) FROM dead) AS dead,
+       (SELECT coalesce(greatest(0, 1000 * extract(epoch FROM clock.at - (SELECT min(due_at) FROM waiting))), 0)
+          FROM clock)::bigint AS oldest_due_millis;
+
+-- name: sample_instances
+WITH members AS MATERIALIZED (
+    SELECT started_at, last_heartbeat_at, stale AND candidacy <> 'draining' AS lost
+      FROM instances WHERE group_name = :group_name LIMIT 10000),
+missing AS (
+    SELECT sum(change) OVER (ORDER BY at DESC, change ROWS UNBOUNDED PRECEDING) AS instances
+      FROM (SELECT started_at AS at, -1 AS change FROM members
+             UNION ALL SELECT last_heartbeat_at, 1 FROM members WHERE lost) AS changes)
+SELECT (SELECT count(*) FROM members) AS instances,
+       (SELECT coalesce(greatest(0, max(instances)), 0) FROM missing) AS stale,
+       (SELECT least(coalesce(sum(connections_max), 0), 1000000)
+          FROM instances WHERE NOT stale) AS connections_demanded,
+       (SELECT least(nullif(r.rolconnlimit, -1), nullif(d.datconnlimit, -1), current_setting('max_connections')::int
+                   - current_setting('superuser_reserved_connections')::int
+                   - coalesce(current_setting('reserved_connections', true)::int, 0))
+          FROM pg_roles r, pg_database d
+         WHERE r.rolname = session_user AND d.datname = current_database()) AS connections_available;

@@ -1,0 +1,122 @@
+package io.incumbent.election.eligibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.incumbent.process.HttpReceiver;
+import io.incumbent.process.HttpReceiver.Reply;
+import io.incumbent.stores.NeedsServers;
+import io.incumbent.stores.Ports;
+import io.quarkus.runtime.configuration.ConfigurationException;
+import io.vertx.core.Vertx;
+import java.net.InetAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@NeedsServers
+class ApplicationProbeTest {
+
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
+
+    private static Vertx vertx;
+    private static HttpReceiver application;
+
+    @BeforeAll
+    static void start() {
+        vertx = Vertx.vertx();
+        application = HttpReceiver.start();
+    }
+
+    @AfterAll
+    static void close() {
+        application.close();
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, ''", "204, ''", "404, HTTP 404", "503, HTTP 503"})
+    void treatsOnlySuccessStatusAsHealthy(int status, String problem) throws Exception {
+        application.respondWith(_ -> Reply.status(status));
+
+        assertThat(probe(LONG_TIMEOUT).call().orElse("")).isEqualTo(problem);
+    }
+
+    @Test
+    void doesNotFollowRedirect() throws Exception {
+        int initialRequestCount = application.requests().size();
+        application.respondWith(
+                _ -> new Reply.Status(302, Map.of("location", application.url().toString()), ""));
+
+        assertThat(probe(LONG_TIMEOUT).call()).contains("HTTP 302 (redirects are not followed)");
+        assertThat(application.requests()).hasSize(initialRequestCount + 1);
+    }
+
+    @Test
+    void timesOutWhenApplicationDoesNotRespond() throws Exception {
+        application.respondWith(_ -> new Reply.NoResponse());
+
+        assertThat(probe(Duration.ofMillis(100)).call()).contains("no response within 100 ms");
+    }
+
+    @Test
+    void doesNotReadEndlessBody() throws Exception {
+        application.respondWith(_ -> new Reply.EndlessBody(200));
+
+        assertThat(probe(LONG_TIMEOUT).call()).isEmpty();
+        await().until(() -> application.abortedResponses() > 0);
+    }
+
+    @Test
+    void reportsRefusedConnectionWithoutQueryString() throws Exception {
+        var unusedAddress = "http://127.0.0.1:" + Ports.free() + "/health";
+        var probe = new ApplicationProbe(vertx, URI.create(unusedAddress + "?token=secret"), LONG_TIMEOUT);
+
+        assertThat(probe.call())
+                .hasValueSatisfying(problem -> assertThat(problem).startsWith("no response (Connection refused"));
+        assertThat(probe).hasToString(unusedAddress);
+    }
+
+    /** The name localhost resolves to both an IPv4 and an IPv6 address, but many servers listen on only one. */
+    @Test
+    void triesEveryAddressOfHost() throws Exception {
+        application.respondWith(_ -> Reply.status(204));
+        var unreachableAddress = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+        var reachableAddress = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+
+        for (var addresses :
+                List.of(List.of(unreachableAddress, reachableAddress), List.of(reachableAddress, unreachableAddress))) {
+            var status = probe(LONG_TIMEOUT).requestStatus(addresses.toArray(InetAddress[]::new));
+            assertThat(status.toCompletionStage().toCompletableFuture().join()).isEqualTo(204);
+        }
+    }
+
+    @Test
+    void acceptsHostWithUnderscore() {
+        assertThat(new ApplicationProbe(vertx, URI.create("http://my_bot:3000/health"), LONG_TIMEOUT))
+                .hasToString("http://my_bot:3000/health");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"localhost:8081/health", "/health", "ftp://localhost/health", "http://me:secret@localhost/"})
+    void rejectsInvalidUrl(String url) {
+        assertThatThrownBy(() -> new ApplicationProbe(vertx, URI.create(url), LONG_TIMEOUT))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageStartingWith("incumbent.application.health-url is ")
+                .hasMessageContaining("it must be an http or https URL with a host")
+                .hasMessageNotContaining("secret");
+    }
+
+    private static ApplicationProbe probe(Duration timeout) {
+        return new ApplicationProbe(vertx, application.url(), timeout);
+    }
+}

@@ -1,0 +1,220 @@
+package io.incumbent.election.history;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.incumbent.election.history.LeadershipQueries.Filter;
+import io.incumbent.election.status.GroupStatus;
+import io.incumbent.election.status.GroupStatus.State;
+import io.incumbent.election.status.InstanceStatus;
+import io.incumbent.election.status.StatusReader;
+import io.incumbent.election.wiring.LeadershipStoreProfile;
+import io.incumbent.platform.database.schema.DatabaseSetup;
+import io.incumbent.stores.NeedsServers;
+import io.incumbent.stores.PostgresServer;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import jakarta.inject.Inject;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.eclipse.microprofile.config.ConfigProvider;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the status and the history of a group that runs a job. */
+@QuarkusTest
+@TestProfile(LeadershipStoreProfile.class)
+@Timeout(60)
+@NeedsServers
+class JobRunsTest {
+
+    @Inject
+    LeadershipQueries queries;
+
+    @Inject
+    DatabaseSetup database;
+
+    @Inject
+    ObjectMapper json;
+
+    private String url;
+
+    @BeforeEach
+    void clearTables() throws InterruptedException {
+        database.awaitReady();
+        url = ConfigProvider.getConfig().getValue("incumbent.database.url", String.class);
+        PostgresServer.execute(url, "TRUNCATE leadership, leadership_history, leadership_gap, instance_metadata");
+    }
+
+    /** The last column lists the gaps, oldest first. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            success                       | IDLE      | idle
+            failure timeout interrupted   | IDLE      | idle idle idle
+            success skip unverified skip  | IDLE      | idle idle idle idle
+            killed success killed         | IDLE      | idle idle idle
+            skip success                  | IDLE      | idle idle
+            daemonExit success            | IDLE      | outage idle
+            success daemonExit            | NO_LEADER | idle outage
+            success daemonKilled          | NO_LEADER | idle outage
+            success daemonStop            | NO_LEADER | idle outage
+            success daemonKilled skip     | NO_LEADER | idle outage outage
+            skip                          | NO_LEADER | outage
+            """)
+    void onlyGapsAfterTermsOfJobAreIdle(String terms, State state, String gaps) {
+        insertTerms(terms);
+
+        var status = status();
+
+        assertThat(status.state()).isEqualTo(state);
+        assertThat(status.outage() != null).isEqualTo(gaps.contains("outage"));
+        assertThat(status.outage() != null && status.outage().ongoing()).isEqualTo(state == State.NO_LEADER);
+        assertThat(gaps()).isEqualTo(gaps);
+    }
+
+    @Test
+    void statusAndHistoryListSameRuns() {
+        insertTerms("success success failure skip timeout interrupted killed");
+
+        var status = status();
+
+        assertThat(status.runs())
+                .extracting(JobRun::hostname, JobRun::millis, JobRun::outcome, JobRun::exitCode)
+                .containsExactly(
+                        tuple("host-7", null, "unknown", null),
+                        tuple("host-6", 1500L, "interrupted", null),
+                        tuple("host-5", 1500L, "timed_out", 124),
+                        tuple("host-3", 1500L, "exited", 3),
+                        tuple("host-2", 1500L, "exited", 0));
+        assertThat(queries.history(Filter.NONE, 12).stream()
+                        .flatMap(entry -> Optional.ofNullable(entry.run()).stream()))
+                .containsExactlyElementsOf(status.runs());
+        assertThat(status.reason()).contains("on host-7, has an unknown outcome");
+        assertThat(status.action()).isEqualTo("Check the job's output on host-7.");
+        assertThat(json.valueToTree(List.of(status, reader().history(Filter.NONE, 20)))
+                        .toString())
+                .contains("\"state\":\"idle\"", "\"idle\":true", "\"run\":{\"term\":7", "\"exitCode\":null")
+                .doesNotContain("secret", "\"idle\":false");
+    }
+
+    @Test
+    void runWithoutOutcomeIsRunningWhileItsTermIsLive() {
+        insertTerms("killed killed");
+        PostgresServer.execute(url, "UPDATE leadership SET renewed_at = now(), expires_at = now() + ttl");
+
+        var status = status();
+
+        assertThat(status.state()).isEqualTo(State.HEALTHY);
+        assertThat(status.action()).isNull();
+        assertThat(status.outage()).isNull();
+        assertThat(status.runs()).extracting(JobRun::outcome).containsExactly("running", "unknown");
+        assertThat(requireNonNull(queries.history(Filter.NONE, 1).getFirst().run()))
+                .satisfies(run -> assertThat(run.outcome()).isEqualTo("running"))
+                .satisfies(run -> assertThat(run.millis()).isPositive());
+    }
+
+    @Test
+    void gapDuringRunIsOutage() {
+        insertTerms("success");
+        PostgresServer.execute(url, """
+                INSERT INTO leadership_gap
+                SELECT group_name, term, gained_at, lost_at, term, instance, hostname, gained_at, 'redis_unreachable'
+                  FROM leadership_history""");
+
+        assertThat(gaps()).isEqualTo("outage idle");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "success, new, standing, 1 s, IDLE, idle",
+        "success, new, draining, 3 h, IDLE, idle",
+        "success, new, standing, 3 h, NO_LEADER, outage",
+        "success, new, cordoned, 3 h, NO_LEADER, outage",
+        "killed, i1, standing, 1 s, NO_LEADER, outage"
+    })
+    void instanceThatCannotLeadIsOutage(
+            String terms, String instance, String candidacy, String uptime, State state, String gaps) {
+        insertTerms(terms);
+        insertInstance(instance, candidacy, uptime);
+
+        assertThat(status().state()).isEqualTo(state);
+        assertThat(gaps()).isEqualTo(gaps);
+    }
+
+    @Test
+    void statusOmitsEarlierInvocations() {
+        insertTerms("success success");
+        insertInstance("i1", "draining", "1 s");
+        insertInstance("i2", "draining", "1 s");
+
+        assertThat(status().instances()).extracting(InstanceStatus::instance).containsExactly("i2");
+        assertThat(status().action()).isNull();
+        assertThat(reader().instances(Optional.empty())).hasSize(2);
+    }
+
+    private StatusReader reader() {
+        return new StatusReader(queries, Optional::empty);
+    }
+
+    private GroupStatus status() {
+        return reader().status("orders", Optional.empty());
+    }
+
+    private String gaps() {
+        return reader().history(Filter.NONE, 100).reversed().stream()
+                .filter(item -> item.entry().kind().equals(LeadershipQueries.GAP))
+                .map(item -> (item.entry().idle() ? "idle" : "") + (item.outage() == null ? "" : "outage"))
+                .collect(Collectors.joining(" "));
+    }
+
+    private void insertInstance(String instance, String candidacy, String uptime) {
+        PostgresServer.execute(url, """
+                INSERT INTO instance_metadata
+                    (instance, group_name, hostname, version, started_at, last_heartbeat_at, stale_after, ttl,
+                     candidacy)
+                VALUES ('%s', 'orders', 'h', '1', now() - interval '%s', now(), '1 h', '10 min', '%s')
+                """.formatted(instance, uptime, candidacy));
+    }
+
+    /** Inserts one term per hour, starting a day ago, with a gap after each. */
+    private void insertTerms(String kinds) {
+        PostgresServer.execute(url, """
+                INSERT INTO leadership_history
+                    (group_name, term, bid, instance, hostname, gained_at, gained_reason, lost_at, lost_reason,
+                     run_started_at, run_command_digest, run_ended_at, run_outcome, run_exit_code)
+                SELECT 'orders', n, 'i' || n || '/1', 'i' || n, 'host-' || n, at, 'elected', at + held::interval,
+                       reason, CASE WHEN ran THEN at END, CASE WHEN ran THEN 'secret' END,
+                       CASE WHEN outcome IS NOT NULL THEN at + interval '1.5 s' END, outcome, exit_code
+                  FROM unnest(string_to_array('%s', ' ')) WITH ORDINALITY terms (kind, n)
+                  JOIN (VALUES ('success', '2 s', 'exited', true, 'exited', 0),
+                               ('failure', '2 s', 'exited', true, 'exited', 3),
+                               ('timeout', '2 s', 'exited', true, 'timed_out', 124),
+                               ('interrupted', '2 s', 'shutdown', true, 'interrupted', NULL),
+                               ('killed', '9 s', 'expired', true, NULL, NULL),
+                               ('skip', '1 s', 'shutdown', false, NULL, NULL),
+                               ('unverified', '1 s', 'unverified', false, NULL, NULL),
+                               ('daemonExit', '1 s', 'exited', false, NULL, NULL),
+                               ('daemonKilled', '9 s', 'expired', false, NULL, NULL),
+                               ('daemonStop', '30 min', 'shutdown', false, NULL, NULL))
+                       kinds (kind, held, reason, ran, outcome, exit_code) USING (kind),
+                       LATERAL (SELECT now() + (n - 24) * interval '1 h') start (at);
+                INSERT INTO leadership_gap
+                SELECT 'orders', h.term, h.lost_at, later.gained_at, later.term, h.instance, h.hostname, h.gained_at,
+                       'not_running'
+                  FROM leadership_history h JOIN leadership_history later ON later.term = h.term + 1;
+                INSERT INTO leadership
+                    (group_name, term, bid, instance, hostname, elected_at, renewed_at, expires_at, released_at, ttl)
+                SELECT 'orders', term, bid, instance, hostname, gained_at, gained_at, gained_at + interval '1 h',
+                       CASE WHEN lost_reason <> 'expired' THEN lost_at END, '1 h'
+                  FROM leadership_history ORDER BY term DESC LIMIT 1;
+                UPDATE leadership_history SET lost_at = NULL, lost_reason = NULL
+                 WHERE lost_reason = 'expired' AND term = (SELECT term FROM leadership)
+                """.formatted(kinds));
+    }
+}

@@ -1,0 +1,116 @@
+package io.incumbent.election.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.incumbent.election.EndReason;
+import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
+import io.incumbent.election.store.Peers;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.stores.NeedsServers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests what an instance learns about the others. The simulation's {@code FakePeers} models the same rules. */
+@NeedsServers
+class PollQueryTest {
+
+    private final LeadershipStoreFixture store = LeadershipStoreFixture.create();
+
+    @Test
+    void listsLiveEligibleStandbysOfHigherPriority() {
+        var reader = register("reader", -1);
+        register("leader", 9).claimOrFail(1);
+        List.of("high", "silent", "cordoned", "released").forEach(id -> register(id, 5));
+        register("equal", -1);
+        store.execute(
+                "UPDATE instance_metadata SET last_heartbeat_at = now() - 2 * ttl WHERE instance = 'silent'",
+                "UPDATE instance_metadata SET candidacy = 'cordoned' WHERE instance = 'cordoned'",
+                "UPDATE instance_metadata SET priority = NULL WHERE instance = 'released'");
+
+        assertThat(peers(reader).preferred()).isEqualTo(Map.of("high", 5, "released", 0));
+    }
+
+    @Test
+    void holderMayResumeUntilItReleasesOrBecomesUnhealthy() {
+        var leader = register("leader", 0);
+        var standby = register("standby", 0);
+        leader.claimOrFail(1);
+        store.advanceTime("1 hour");
+        assertThat(peers(standby).holderMayResume()).isTrue();
+        assertThat(peers(leader).holderMayResume()).isFalse();
+
+        leader.setHealthy(false);
+        leader.writeHeartbeat();
+        assertThat(peers(standby).holderMayResume()).isFalse();
+        leader.setHealthy(true);
+        leader.release(1, EndReason.STEPPED_DOWN);
+        assertThat(peers(standby).holderMayResume()).isFalse();
+    }
+
+    @Test
+    void awaitsSuccessorUntilOneHasVerifiedItsTerm() {
+        var leader = register("leader", 0);
+        var standby = register("standby", 0);
+        leader.claimOrFail(1);
+        leader.release(1, EndReason.UNHEALTHY, Optional.of("standby"));
+        store.execute("UPDATE leadership SET reservation = '59 s'");
+        assertThat(peers(standby).reservedForSelf()).isTrue();
+        assertThat(peers(leader).reservedForSelf()).isFalse();
+
+        standby.claimOrFail(1);
+        standby.release(1, EndReason.UNVERIFIED);
+        assertThat(peers(leader).awaitingSuccessor()).isTrue();
+        standby.claimOrFail(2);
+        assertThat(peers(leader).awaitingSuccessor()).isFalse();
+    }
+
+    @Test
+    void carriesHandoverMessagesInBothDirections() {
+        var leader = register("leader", 0);
+        var standby = register("standby", 0);
+        leader.claimOrFail(1);
+        leader.advertisement.setHandoverMessage(Optional.of("request"));
+        standby.advertisement.setHandoverMessage(Optional.of("reply"));
+        leader.writeHeartbeat();
+        standby.writeHeartbeat();
+
+        assertThat(peers(standby).handoverMessage()).contains("request");
+        assertThat(peers(leader).handoverMessage()).isEmpty();
+        assertThat(leader.poll(Set.of(), Optional.of("standby")).peers().handoverMessage())
+                .contains("reply");
+    }
+
+    @Test
+    void cooldownEndsWithRejectionOrReelection() {
+        var leader = register("leader", 0);
+        leader.claimOrFail(1);
+        store.execute("INSERT INTO leadership_orders (group_name, action, ordered_by, term, stand_back, ordered_at)"
+                + " SELECT group_name, 'step-down', 'test', term, '1 hour', now() - interval '1 hour' FROM leadership");
+        var command = leader.readCommands().stepDowns().getFirst();
+        assertThat(command.expired()).isTrue();
+        assertThat(leader.poll(Set.of(command.commandId(), 0L), Optional.empty())
+                        .commands()
+                        .cooldown())
+                .isZero();
+
+        leader.release(1, EndReason.STEPPED_DOWN);
+        assertThat(leader.readCommands().cooldown()).isPositive();
+        leader.claimOrFail(2);
+        assertThat(leader.readCommands().cooldown()).isZero();
+    }
+
+    private static Peers peers(Instance instance) {
+        return instance.poll(Set.of(), Optional.empty()).peers();
+    }
+
+    private Instance register(String id, int priority) {
+        var identity = new InstanceIdentity(LeadershipStoreFixture.GROUP, id, "host", "1");
+        var instance = new Instance(store.url, identity, Duration.ofMinutes(5), Duration.ofMinutes(30), priority);
+        instance.register();
+        return instance;
+    }
+}

@@ -1,0 +1,191 @@
+package io.incumbent.election.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.incumbent.election.Bid;
+import io.incumbent.election.EndReason;
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.Term;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.store.ActiveCommands;
+import io.incumbent.election.store.ActiveCommands.StepDown;
+import io.incumbent.election.store.Peers;
+import io.incumbent.election.store.Poll;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Models what instances learn about each other from PostgreSQL: their priorities and handover messages, how earlier
+ * terms ended, and the operators' step-down commands.
+ */
+final class FakePeers {
+
+    private static final Set<EndReason> HANDOVERS =
+            EnumSet.of(EndReason.STEPPED_DOWN, EndReason.UNHEALTHY, EndReason.FAILBACK);
+
+    private final FakeLeadershipStore store;
+    private final Ticker clock;
+    private final PlantedBug bug;
+    private final Map<String, Row> rows = new LinkedHashMap<>();
+    private final NavigableMap<Term, HistoryRow> history = new TreeMap<>();
+    private final List<Command> commands = new ArrayList<>();
+    private final Set<Long> rejected = new HashSet<>();
+
+    private record Row(int priority, Optional<String> message, long heartbeatAt, Duration ttl) {}
+
+    private record HistoryRow(LeaderRecord record, Optional<EndReason> reason, long endedAt) {}
+
+    private record Command(StepDown stepDown, Duration cooldown) {}
+
+    FakePeers(FakeLeadershipStore store, Ticker clock, PlantedBug bug) {
+        this.store = store;
+        this.clock = clock;
+        this.bug = bug;
+    }
+
+    void write(SimulatedInstance instance) {
+        var own = instance.advertisement();
+        rows.put(
+                instance.toString(),
+                new Row(
+                        own.priority(),
+                        own.handoverMessage(),
+                        clock.nanos(),
+                        instance.timing().ttl()));
+    }
+
+    void onClaimed(LeaderRecord record) {
+        if (!history.containsKey(record.term())
+                || !requireNonNull(history.get(record.term())).record().equals(record)) {
+            history.put(record.term(), new HistoryRow(record, Optional.empty(), 0));
+        }
+    }
+
+    void onReleased(Bid bid, EndReason reason) {
+        var latest = history.lastEntry();
+        if (latest != null
+                && latest.getValue().record().bid().equals(bid)
+                && latest.getValue().reason().isEmpty()) {
+            history.put(
+                    latest.getKey(), new HistoryRow(latest.getValue().record(), Optional.of(reason), clock.nanos()));
+        }
+    }
+
+    /** Forgets what belongs to terms that a failover of PostgreSQL has lost. */
+    void discardLostTerms() {
+        history.tailMap(store.latestTerm(), false).clear();
+        commands.removeIf(command -> command.stepDown().term().isGreaterThan(store.latestTerm()));
+    }
+
+    void addCommand(long id, Term term, Optional<String> successor, Duration cooldown) {
+        commands.add(new Command(new StepDown(id, term, successor, false), cooldown));
+    }
+
+    void reject(long commandId) {
+        rejected.add(commandId);
+    }
+
+    boolean isRejected(long commandId) {
+        return rejected.contains(commandId);
+    }
+
+    Map<String, Integer> priorities() {
+        return rows.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, row -> row.getValue()
+                .priority()));
+    }
+
+    Poll poll(String reader, Set<Long> rejectedByReader, Optional<String> nominee) {
+        var own = rows.computeIfPresent(
+                reader, (_, row) -> new Row(row.priority(), row.message(), clock.nanos(), row.ttl()));
+        var holder = store.latestHolder();
+        boolean isLeader = store.hasUnreleasedTerm() && holder.equals(Optional.of(reader));
+        var stepDowns = commands.stream()
+                .map(Command::stepDown)
+                .filter(command -> isLeader && !rejected.contains(command.commandId()))
+                .filter(command -> command.term().equals(store.latestTerm()) || bug == PlantedBug.COMMAND_IGNORES_TERM)
+                .map(command -> new StepDown(command.commandId(), store.latestTerm(), command.successor(), false))
+                .toList();
+        var ownTerm = verifiedTerms()
+                .filter(row -> row.record().instance().equals(reader))
+                .findFirst();
+        boolean awaitingSuccessor = isAwaitingSuccessor(reader);
+        var otherHolder = holder.filter(instance -> store.hasUnreleasedTerm() && !instance.equals(reader));
+        var peer = nominee.or(() -> otherHolder.filter(_ -> store.readBack().isPresent()));
+        return new Poll(
+                new ActiveCommands(
+                        store.pause(),
+                        store.candidacy(reader).equals("cordoned"),
+                        ownTerm.map(row -> cooldown(row, rejectedByReader)).orElse(Duration.ZERO),
+                        0,
+                        stepDowns),
+                new Peers(
+                        preferredTo(reader, own == null ? 0 : own.priority()),
+                        otherHolder
+                                .map(store::candidacy)
+                                .filter(Set.of(Eligibility.STANDING, "cordoned", "backoff")::contains)
+                                .isPresent(),
+                        awaitingSuccessor,
+                        store.isReservedFor(new Bid(reader, 0)),
+                        peer.map(rows::get).flatMap(Row::message)));
+    }
+
+    boolean isAwaitingSuccessor(String instance) {
+        return verifiedTerms()
+                .findFirst()
+                .filter(row -> row.record().instance().equals(instance))
+                .filter(row -> HANDOVERS.contains(row.reason().orElse(EndReason.STEPPED_DOWN)))
+                .isPresent();
+    }
+
+    /** Returns the terms that did not fail verification, newest first. */
+    private Stream<HistoryRow> verifiedTerms() {
+        return history.descendingMap().values().stream()
+                .filter(row -> !row.reason().equals(Optional.of(EndReason.UNVERIFIED)));
+    }
+
+    private Duration cooldown(HistoryRow term, Set<Long> rejectedByReader) {
+        if (term.reason().orElse(EndReason.STEPPED_DOWN) != EndReason.STEPPED_DOWN) {
+            return Duration.ZERO;
+        }
+        long elapsed = term.reason().isPresent() ? Math.max(0, clock.nanos() - term.endedAt()) : 0;
+        return commands.stream()
+                .filter(command ->
+                        command.stepDown().term().equals(term.record().term()))
+                .filter(command -> !rejected.contains(command.stepDown().commandId()))
+                .filter(command -> !rejectedByReader.contains(command.stepDown().commandId()))
+                .map(command -> command.cooldown().minusNanos(elapsed))
+                .filter(Duration::isPositive)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+    }
+
+    private Map<String, Integer> preferredTo(String reader, int priority) {
+        var preferred = new TreeMap<String, Integer>();
+        rows.forEach((instance, row) -> {
+            boolean outranks = row.priority() > priority
+                    || (bug == PlantedBug.EQUAL_PRIORITY_PREFERRED && row.priority() == priority);
+            if (outranks
+                    && !instance.equals(reader)
+                    && !store.latestHolder().equals(Optional.of(instance))
+                    && (store.candidacy(instance).equals(Eligibility.STANDING)
+                            || bug == PlantedBug.INELIGIBLE_INSTANCE_PREFERRED)
+                    && Math.abs(clock.nanos() - row.heartbeatAt()) <= row.ttl().toNanos()) {
+                preferred.put(instance, row.priority());
+            }
+        });
+        return preferred;
+    }
+}

@@ -1,0 +1,83 @@
+package io.incumbent.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.incumbent.Extended;
+import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.stores.NeedsProcesses;
+import io.incumbent.stores.PostgresServer;
+import io.incumbent.stores.RedisServer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Tests the status and operator commands next to {@code incumbent run} without {@code --http}. */
+@NeedsProcesses
+@EnabledOnOs(OS.LINUX)
+@Extended
+class CommandsWithoutHttpTest {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String NAME = "INCUMBENT_INSTANCE_NAME";
+    private static final String PROGRAM = "echo began; exec sleep 600";
+
+    @Test
+    void commandsUsePostgres() throws Exception {
+        var postgres = PostgresServer.shared();
+        var database = postgres.newDatabase();
+        try (var redis = RedisServer.start();
+                var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
+                        InstanceCluster.storeEnvironment(postgres, database, redis),
+                        Map.of(
+                                "INCUMBENT_ELECTION_TTL",
+                                "1m",
+                                "INCUMBENT_DATABASE_URL",
+                                database + "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS)))) {
+            var first = cluster.run(Map.of(NAME, "first"), "run", "sh", "-c", PROGRAM);
+            first.awaitLog("began");
+            var second = cluster.run(Map.of(NAME, "second"), "run", "sh", "-c", PROGRAM);
+            second.awaitLog("standing by");
+
+            assertThat(run(cluster, Map.of(NAME, "second"), 0, "status", "--quiet"))
+                    .isEmpty();
+            assertThat(run(cluster, Map.of(), 0, "pause")).startsWith("Group: " + cluster.group() + "\n");
+            // A stalled machine can outlast the command's wait for the successor, so the log is checked instead.
+            var transfer = cluster.run(Map.of(), "transfer", "second");
+            transfer.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            second.awaitLog("began");
+            first.stop();
+            first.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(run(cluster, Map.of(NAME, "first"), 1, "status", "--quiet"))
+                    .isEmpty();
+            assertThat(run(cluster, Map.of(), 0, "cordon", "second")).contains("cordoned. It remains the leader");
+            assertThat(run(cluster, Map.of(), 1, "step-down"))
+                    .contains("no standby is available")
+                    .doesNotContain("GET");
+            assertThat(LeadershipStoreFixture.rows(
+                            database,
+                            "SELECT action FROM leadership_orders"
+                                    + " WHERE ordered_by LIKE '% databaseRole=' || session_user ORDER BY id"))
+                    .containsExactly("pause", "transfer", "cordon");
+
+            var otherHost = Map.of("HOSTNAME", "other-host");
+            assertThat(run(cluster, otherHost, 0, "history", "--limit", "1"))
+                    .as("the history needs no running instance on this host")
+                    .containsPattern("(?m)^TERM +INSTANCE +STARTED.*\\n\\d+ +second-");
+            assertThat(run(cluster, Map.of(), 3, "status", "--group", "typo"))
+                    .contains("group 'typo' has no instances");
+        }
+    }
+
+    /** Runs a command, checks its exit code, and returns its output. */
+    private static String run(InstanceCluster cluster, Map<String, String> settings, int exitCode, String... arguments)
+            throws Exception {
+        var command = cluster.run(settings, arguments);
+        assertThat(command.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .as(() -> cluster.log(command))
+                .isEqualTo(exitCode);
+        return cluster.log(command);
+    }
+}

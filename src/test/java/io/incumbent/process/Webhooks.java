@@ -1,0 +1,44 @@
+package io.incumbent.process;
+
+import static io.incumbent.api.http.Requests.at;
+import static io.restassured.RestAssured.given;
+import static org.awaitility.Awaitility.await;
+
+import io.restassured.response.Response;
+import io.restassured.response.ValidatableResponse;
+import java.util.Map;
+
+/** Sends webhooks that an instance must store. */
+final class Webhooks {
+
+    private Webhooks() {}
+
+    static ValidatableResponse send(InstanceProcess instance, String key, String body) {
+        return send(instance, key, body, Map.of());
+    }
+
+    /**
+     * Sends a webhook and asserts that it is stored.
+     *
+     * <p>An instance responds with {@code not-stored} if the write takes more than 2.4 seconds. That limit is not
+     * configurable and a busy machine can exceed it, so this one response is retried. Any other error, such as a
+     * rejection by an instance that is not the leader, fails the test.
+     */
+    static ValidatableResponse send(InstanceProcess instance, String key, String body, Map<String, String> headers) {
+        return await("the write completes in time")
+                .pollInSameThread()
+                .until(
+                        () -> given(at(instance.httpPort()))
+                                .header("Idempotency-Key", key)
+                                .headers(headers)
+                                .body(body)
+                                .post("/signals"),
+                        response -> !isWriteTimeout(response))
+                .then()
+                .statusCode(200);
+    }
+
+    private static boolean isWriteTimeout(Response response) {
+        return response.statusCode() == 503 && response.<String>path("type").endsWith("/not-stored");
+    }
+}

@@ -1,0 +1,178 @@
+package io.incumbent.run.lifecycle;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.incumbent.election.Term;
+import io.incumbent.run.lifecycle.ProgramCommand.BlockRelease;
+import io.incumbent.run.lifecycle.ProgramCommand.EndJob;
+import io.incumbent.run.lifecycle.ProgramCommand.ReadRuns;
+import io.incumbent.run.lifecycle.ProgramCommand.RecordResult;
+import io.incumbent.run.lifecycle.ProgramCommand.RecordRun;
+import io.incumbent.run.lifecycle.ProgramCommand.Start;
+import io.incumbent.run.lifecycle.ProgramCommand.Terminate;
+import io.incumbent.run.lifecycle.ProgramCommand.UnblockRelease;
+import io.incumbent.run.lifecycle.ProgramEvent.CheckFailed;
+import io.incumbent.run.lifecycle.ProgramEvent.Exited;
+import io.incumbent.run.lifecycle.ProgramEvent.Observed;
+import io.incumbent.run.lifecycle.ProgramEvent.Requested;
+import io.incumbent.run.lifecycle.ProgramEvent.ResultRecorded;
+import io.incumbent.run.lifecycle.ProgramEvent.RunsChecked;
+import io.incumbent.run.lifecycle.ProgramEvent.Trust;
+import io.incumbent.run.lifecycle.ProgramState.Goal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests the decisions of one invocation in virtual time. */
+class JobLifecycleTest {
+
+    private static final Term TERM = new Term(7);
+    private static final Trust TRUST = new Trust(TERM, ofSeconds(8), 42);
+    private static final Observed LEADER = new Observed(Optional.of(TRUST), false);
+    private static final Observed EXPIRING = new Observed(Optional.of(new Trust(TERM, ofSeconds(2), 42)), false);
+    private static final Observed STANDBY = new Observed(Optional.empty(), true);
+    private static final Observed NO_LEADER = new Observed(Optional.empty(), false);
+    private static final RunsChecked RECORDED = new RunsChecked(new RunDecision.Recorded(TERM, Optional.empty()));
+    private static final RunsChecked VACANT = new RunsChecked(new RunDecision.Vacant(Optional.empty()));
+
+    private JobLifecycle lifecycle = lifecycle(ofMillis(9_500));
+    private long now = Long.MAX_VALUE - 1_000; // The clock wraps around during the test.
+    private ProgramState state = lifecycle.initialState(now);
+
+    private static JobLifecycle lifecycle(Duration failover) {
+        return new JobLifecycle(
+                new ProgramPolicy(false, ofSeconds(10), ofSeconds(8), failover), Optional.of(ofSeconds(5)));
+    }
+
+    private List<ProgramCommand> on(ProgramEvent... events) {
+        var commands = new ArrayList<ProgramCommand>();
+        for (var event : events) {
+            var step = lifecycle.step(state, event, now);
+            state = step.state();
+            commands.addAll(step.commands());
+        }
+        return commands;
+    }
+
+    private Duration sleep() {
+        var duration = lifecycle.wakeAt(state, now).orElseThrow().remaining(now);
+        now += duration.toNanos();
+        return duration;
+    }
+
+    private void start() {
+        assertThat(on(LEADER, LEADER, RECORDED, LEADER))
+                .containsExactly(new RecordRun(), new BlockRelease(), new Start(TRUST));
+    }
+
+    private void assertEndsWith(List<ProgramCommand> commands, RunResult result) {
+        assertThat(commands).endsWith(new RecordResult(TERM, result)).doesNotContain(new UnblockRelease());
+        assertThat(on(LEADER, new ResultRecorded(), new Requested(Goal.RUN), LEADER))
+                .containsExactly(new UnblockRelease(), new EndJob(new JobEnding.Ran(TERM, result)));
+    }
+
+    @Test
+    void keepsTheTermUntilTheResultIsStored() {
+        start();
+
+        assertEndsWith(on(new Exited(3, false)), new RunResult.Exited(3));
+    }
+
+    @Test
+    void endsEvenIfTheResultCannotBeStored() {
+        start();
+        on(new Exited(0, false));
+
+        assertThat(sleep()).isEqualTo(JobLifecycle.RESULT_TIMEOUT);
+        assertThat(on(NO_LEADER)).endsWith(new EndJob(new JobEnding.Ran(TERM, new RunResult.Exited(0))));
+    }
+
+    @Test
+    void jobThatAnOutageInterruptsIsNotStartedAgain() {
+        start();
+
+        assertThat(on(EXPIRING)).endsWith(new Terminate(true));
+        assertEndsWith(on(LEADER, new Exited(0, false)), new RunResult.LostLeadership());
+    }
+
+    @Test
+    void jobThatTheSupervisorKilledAtItsDeadlineWasInterrupted() {
+        start();
+
+        assertEndsWith(on(new Exited(192, true)), new RunResult.LostLeadership());
+    }
+
+    @Test
+    void jobIsNotStartedAgainAfterAnAbandonedSwitchover() {
+        start();
+
+        assertEndsWith(
+                on(new Requested(Goal.DRAIN), LEADER, new Requested(Goal.RUN), new Exited(143, false)),
+                new RunResult.Stopped());
+    }
+
+    @Test
+    void timeoutCountsFromTheStartOfTheJob() {
+        now += ofSeconds(20).toNanos();
+        start();
+
+        assertThat(sleep()).isEqualTo(ofSeconds(5));
+        assertThat(on(LEADER)).endsWith(new Terminate(false));
+        assertEndsWith(on(new Exited(0, false)), new RunResult.TimedOut());
+    }
+
+    @Test
+    void doesNotStartUnderAnotherTermThanTheOneThatRecordedTheRun() {
+        var nextTerm = new Observed(Optional.of(new Trust(new Term(8), ofSeconds(8), 42)), false);
+
+        assertEndsWith(on(LEADER, RECORDED, nextTerm), new RunResult.NotStarted());
+    }
+
+    @Test
+    void repeatsAFailedCheckAndNeverStartsWithoutConfirmation() {
+        assertThat(on(LEADER, new CheckFailed("timeout"), LEADER)).containsExactly(new RecordRun());
+        assertThat(sleep()).isEqualTo(JobLifecycle.CHECK_INTERVAL);
+        assertThat(on(LEADER)).containsExactly(new RecordRun());
+        sleep();
+
+        assertThat(on(LEADER, RECORDED, LEADER))
+                .containsExactly(new EndJob(new JobEnding.Unconfirmed(ofSeconds(30), "timeout")));
+    }
+
+    @Test
+    void standbyWaitsForTheLeadersRunAndTakesOverIfThereIsNone() {
+        assertThat(on(STANDBY, VACANT, STANDBY)).containsExactly(new ReadRuns());
+        sleep();
+
+        start();
+    }
+
+    @Test
+    void reportsALeaderThatRecordsNoRun() {
+        on(STANDBY, VACANT);
+        now += ofSeconds(30).toNanos();
+
+        assertThat(on(STANDBY)).containsExactly(new EndJob(new JobEnding.LeaderWithoutRun(ofSeconds(30))));
+    }
+
+    @Test
+    void givesUpAfterThirtySecondsWithoutLeader() {
+        assertThat(on(NO_LEADER)).isEmpty();
+
+        assertThat(sleep()).isEqualTo(ofSeconds(30));
+        assertThat(on(NO_LEADER, LEADER)).containsExactly(new EndJob(new JobEnding.NoLeader(ofSeconds(30))));
+    }
+
+    @Test
+    void outlastsAFailoverWithALongTtl() {
+        lifecycle = lifecycle(Duration.ofMinutes(2));
+        state = lifecycle.initialState(now);
+        now += ofSeconds(125).toNanos();
+
+        start();
+    }
+}
