@@ -1,0 +1,162 @@
+package io.incumbent.client;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The session protocol on one connection. Only the connection's private thread uses this class. */
+final class Conversation {
+
+    /** The part of a session that outlives its connections. */
+    interface Owner {
+
+        boolean isClosing();
+
+        /** Starts the work, or returns empty if the session is closing. */
+        Optional<Work> start(Term term);
+
+        /** Reports that the instance has accepted the session and responds to its requests. */
+        void onAttached(String group);
+    }
+
+    private enum Request {
+        ATTACH,
+        IDLE,
+        WORKING,
+        STOPPING
+    }
+
+    private static final int VERSION = 1;
+
+    /** The protocol requires eight requests per period. Two more leave room for scheduling delays. */
+    private static final int REQUESTS_PER_PERIOD = 10;
+
+    private final LineChannel channel;
+    private final Owner owner;
+
+    /** The validity period, which is also the response timeout. The initial value applies only to ATTACH. */
+    private Duration period = Duration.ofSeconds(10);
+
+    private String group = "";
+    private Optional<Work> work = Optional.empty();
+    private Request latestRequest = Request.ATTACH;
+    private Moment requestedAt = Moment.now();
+    private boolean awaitingResponse;
+    private boolean woken;
+    private boolean overrunLogged;
+
+    Conversation(LineChannel channel, Owner owner) {
+        this.channel = channel;
+        this.owner = owner;
+    }
+
+    /**
+     * Runs until no work is in progress, and the session is closing or the work has failed to start. After an
+     * exception, the work may still be in progress.
+     */
+    void run() throws IOException {
+        send(Request.ATTACH);
+        while (true) {
+            var next = nextRequest();
+            if (next == Request.IDLE && (owner.isClosing() || hasFailedToStart())) {
+                return;
+            }
+            var untilDue =
+                    (awaitingResponse ? period : period.dividedBy(REQUESTS_PER_PERIOD)).minus(requestedAt.elapsed());
+            if (!awaitingResponse && (woken || next != latestRequest || untilDue.isNegative())) {
+                send(next);
+                continue;
+            }
+            var line = channel.read(untilDue);
+            if (line.isPresent()) {
+                receive(new Message(line.get()));
+            } else if (awaitingResponse && untilDue.isNegative()) {
+                throw new IOException("the instance has not responded for " + period.toMillis() + " ms");
+            }
+            logOverrun();
+        }
+    }
+
+    boolean hasFailedToStart() {
+        return work.filter(Work::hasFailedToStart).isPresent();
+    }
+
+    /** Logs once per term that the work is still in progress after its deadline. */
+    void logOverrun() {
+        if (!overrunLogged && work.filter(Work::isOverdue).isPresent()) {
+            overrunLogged = true;
+            Log.log(
+                    Level.WARNING,
+                    "The work under " + work.orElseThrow().term()
+                            + " has not stopped by its deadline. Another replica may be active now.");
+        }
+    }
+
+    private Request nextRequest() {
+        return work.filter(it -> !it.hasEnded())
+                .map(it -> it.term().isActive() ? Request.WORKING : Request.STOPPING)
+                .orElse(Request.IDLE);
+    }
+
+    private void send(Request request) throws IOException {
+        latestRequest = request;
+        awaitingResponse = true;
+        woken = false;
+        requestedAt = Moment.now();
+        channel.write(
+                switch (request) {
+                    case ATTACH -> "ATTACH " + VERSION;
+                    case IDLE -> "IDLE";
+                    case WORKING, STOPPING ->
+                        request + " " + work.orElseThrow().term().number();
+                });
+    }
+
+    private void receive(Message message) throws IOException {
+        if (message.is("WAKE")) {
+            woken = true;
+            return;
+        }
+        if (!awaitingResponse) {
+            throw message.unexpected();
+        }
+        awaitingResponse = false;
+        switch (latestRequest) {
+            case ATTACH -> onAttachResponse(message);
+            case IDLE -> onIdleResponse(message);
+            case WORKING, STOPPING -> onWorkResponse(message, work.orElseThrow().term());
+        }
+    }
+
+    private void onAttachResponse(Message message) throws IOException {
+        if (!message.is("ATTACHED") || message.number(1) != VERSION || message.number(2) == 0) {
+            throw message.unexpected();
+        }
+        period = message.duration(2);
+        group = message.text(3);
+    }
+
+    private void onIdleResponse(Message message) throws IOException {
+        if (message.is("RUN")) {
+            var term = new Term(message.number(1), group, period, requestedAt, message.duration(2), Moment::now);
+            if (term.isActive()) {
+                work = owner.start(term);
+                overrunLogged = false;
+            }
+        } else if (!message.is("WAIT")) {
+            throw message.unexpected();
+        }
+        owner.onAttached(group);
+    }
+
+    private void onWorkResponse(Message message, Term term) throws IOException {
+        if (!(message.is("RUN") || message.is("STOP")) || message.number(1) != term.number()) {
+            throw message.unexpected();
+        }
+        if (message.is("STOP")) {
+            term.signalStop();
+        }
+        term.replaceDeadline(requestedAt, message.duration(2));
+    }
+}

@@ -1,0 +1,70 @@
+package io.incumbent.client;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+
+/** The rules for the signature of a {@code @LeaderOnly} method, which the framework modules share. */
+public final class LeaderOnlyMethods {
+
+    /** The types of results whose work can continue after the method has returned. */
+    private static final Set<String> ASYNCHRONOUS_TYPES = Set.of(
+            "java.util.concurrent.CompletionStage",
+            "java.util.concurrent.Flow$Publisher",
+            "java.util.concurrent.Future",
+            "java.util.stream.BaseStream",
+            "io.reactivex.rxjava3.core.CompletableSource",
+            "io.reactivex.rxjava3.core.MaybeSource",
+            "io.reactivex.rxjava3.core.ObservableSource",
+            "io.reactivex.rxjava3.core.SingleSource",
+            "io.smallrye.mutiny.Uni",
+            "io.vertx.core.Future",
+            "kotlinx.coroutines.Job",
+            "kotlinx.coroutines.flow.Flow",
+            "org.reactivestreams.Publisher");
+
+    private LeaderOnlyMethods() {}
+
+    /**
+     * Checks that the method can be intercepted, skipped and awaited.
+     *
+     * @throws IllegalStateException if it cannot
+     */
+    public static void validate(Method method) {
+        var type = method.getReturnType();
+        if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
+            throw unsupported(
+                    method, "it is private, static or final, so it may not be intercepted. Remove that modifier.");
+        }
+        if (type.isPrimitive() && type != void.class) {
+            throw unsupported(
+                    method, "it returns " + type + ", so a skipped call has no result. Return void or an Optional.");
+        }
+        boolean isSuspending = Arrays.stream(method.getParameterTypes())
+                .anyMatch(parameter -> parameter.getName().equals("kotlin.coroutines.Continuation"));
+        if (isSuspending || isAsynchronous(type)) {
+            throw unsupported(
+                    method,
+                    "it is asynchronous, so a handover could not wait for its work. Finish the work before returning,"
+                            + " and return void or a plain value.");
+        }
+    }
+
+    /** Returns the result of a skipped call. Empty stands for null. */
+    public static Optional<Object> skippedResult(Method method) {
+        return method.getReturnType() == Optional.class ? Optional.of(Optional.empty()) : Optional.empty();
+    }
+
+    private static boolean isAsynchronous(Class<?> type) {
+        return ASYNCHRONOUS_TYPES.contains(type.getName())
+                || Arrays.stream(type.getInterfaces()).anyMatch(LeaderOnlyMethods::isAsynchronous)
+                || (type.getSuperclass() != null && isAsynchronous(type.getSuperclass()));
+    }
+
+    private static IllegalStateException unsupported(Method method, String problem) {
+        return new IllegalStateException("@LeaderOnly cannot be used on "
+                + method.getDeclaringClass().getName() + "." + method.getName() + ": " + problem);
+    }
+}

@@ -1,0 +1,127 @@
+package io.incumbent.client;
+
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Attaches this process to its local Incumbent instance, which lets at most one session of the group work at a time.
+ *
+ * <pre>{@code
+ * Session session = Session.builder()
+ *         .onStart(term -> engine.start(term))
+ *         .onStop(term -> engine.stopAndWait())
+ *         .attach();
+ * Runtime.getRuntime().addShutdownHook(new Thread(session::close));
+ * }</pre>
+ *
+ * <p>Callbacks never overlap, and every start is followed by a stop. The session reconnects automatically, and is
+ * inactive whenever it is in doubt. Its threads are daemon threads. This class is thread-safe.
+ */
+public final class Session implements AutoCloseable {
+
+    private static final String SOCKET_VARIABLE = "INCUMBENT_APPLICATION_SOCKET";
+
+    /** Empty if no socket is configured. */
+    private final Optional<Connector> connector;
+
+    private Session(Optional<Connector> connector) {
+        this.connector = connector;
+    }
+
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /**
+     * Returns the term if work may go on right now. A handover waits only for the stop callback, so that callback must
+     * also wait for any work that was started because of this result.
+     */
+    public Optional<Term> currentTerm() {
+        return connector.flatMap(Connector::currentTerm);
+    }
+
+    /**
+     * Stops the work, waits for the stop callback to return, and then detaches. An interrupt does not end the wait.
+     *
+     * <p>This method returns early if it is called from a callback, or when the work overruns its deadline. The session
+     * then detaches in the background, still only after the stop callback has returned.
+     */
+    @Override
+    public void close() {
+        beginClose();
+        connector.ifPresent(Connector::awaitClose);
+    }
+
+    void beginClose() {
+        connector.ifPresent(Connector::beginClose);
+    }
+
+    /** Configures a session. Only {@link #onStop} is required. */
+    public static final class Builder {
+
+        private Optional<Path> socket = Optional.empty();
+        private TermCallback onStart = term -> {};
+        private Optional<TermCallback> onStop = Optional.empty();
+
+        private Builder() {}
+
+        /** Sets the instance's socket. The default is the environment variable {@code INCUMBENT_APPLICATION_SOCKET}. */
+        public Builder socket(Path path) {
+            socket = Optional.of(path);
+            return this;
+        }
+
+        /**
+         * Sets the callback that starts the work. It should return promptly, because the stop callback cannot run until
+         * it has. Alternatively, it can do the work itself for as long as {@link Term#isActive()} is true.
+         *
+         * <p>If it throws, the stop callback runs, and the session gives up the term so that another replica can take
+         * over.
+         */
+        public Builder onStart(TermCallback callback) {
+            onStart = Objects.requireNonNull(callback, "callback");
+            return this;
+        }
+
+        /**
+         * Sets the callback that stops the work and waits until it has ended. Returning confirms the stop, and another
+         * replica may start immediately.
+         *
+         * <p>If it throws, the stop is not confirmed, and it is called again every second until it returns normally.
+         */
+        public Builder onStop(TermCallback callback) {
+            onStop = Optional.of(callback);
+            return this;
+        }
+
+        /**
+         * Starts attaching in the background, and returns immediately. The instance does not have to be running. If no
+         * socket is configured, this logs a warning and returns a session that is never active.
+         *
+         * @throws IllegalStateException if no stop callback was set
+         */
+        public Session attach() {
+            var callbacks = new Work.Callbacks(
+                    onStart,
+                    onStop.orElseThrow(() -> new IllegalStateException("The session has no stop callback, so a handover"
+                            + " could not wait for the work to end. Call onStop before attach.")));
+            var connector = socket.or(Builder::socketFromEnvironment).map(path -> new Connector(path, callbacks));
+            connector.ifPresentOrElse(
+                    Connector::startThread,
+                    () -> Log.log(
+                            Level.WARNING,
+                            "No Incumbent socket is configured, so this process will never be active and its"
+                                    + " leader-only work will not run. Set " + SOCKET_VARIABLE
+                                    + " to the instance's incumbent.application.socket."));
+            return new Session(connector);
+        }
+
+        private static Optional<Path> socketFromEnvironment() {
+            return Optional.ofNullable(System.getenv(SOCKET_VARIABLE))
+                    .filter(value -> !value.isBlank())
+                    .map(Path::of);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.incumbent.client;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The application's work under one term. It runs the start callback and then the stop callback, on its own thread. */
+final class Work {
+
+    record Callbacks(TermCallback onStart, TermCallback onStop) {}
+
+    private static final Duration STOP_RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final Term term;
+    private final Callbacks callbacks;
+    private final Runnable onEnd;
+    private final Thread thread = new Thread(this::run, "incumbent-callbacks");
+    private volatile boolean started;
+    private volatile boolean startFailed;
+    private volatile boolean ended;
+
+    Work(Term term, Callbacks callbacks, Runnable onEnd) {
+        this.term = term;
+        this.callbacks = callbacks;
+        this.onEnd = onEnd;
+    }
+
+    void start() {
+        try {
+            thread.setDaemon(true);
+            thread.start();
+        } catch (OutOfMemoryError e) {
+            startFailed = true;
+            ended = true;
+            throw e;
+        }
+    }
+
+    Term term() {
+        return term;
+    }
+
+    /** Returns the term if the application may use it. From then on, the stop callback is certain to run. */
+    Optional<Term> activeTerm() {
+        return started && term.isActive() ? Optional.of(term) : Optional.empty();
+    }
+
+    /** Returns whether the stop callback has returned normally, or the work never started. */
+    boolean hasEnded() {
+        return ended;
+    }
+
+    boolean hasFailedToStart() {
+        return startFailed;
+    }
+
+    boolean isOverdue() {
+        return !ended && term.remaining().isZero();
+    }
+
+    boolean isCallbackThread() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    private void run() {
+        if (term.isActive()) {
+            started = true;
+            runStartCallback();
+            term.awaitStop();
+            runStopCallback();
+        }
+        ended = true;
+        onEnd.run();
+    }
+
+    private void runStartCallback() {
+        try {
+            callbacks.onStart().accept(term);
+        } catch (Throwable e) {
+            startFailed = true;
+            term.signalStop();
+            Log.log(Level.ERROR, "The start callback failed, so this process gives up " + term, e);
+        }
+    }
+
+    /** After an exception, the work may still be running. Only a normal return proves that it has ended. */
+    private void runStopCallback() {
+        for (var level = Level.ERROR; ; level = Level.DEBUG) {
+            Thread.interrupted(); // An earlier callback may have left the thread interrupted.
+            try {
+                callbacks.onStop().accept(term);
+                return;
+            } catch (Throwable e) {
+                Log.log(
+                        level,
+                        "The stop callback failed, so the stop of " + term
+                                + " is not confirmed. The callback is retried every second until it returns normally.",
+                        e);
+            }
+            Thread.interrupted();
+            try {
+                Thread.sleep(STOP_RETRY_DELAY.toMillis());
+            } catch (InterruptedException ignored) {
+                // Retry early.
+            }
+        }
+    }
+}

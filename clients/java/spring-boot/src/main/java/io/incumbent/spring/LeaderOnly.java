@@ -1,0 +1,21 @@
+package io.incumbent.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a method only on the active replica. On other replicas, a call is skipped and returns null, or an empty
+ * {@link java.util.Optional}. The method gets its term from {@link io.incumbent.client.Term#current()}.
+ *
+ * <p>A handover waits for the method to return, and interrupts it shortly before the session's deadline. The method
+ * must therefore finish its work before it returns. It cannot have an asynchronous or primitive return type.
+ *
+ * <p>As with {@code @Transactional}, a call from within the same bean bypasses the proxy and is not checked.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface LeaderOnly {}

@@ -1,0 +1,101 @@
+package io.incumbent.spring;
+
+import static io.incumbent.client.testing.ScriptedInstance.CLOSED;
+import static io.incumbent.client.testing.ScriptedInstance.PERIOD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.incumbent.client.Term;
+import io.incumbent.client.testing.ScriptedInstance;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+@Timeout(120)
+class LeaderOnlyTest {
+
+    @EnableAutoConfiguration
+    @EnableScheduling
+    static class Application {}
+
+    static class Job {
+
+        private final BlockingQueue<Long> terms = new LinkedBlockingQueue<>();
+        private final CountDownLatch mayReturn = new CountDownLatch(1);
+
+        @LeaderOnly
+        @Scheduled(fixedDelay = 10)
+        void run() throws InterruptedException {
+            terms.add(Term.current().number());
+            mayReturn.await();
+        }
+
+        @LeaderOnly
+        Optional<String> query() {
+            return Optional.of("ran");
+        }
+
+        long awaitRun() throws InterruptedException {
+            return terms.take();
+        }
+
+        void finishRun() {
+            mayReturn.countDown();
+        }
+    }
+
+    static class AsynchronousJob {
+        @LeaderOnly
+        CompletableFuture<String> run() {
+            return new CompletableFuture<>();
+        }
+    }
+
+    static class PrimitiveJob {
+        @LeaderOnly
+        int run() {
+            return 1;
+        }
+    }
+
+    @Test
+    void shutdownWaitsForScheduledMethodBeforeDetaching(@TempDir Path directory) throws Exception {
+        var socket = directory.resolve("s");
+        var context =
+                new SpringApplication(Application.class, Job.class).run("--incumbent.application.socket=" + socket);
+        try (context;
+                var instance = new ScriptedInstance(socket);
+                var peer = instance.accept()) {
+            var job = context.getBean(Job.class);
+            assertThat(job.query()).isEmpty();
+            peer.grant(7);
+            assertThat(job.awaitRun()).isEqualTo(7);
+            assertThat(job.query()).contains("ran");
+
+            var shutdown = CompletableFuture.runAsync(context::close);
+            peer.send("RUN 7 " + PERIOD).expect("STOPPING 7").send("WAKE").stop(7);
+            assertThat(shutdown).isNotDone();
+            job.finishRun();
+            peer.expect(CLOSED);
+            shutdown.get();
+        }
+    }
+
+    @Test
+    void unsupportedSignatureFailsStartup() {
+        assertThatThrownBy(() -> new SpringApplication(Application.class, AsynchronousJob.class).run())
+                .hasStackTraceContaining("AsynchronousJob.run: it is asynchronous");
+        assertThatThrownBy(() -> new SpringApplication(Application.class, PrimitiveJob.class).run())
+                .hasStackTraceContaining("PrimitiveJob.run: it returns int");
+    }
+}
