@@ -78,7 +78,7 @@ test-images: require-image-tools $(BUILT) ## Test the Dockerfiles and Compose fi
 	@scripts/test images
 test-chart: require-helm $(BUILT) ## Test the Helm chart without a cluster. HELM=path
 	@scripts/test chart
-test-kube: require-cluster $(BUILT) ## Test the chart on the cluster in KUBECONFIG. INCUMBENT_NATIVE_IMAGE=
+test-kube: require-cluster $(BUILT) ## Test the chart on the cluster in KUBECONFIG. INCUMBENT_NATIVE_IMAGE= EXAMPLE_IMAGE=
 	@scripts/test kube
 require-%:
 	@scripts/require $*
@@ -91,7 +91,7 @@ stress-pools: $(BUILT) ## Run 200 threads against small pools while connections 
 	@scripts/test stress-pools $(SECONDS)
 chaos-signals: $(BUILT) ## Verify that faults lose no signal. SIGNALS=10000 LEASE_STORE=redis|postgresql|switch
 	@scripts/test chaos-signals
-chaos-run: $(BUILT) ## Verify that a program or cron job never runs twice. MODE=daemon|cron ROUNDS=1000 SEED=1
+chaos-run: $(BUILT) ## Verify that work never runs twice under faults. MODE=daemon|cron|sessions ROUNDS=1000 SEED=1
 	@scripts/test chaos-run
 chaos-kube: require-cluster $(BUILT) ## Verify that no webhook is lost during failovers on Kubernetes. EVENTS=10000
 	@scripts/test chaos-kube
@@ -103,7 +103,7 @@ $(BENCHMARKS:%=bench-%): bench-%: $(BUILT)
 ##### Maintenance
 format: ## Format the Java sources
 	@. scripts/common.sh && maven -ntp spotless:apply && maven -ntp -f clients/java/pom.xml spotless:apply
-lint: ## Lint the shell scripts, the workflows, the web UI, and the Python and Go examples
+lint: ## Lint the shell scripts, the workflows, the web UI, and the Python and Go code
 	@scripts/lint
 web: ## Rebuild the web UI from src/main/web. The result is committed, so that other builds need no Node.js
 	@cd src/main/web && npm ci --silent && npm run --silent build

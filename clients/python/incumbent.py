@@ -47,10 +47,16 @@ _ATTACHED = re.compile(r"ATTACHED 1 ([1-9][0-9]{0,11}) ([^ ]+)(?: .*)?")
 _GRANT = re.compile(r"(RUN|STOP) ([0-9]{1,18}) ([0-9]{1,12})(?: .*)?")
 
 _CLOCK: int | None = getattr(time, "CLOCK_BOOTTIME", None)
+_wall_clock_lead = -math.inf
 
 
 def _now() -> float:
-    return time.monotonic() if _CLOCK is None else time.clock_gettime(_CLOCK)
+    """Reads a monotonic clock that also follows the wall clock forward, which alone counts a frozen virtual machine."""
+    global _wall_clock_lead
+    wall = time.time()  # Read it first, so that a pause between the two readings cannot look like a jump.
+    monotonic = time.monotonic() if _CLOCK is None else time.clock_gettime(_CLOCK)
+    lead = _wall_clock_lead = max(_wall_clock_lead, wall - monotonic)
+    return monotonic + lead
 
 
 class Term:
@@ -379,7 +385,8 @@ class _Wakeup:
         self._reader, self._writer = os.pipe()
         for descriptor in (self._reader, self._writer):
             os.set_blocking(descriptor, False)
-            weakref.finalize(self, _close_in_process, self._pid, descriptor).atexit = False
+            finalizer = weakref.finalize(self, _close_in_process, self._pid, descriptor)
+            finalizer.atexit = False  # type: ignore[misc]  # The type stubs omit this property.
 
     def notify(self) -> None:
         if os.getpid() == self._pid:

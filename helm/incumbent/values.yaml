@@ -238,8 +238,8 @@ cpu:
   limit: ""
 
 rollout:
-  # Termination grace period of the pods. By default it is computed from the `incumbent.shutdown` settings and the drain
-  # timeouts. A shorter value is rejected.
+  # Termination grace period of the pods. By default it is computed from the `incumbent.shutdown` settings, the drain
+  # timeouts and the time that an application session may take to stop. A shorter value is rejected.
   terminationGracePeriodSeconds: null
 
 probes:
@@ -384,7 +384,8 @@ jobPodLabels: {}
 # Additional containers for the instance pods and the migration Job, such as a database proxy. They run as native
 # sidecars, so they start before Incumbent, stop after it, and do not keep the Job from completing.
 extraContainers: []
-# Containers of your application. They run as native sidecars in the instance pods only. Point
+# Containers of your application. They run as native sidecars in the instance pods only. Set
+# `incumbent.application.socket` to `/run/incumbent/session.sock` to let them attach sessions, or point
 # `incumbent.application.health-url` at your application's health check.
 applicationContainers: []
 # Additional volumes for the instance pods and the migration Job.

@@ -133,7 +133,12 @@
 {{- end -}}
 {{- $minimum := include "incumbent.minGrace" . | int -}}
 {{- if lt (include "incumbent.grace" . | int) $minimum -}}
-{{- fail (printf "rollout.terminationGracePeriodSeconds is %d, but a graceful shutdown can take %d seconds (step-down-delay + await-successor + 2 x drain-delay + both drain timeouts + 15). Increase it or leave it empty." (include "incumbent.grace" . | int) $minimum) -}}
+{{- fail (printf "rollout.terminationGracePeriodSeconds is %d, but a graceful shutdown can take %d seconds (step-down-delay + await-successor + 2 x drain-delay + both drain timeouts + 15, plus application.stop-timeout + election.ttl with a session socket). Increase it or leave it empty." (include "incumbent.grace" . | int) $minimum) -}}
+{{- end -}}
+{{- with include "incumbent.socket" . -}}
+{{- if ne (dir .) "/run/incumbent" -}}
+{{- fail (printf "incumbent.application.socket is '%s', but the chart shares only /run/incumbent with your containers. Use /run/incumbent/session.sock." .) -}}
+{{- end -}}
 {{- end -}}
 {{- with .Values.cpu.limit -}}
 {{- $millis := ternary (trimSuffix "m" .) (mulf (float64 .) 1000 | toString) (hasSuffix "m" .) | float64 -}}

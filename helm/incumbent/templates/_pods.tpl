@@ -139,7 +139,8 @@ resources:
     (include "incumbent.renamedSettingOrDefault" (list . "shutdown.drain-delay")) | int -}}
 {{- $deliveries := include "incumbent.seconds" (index .Values.incumbent.dispatch "drain-timeout") | int -}}
 {{- $fenced := include "incumbent.seconds" (index .Values.incumbent.election "drain-timeout") | int -}}
-{{- add $stepDownDelay $successor $deliveries $fenced $drainDelay $drainDelay 15 -}}
+{{- $session := include "incumbent.sessionStopSeconds" . | int -}}
+{{- add $stepDownDelay $successor $deliveries $session $fenced $drainDelay $drainDelay 15 -}}
 {{- end -}}
 
 {{- define "incumbent.grace" -}}

@@ -56,9 +56,12 @@ spec:
     spec:
       serviceAccountName: {{ include "incumbent.fullname" . | quote }}
       {{- include "incumbent.podBasics" (list . (not (empty $writesRoute))) | nindent 6 }}
+        {{- with include "incumbent.socketGroup" . }}
+        {{ . }}
+        {{- end }}
       terminationGracePeriodSeconds: {{ include "incumbent.grace" . }}
       {{- include "incumbent.sidecars" (concat (default list .Values.extraContainers)
-          (default list .Values.applicationContainers)) | trim | nindent 6 }}
+          (include "incumbent.applicationContainers" . | fromJsonArray)) | trim | nindent 6 }}
       containers:
         - name: incumbent
           {{- include "incumbent.container" (list . (list)) | nindent 10 }}

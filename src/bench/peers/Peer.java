@@ -1,7 +1,16 @@
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.sun.net.httpserver.HttpServer;
+import io.incumbent.client.Session;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -13,22 +22,25 @@ import org.redisson.Redisson;
 import org.redisson.config.Config;
 
 /**
- * A process that takes part in an election using another library. Like an Incumbent instance, it reports its leadership
- * status and events over HTTP, and releases leadership on SIGTERM.
+ * An application that takes part in an election through a library. Like an Incumbent instance, it reports its
+ * leadership status and events over HTTP, and releases leadership on SIGTERM.
  */
 final class Peer implements LeaderLatchListener {
 
     private final CompletableFuture<Void> elected = new CompletableFuture<>();
     private volatile boolean leader;
 
+    /** The reference keeps the lock from being released by the garbage collector. */
+    private FileLock socketLock;
+
     private Peer() {}
 
-    /** Takes three arguments: {@code redisson} or {@code curator}, the store address, and the TTL in milliseconds. */
+    /** Takes three arguments: the kind of election, the address of its store, and the TTL in milliseconds. */
     public static void main(String[] arguments) throws Exception {
-        new Peer().run(arguments[0].equals("curator"), arguments[1], Integer.parseInt(arguments[2]));
+        new Peer().run(arguments[0], arguments[1], Integer.parseInt(arguments[2]));
     }
 
-    private void run(boolean useCurator, String store, int ttl) throws Exception {
+    private void run(String kind, String store, int ttl) throws Exception {
         // Uses the same variable as an Incumbent instance.
         int port = Integer.parseInt(System.getenv("QUARKUS_HTTP_PORT"));
         var server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
@@ -38,12 +50,38 @@ final class Peer implements LeaderLatchListener {
             elected.join();
             return "data: {\"role\":\"leader\"}\n\n";
         });
-        if (useCurator) {
-            startCurator(store, ttl, server);
-        } else {
-            startRedisson(store, ttl);
+        switch (kind) {
+            case "curator" -> startCurator(store, ttl, server);
+            case "redisson" -> startRedisson(store, ttl);
+            case "advisory" -> startAdvisoryLock(store);
+            case "session" -> startSession(Path.of(store));
+            default -> throw new IllegalArgumentException("unknown kind of election: " + kind);
         }
         server.start();
+    }
+
+    private void startAdvisoryLock(String url) throws SQLException {
+        var statement = DriverManager.getConnection(url).createStatement();
+        Thread.ofPlatform().start(() -> {
+            callUnchecked(() -> "" + statement.execute("SELECT pg_advisory_lock(1)"));
+            isLeader();
+        });
+        releaseOnShutdown(() -> "" + statement.execute("SELECT pg_advisory_unlock(1)"));
+    }
+
+    /** Attaches to the first instance that no other application uses. Each has a numbered socket in the directory. */
+    private void startSession(Path directory) throws IOException {
+        int number = -1;
+        while (socketLock == null) {
+            socketLock = FileChannel.open(directory.resolve(++number + ".lock"), CREATE, WRITE)
+                    .tryLock();
+        }
+        var session = Session.builder()
+                .socket(directory.resolve(number + ".sock"))
+                .onStart(_ -> isLeader())
+                .onStop(_ -> notLeader())
+                .attach();
+        Runtime.getRuntime().addShutdownHook(new Thread(session::close));
     }
 
     private void startCurator(String store, int ttl, HttpServer server) throws Exception {

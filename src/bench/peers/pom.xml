@@ -34,5 +34,10 @@
       <artifactId>snappy-java</artifactId>
       <version>1.1.10.8</version>
     </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.15</version>
+    </dependency>
   </dependencies>
 </project>

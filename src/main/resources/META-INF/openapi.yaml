@@ -1573,8 +1573,9 @@ components:
           description: The instance ID without its random suffix. Several instances can have the same name.}
         candidacy: {type: string, examples: [standing],
           description: "Whether the instance is eligible for election. One of `standing` (eligible), `draining`
-            (shutting down), `unhealthy` (its application is failing), `backoff` (its application failed
-            recently while it was the leader), `cordoned` or `ineligible`. More values may be added."}
+            (shutting down), `detached` (no application session is ready), `unhealthy` (its application is failing),
+            `backoff` (its application failed recently while it was the leader), `cordoned` or `ineligible`. More values
+            may be added."}
         priority: {type: integer, format: int32, examples: [0],
           description: The value of `incumbent.instance.priority`. The standby with the highest priority is preferred.}
         mayTakeOver: {type: boolean,
@@ -1589,8 +1590,8 @@ components:
           description: The address at which the instance can be reached. Null if it does not advertise one.}
         role: {type: string, examples: [standby],
           description: "One of `leader`, `standby`, `suspended` (it holds the latest term but could not renew it),
-            `cordoned`, `cooldown`, `ineligible`, `unhealthy`, `backoff`, `stopped` or `no_heartbeat`. More values may
-            be added."}
+            `cordoned`, `cooldown`, `ineligible`, `detached`, `unhealthy`, `backoff`, `stopped` or `no_heartbeat`. More
+            values may be added."}
         roleLabel: {type: string, examples: [Standby], description: The role as text for display.}
         actions: {type: array, items: {type: string}, examples: [[transfer, cordon]],
           description: "The operator commands that would have an effect on this instance: `transfer` (make it the
@@ -1759,8 +1760,8 @@ components:
             Null for a gap."}
         whyLost: {type: [string, "null"], examples: [expired],
           description: "Why the leadership ended. One of `stepped_down`, `shutdown`, `unhealthy`, `failback`, `crashed`,
-            `exited`, `expired`, `superseded`, `split_brain` or `unverified`. More values may be added. Null while the period is
-            ongoing, and for a gap."}
+            `exited`, `detached`, `expired`, `superseded`, `split_brain` or `unverified`. More values may be added. Null
+            while the period is ongoing, and for a gap."}
         cause: {type: [string, "null"], examples: [redis_unreachable],
           description: "Why there was no leader. If an instance reported a cause, this is one of `redis_unreachable`,
             `database_unreachable`, `read_back_unreachable`, `candidacy`, `impossible_record` or `other_database`.

@@ -55,11 +55,17 @@ final class BenchGroup implements AutoCloseable {
 
     void start(int count) throws IOException {
         for (int i = 0; i < count; i++) {
-            var log = processes.directory().resolve("instance-" + UUID.randomUUID() + ".log");
-            var launch = new InstanceProcess.Launch(
-                    program, Ports.free(), Ports.free(), environment, log, arguments, List.of());
-            running.add(InstanceProcess.start(processes, launch));
+            start(Map.of());
         }
+    }
+
+    /** Starts one process with additional environment variables. */
+    void start(Map<String, String> variables) throws IOException {
+        var merged = new HashMap<>(environment);
+        merged.putAll(variables);
+        var log = processes.directory().resolve("instance-" + UUID.randomUUID() + ".log");
+        var launch = new InstanceProcess.Launch(program, Ports.free(), Ports.free(), merged, log, arguments, List.of());
+        running.add(InstanceProcess.start(processes, launch));
     }
 
     /** Starts instances until {@code count} are running, waits for a leader, and returns it. */

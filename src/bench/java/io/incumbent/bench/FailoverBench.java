@@ -23,11 +23,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Measures the time without a leader during a handover and after a crash. Incumbent is compared with a Redisson lock
  * and with Curator's LeaderLatch on ZooKeeper. Each implementation runs as three processes against local stores and is
  * queried over HTTP. The rounds alternate between the implementations.
+ *
+ * <p>The second table is about applications: the same small Java program uses an Incumbent session, Redisson, Curator
+ * or a PostgreSQL advisory lock. Its crash column includes any wait for the TTL.
  */
 public final class FailoverBench {
 
@@ -58,6 +62,7 @@ public final class FailoverBench {
      * @param leaseExpiry maps the time of the last request to a killed leader to the time when its lease expires
      * @param handovers the time without a leader in each handover
      * @param crashes the time without a leader after each crash, measured from the expiry of the lease
+     * @param totalCrashes the time without a leader after each crash, measured from the SIGKILL
      * @param acquisitions the time from the bid to verified leadership, as measured by the instance
      */
     private record Election(
@@ -66,10 +71,11 @@ public final class FailoverBench {
             LongUnaryOperator leaseExpiry,
             List<Double> handovers,
             List<Double> crashes,
+            List<Double> totalCrashes,
             List<Double> acquisitions) {
 
         Election(String name, BenchGroup group, LongUnaryOperator leaseExpiry) {
-            this(name, group, leaseExpiry, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+            this(name, group, leaseExpiry, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         }
 
         void runRound(boolean crash) throws IOException {
@@ -80,10 +86,11 @@ public final class FailoverBench {
             if (crash) {
                 // ZooKeeper does not expose the remaining session time, so renew the session at a known moment.
                 group.query(leader.httpPort(), "/renew");
-                gapStart = System.nanoTime();
+                long killedAt = System.nanoTime();
                 leader.kill();
                 leader.exit().join();
-                gapStart = leaseExpiry.applyAsLong(gapStart);
+                gapStart = leaseExpiry.applyAsLong(killedAt);
+                totalCrashes.add((nextLeaderAt.join() - killedAt) / 1e6);
             } else {
                 leader.stop();
                 do {
@@ -139,15 +146,39 @@ public final class FailoverBench {
             var ttl = Long.toString(TTL_MILLIS);
             var redisson = createPeerGroup(processes, "redisson", redis.url(), ttl);
             var curator = createPeerGroup(processes, "curator", startZooKeeper(processes), ttl);
+            var libraries = List.of(
+                    new Election("Redisson", redisson, _ -> leaseExpiry(redis, "leader")),
+                    new Election("Curator", curator, renewed -> renewed + TTL_MILLIS * 1_000_000));
             var elections = new ArrayList<>(List.of(
                     newElection("Incumbent", PROGRAM, processes, postgres, redis),
-                    newElectionWithoutRedis(processes, postgres),
-                    new Election("Redisson", redisson, _ -> leaseExpiry(redis, "leader")),
-                    new Election("Curator", curator, renewed -> renewed + TTL_MILLIS * 1_000_000)));
+                    newElectionWithoutRedis(processes, postgres)));
+            elections.addAll(libraries);
             Optional.ofNullable(System.getProperty("other.jar"))
                     .ifPresent(jar -> elections.add(newElection("other", Path.of(jar), processes, postgres, redis)));
-            run(elections);
+            var sockets = startSessionInstances(processes, postgres, redis);
+            var lockUrl = postgres.newDatabase() + "?user=" + postgres.user();
+            var applications = new ArrayList<>(List.of(
+                    new Election("Incumbent session", createPeerGroup(processes, "session", sockets, ttl), at -> at),
+                    new Election("Advisory lock", createPeerGroup(processes, "advisory", lockUrl, ttl), at -> at)));
+            run(Stream.concat(elections.stream(), applications.stream()).toList());
+            applications.addAll(libraries);
+            printElections(elections);
+            printApplications(applications);
         }
+    }
+
+    /** Starts one instance for each application, and returns the directory of their sockets. */
+    private static String startSessionInstances(ProcessGroup processes, PostgresServer postgres, RedisServer redis)
+            throws IOException {
+        var directory = Files.createDirectory(processes.directory().resolve("sockets"));
+        var group =
+                createGroup(processes, PROGRAM, GroupBench.storeEnvironment(postgres, postgres.newDatabase(), redis));
+        for (int i = 0; i < PROCESSES; i++) {
+            group.start(Map.of(
+                    "INCUMBENT_APPLICATION_SOCKET",
+                    directory.resolve(i + ".sock").toString()));
+        }
+        return directory.toString();
     }
 
     private static Election newElection(
@@ -234,6 +265,19 @@ public final class FailoverBench {
                 election.runRound(round % 2 == 1);
             }
         }
+    }
+
+    private static void printApplications(List<Election> applications) {
+        System.out.printf("%nFrom application to application, in ms (p50, p95)%n%n");
+        System.out.printf("%-20s %16s %24s%n", "", "graceful stop", "crash, from SIGKILL");
+        for (var election : applications) {
+            System.out.printf(
+                    "%-20s %16s %24s%n",
+                    election.name, formatPercentiles(election.handovers), formatPercentiles(election.totalCrashes));
+        }
+    }
+
+    private static void printElections(List<Election> elections) {
         System.out.printf(
                 "%nTime without a leader in ms (p50, p95), %d rounds, TTL %d ms, %s, %d CPUs, %s%n%n",
                 ROUNDS,

@@ -123,6 +123,7 @@ public final class FencedTestLeadership implements Leadership, AutoCloseable {
                 Optional.empty(),
                 new LeadershipState.Stores(Optional.empty(), Optional.empty()),
                 Optional.empty(),
+                false,
                 true,
                 Optional.empty(),
                 LeadershipStoreFixture.TTL);

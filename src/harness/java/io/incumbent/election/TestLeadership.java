@@ -48,6 +48,7 @@ public class TestLeadership implements Leadership {
                 Optional.empty(),
                 REACHABLE_STORES,
                 Optional.empty(),
+                false,
                 true,
                 Optional.empty(),
                 Duration.ofMillis(10_500)));
@@ -65,6 +66,7 @@ public class TestLeadership implements Leadership {
                 Optional.empty(),
                 REACHABLE_STORES,
                 Optional.empty(),
+                false,
                 true,
                 Optional.empty(),
                 Duration.ofMillis(10_500)));
@@ -89,6 +91,7 @@ public class TestLeadership implements Leadership {
                 previous.waitingFor(),
                 previous.stores(),
                 Optional.of(new Application(false, "503", SINCE)),
+                previous.detached(),
                 previous.allowedByOperator(),
                 previous.pause(),
                 previous.worstCaseFailover()));
@@ -153,6 +156,7 @@ public class TestLeadership implements Leadership {
                 Optional.of(WAITING),
                 UNREACHABLE_STORES,
                 Optional.empty(),
+                false,
                 true,
                 Optional.empty(),
                 Duration.ofMillis(10_500));

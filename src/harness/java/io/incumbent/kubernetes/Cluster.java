@@ -82,8 +82,14 @@ public final class Cluster {
      * @return whether a process was found
      */
     public boolean signal(Pod pod, String name) {
-        var command = "for e in /proc/[0-9]*/environ; do if tr '\\0' '\\n' <$e 2>/dev/null | grep -qx HOSTNAME="
-                + pod.name() + "; then p=${e%/environ}; kill -" + name + " ${p#/proc/} && echo sent; exit; fi; done";
+        return signal(pod, "HOSTNAME", name);
+    }
+
+    /** Like {@link #signal(Pod, String)}, for the pod's container that has the given environment variable. */
+    public boolean signal(Pod pod, String variable, String name) {
+        var command = "for e in /proc/[0-9]*/environ; do if grep -qzx HOSTNAME=" + pod.name()
+                + " $e 2>/dev/null && grep -qz ^" + variable + "= $e; then p=${e%/environ}; kill -" + name
+                + " ${p#/proc/} && echo sent; exit; fi; done";
         return !runOnNode(pod.node(), "sh", "-c", command).isBlank();
     }
 

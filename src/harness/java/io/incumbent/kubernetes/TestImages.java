@@ -11,8 +11,15 @@ import java.util.Optional;
  * @param postgres PostgreSQL with the environment variables of the official image, from POSTGRES_IMAGE
  * @param redis an image with redis-server, from REDIS_IMAGE
  * @param haproxy HAProxy with the configuration path of the official image, from HAPROXY_IMAGE
+ * @param example the image of {@code examples/quarkus}, from EXAMPLE_IMAGE
  */
-public record TestImages(String jvm, Optional<String> nativeImage, String postgres, String redis, String haproxy) {
+public record TestImages(
+        String jvm,
+        Optional<String> nativeImage,
+        String postgres,
+        String redis,
+        String haproxy,
+        Optional<String> example) {
 
     public static TestImages fromEnvironment() {
         return new TestImages(
@@ -20,7 +27,8 @@ public record TestImages(String jvm, Optional<String> nativeImage, String postgr
                 environmentVariable("INCUMBENT_NATIVE_IMAGE"),
                 environmentVariable("POSTGRES_IMAGE").orElse("localhost/postgres:latest"),
                 environmentVariable("REDIS_IMAGE").orElse("localhost/redis:latest"),
-                environmentVariable("HAPROXY_IMAGE").orElse("localhost/haproxy:latest"));
+                environmentVariable("HAPROXY_IMAGE").orElse("localhost/haproxy:latest"),
+                environmentVariable("EXAMPLE_IMAGE"));
     }
 
     /** Returns the Helm arguments that select the native image if there is one, and the JVM image otherwise. */

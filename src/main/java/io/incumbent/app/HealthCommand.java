@@ -44,7 +44,7 @@ public class HealthCommand implements QuarkusApplication {
     private static boolean isHealthy(Role role) {
         return switch (role) {
             case LEADER, STANDBY, CORDONED, COOLDOWN, INELIGIBLE, BACKOFF -> true;
-            case SUSPENDED, UNHEALTHY, STOPPED, NO_HEARTBEAT -> false;
+            case SUSPENDED, DETACHED, UNHEALTHY, STOPPED, NO_HEARTBEAT -> false;
         };
     }
 }

@@ -34,6 +34,7 @@ public class Checklist {
                 .healthUrl()
                 .map(url -> EndpointChecks.application(new ApplicationProbe(vertx, url, timing.renewInterval())))
                 .orElseGet(() -> SingleCheck.skipped("application", "No health URL is configured.")));
+        application.socket().map(SocketCheck::new).ifPresent(checks::add);
         checks.addAll(EndpointChecks.access(access));
         checks.add(routing);
         checks.add(runtimeDirectory);

@@ -19,6 +19,7 @@ import java.util.Optional;
  *     leader
  * @param stores the latest status of each store
  * @param application the health of the application, or empty if no health check is configured
+ * @param detached whether this instance accepts application sessions, but none is able to work
  * @param allowedByOperator whether operators allow this instance to be elected
  * @param pause the details of maintenance mode, or empty if the election is not paused
  * @param worstCaseFailover the longest time without a leader after a crash, derived from the configuration
@@ -34,6 +35,7 @@ public record LeadershipState(
         Optional<WaitingFor> waitingFor,
         Stores stores,
         Optional<Application> application,
+        boolean detached,
         boolean allowedByOperator,
         Optional<Pause> pause,
         Duration worstCaseFailover) {
@@ -69,9 +71,9 @@ public record LeadershipState(
         }
     }
 
-    /** Returns whether the application's health allows this instance to be elected. */
-    public boolean isApplicationHealthy() {
-        return application.isEmpty() || application.get().healthy();
+    /** Returns whether the application's session and health check allow this instance to be elected. */
+    public boolean isApplicationReady() {
+        return !detached && (application.isEmpty() || application.get().healthy());
     }
 
     /** The role as reported by the API and the health probes. */

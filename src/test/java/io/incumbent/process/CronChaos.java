@@ -88,7 +88,10 @@ final class CronChaos implements AutoCloseable {
         this.postgres = postgres;
         this.redis = redis;
         this.random = new SplittableRandom(seed);
-        this.database = postgres.migratedDatabase();
+        this.database = postgres.newDatabase();
+        try (var setup = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
+            setup.run(Map.of(), "migrate").exit().join();
+        }
         for (int i = 1; i <= HOSTS; i++) {
             var name = "host-" + i;
             var directory = Files.createDirectory(processes.directory().resolve(name));

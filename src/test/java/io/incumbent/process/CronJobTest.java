@@ -37,7 +37,7 @@ class CronJobTest {
     private static RedisServer redis;
 
     private final PostgresServer postgres = PostgresServer.shared();
-    private final String database = postgres.migratedDatabase();
+    private final String database = postgres.newDatabase();
 
     @BeforeAll
     static void startRedis() {
@@ -81,6 +81,7 @@ class CronJobTest {
     @Test
     void timeoutStopsTheJobAndOnlyItsTermEndsAsExited() throws Exception {
         try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
+            assertThat(exitCode(cluster.run(QUIET, "migrate"))).isZero();
             PostgresServer.execute(database, EXPIRED_TERM.formatted(cluster.group()));
             var slow = cluster.run(QUIET, "run", "--once", "--timeout", "200ms", "--", "sleep", "9999");
             assertThat(exitCode(slow)).as(() -> cluster.log(slow)).isEqualTo(124);

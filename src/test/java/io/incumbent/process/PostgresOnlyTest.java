@@ -85,7 +85,8 @@ class PostgresOnlyTest {
             await("the former leader is eligible again").atMost(TIMEOUT).until(() -> !LeadershipStoreFixture.rows(
                             database, eligible)
                     .isEmpty());
-            assertThat(operate(standby, tokens, "transfer", id(leader))).startsWith(id(leader) + " is the leader");
+            assertThat(operate(standby, tokens, "transfer", id(leader)))
+                    .startsWith("Group: " + cluster.group() + "\n" + id(leader) + " is the leader");
             assertThat(LeadershipStoreFixture.rows(
                             database, "SELECT lost_reason FROM leadership_history ORDER BY term"))
                     .containsSubsequence("expired", "stepped_down", "stepped_down");

@@ -68,6 +68,10 @@ public final class Eligibility {
         return first(Ineligibility.Unhealthy.class, _ -> true);
     }
 
+    public boolean isDetached() {
+        return first(Ineligibility.Detached.class, _ -> true).isPresent();
+    }
+
     /** Returns why a leader may not hand over to this instance, or empty if it may. */
     public Optional<Ineligibility> forSuccession() {
         return first(Ineligibility.class, _ -> true);

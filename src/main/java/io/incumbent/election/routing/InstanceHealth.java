@@ -68,7 +68,7 @@ public class InstanceHealth {
                 && isStarted()
                 && loopHealth.isRegistered()
                 && isParticipating(state.role())
-                && (state.isApplicationHealthy() || state.term().isPresent());
+                && (state.isApplicationReady() || state.term().isPresent());
     }
 
     /** Returns whether this instance is a standby that could take over. */

@@ -169,7 +169,7 @@ final class SessionTransition {
                 spend(active.term(), Ending.OVERRAN);
             }
             case Grant.Active active
-            when active.extendUntil().isEmpty() && (draining || !holds(active.term())) ->
+            when active.extendUntil().isEmpty() && (draining || !isValid(active.term())) ->
                 grant = new Grant.Active(
                         active.term(), active.session(), active.until(), Optional.of(stopDeadline()), false);
             case Grant.Active _ -> {}
@@ -233,6 +233,11 @@ final class SessionTransition {
 
     private boolean isAnyReady() {
         return sessions.keySet().stream().anyMatch(this::isReady);
+    }
+
+    /** After a clock jump, the validity period can end before the deadline that a session was given. */
+    private boolean isValid(Term term) {
+        return holds(term) && !held.orElseThrow().validUntil().hasPassed(now);
     }
 
     private boolean holds(Term term) {

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Creates the file of the session socket. */
-final class SocketFile {
+public final class SocketFile {
 
     /** Connecting requires write permission, so the instance's user and the file's group may attach. */
     private static final String PERMISSIONS = "rw-rw----";
@@ -34,16 +34,8 @@ final class SocketFile {
      * @throws ConfigurationException if the path cannot be used
      */
     static ServerSocketChannel listen(Path path) {
-        if (path.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
-            throw invalid(
-                    path,
-                    "the path of a socket cannot be longer than " + MAX_PATH_BYTES + " bytes. Choose a shorter one.");
-        }
-        var directory = path.toAbsolutePath().getParent();
-        if (directory != null && !Files.isDirectory(directory)) {
-            throw invalid(path, "the directory does not exist. Create it, and make it writable for Incumbent's user.");
-        }
         try {
+            validate(path);
             removeIfStale(path);
             var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             try {
@@ -59,13 +51,34 @@ final class SocketFile {
         }
     }
 
+    /**
+     * Checks the path without changing anything, and without connecting to an existing socket.
+     *
+     * @throws ConfigurationException if the path cannot be used
+     */
+    public static void validate(Path path) throws IOException {
+        if (path.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
+            throw invalid(
+                    path,
+                    "the path of a socket cannot be longer than " + MAX_PATH_BYTES + " bytes. Choose a shorter one.");
+        }
+        var directory = path.toAbsolutePath().getParent();
+        if (directory != null && !Files.isDirectory(directory)) {
+            throw invalid(path, "the directory does not exist. Create it, and make it writable for Incumbent's user.");
+        }
+        // Connecting to a device or a FIFO is refused in the same way as connecting to a stale socket.
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)
+                && ((int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) & S_IFMT) != S_IFSOCK) {
+            throw invalid(path, "the file exists and is not a socket. Name a file that does not exist yet.");
+        }
+        if (directory != null && !Files.isWritable(directory)) {
+            throw invalid(path, "the directory is not writable. Make it writable for Incumbent's user.");
+        }
+    }
+
     private static void removeIfStale(Path path) throws IOException {
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             return;
-        }
-        // Connecting to a device or a FIFO is refused in the same way as connecting to a stale socket.
-        if (((int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) & S_IFMT) != S_IFSOCK) {
-            throw invalid(path, "the file exists and is not a socket. Name a file that does not exist yet.");
         }
         try (var probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.configureBlocking(false); // The backlog of a suspended process may be full.

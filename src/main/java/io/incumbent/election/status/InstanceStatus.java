@@ -42,6 +42,8 @@ public record InstanceStatus(
         /** The instance is temporarily ineligible because an operator made it step down. */
         COOLDOWN("Cooldown"),
         INELIGIBLE("Ineligible"),
+        /** The instance accepts application sessions, but none is ready to work. */
+        DETACHED("Waiting for its application"),
         UNHEALTHY("Application unhealthy"),
         /** The instance is temporarily not handed leadership, because its application was unhealthy while it led. */
         BACKOFF("Backoff after failed health checks"),

@@ -28,7 +28,8 @@ final class Jobs {
                 || snapshot.instances().stream().anyMatch(row -> switch (roles.roleOf(row)) {
                     case SUSPENDED -> true;
                     case LEADER, STOPPED, NO_HEARTBEAT -> false;
-                    case STANDBY, CORDONED, COOLDOWN, INELIGIBLE, UNHEALTHY, BACKOFF -> hasWaitedTooLong(row, term);
+                    case STANDBY, CORDONED, COOLDOWN, INELIGIBLE, DETACHED, UNHEALTHY, BACKOFF ->
+                        hasWaitedTooLong(row, term);
                 });
     }
 

@@ -77,6 +77,7 @@ public final class LeadershipStateReader {
                 revision.waitingFor(),
                 stores,
                 health,
+                eligibility.isDetached(),
                 eligibility.isAllowedByOperator(),
                 pause,
                 timing.worstCaseFailover());

@@ -26,7 +26,8 @@ final class Outages {
     private static final Set<String> PLANNED = Set.of("stepped_down", "shutdown", "failback");
 
     /** The reasons for a release before which the leader was still able to act. */
-    private static final Set<String> GRACEFUL = Set.of("stepped_down", "shutdown", "failback", "exited", "unhealthy");
+    private static final Set<String> GRACEFUL =
+            Set.of("stepped_down", "shutdown", "failback", "exited", "detached", "unhealthy");
 
     private Outages() {}
 
@@ -122,6 +123,7 @@ final class Outages {
                     case "stepped_down" -> "stepped down";
                     case "failback" -> "handed over to an instance of higher priority";
                     case "exited" -> "stepped down because its program exited";
+                    case "detached" -> "stepped down because its application session ended";
                     case "unhealthy" -> "stepped down because its application was unhealthy";
                     case "superseded" -> "was superseded by a higher term";
                     case "unverified" -> "could not verify its term";

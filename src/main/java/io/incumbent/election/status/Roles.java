@@ -139,6 +139,7 @@ public final class Roles {
         return switch (row.candidacy()) {
             case "standing" -> Role.STANDBY;
             case "cordoned" -> Role.CORDONED;
+            case "detached" -> Role.DETACHED;
             case "unhealthy" -> Role.UNHEALTHY;
             case "backoff" -> Role.BACKOFF;
             default -> row.inCooldown() ? Role.COOLDOWN : Role.INELIGIBLE;

@@ -270,6 +270,9 @@ public final class StatusEvaluator {
         if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN) || hasRole(Role.BACKOFF)) {
             return Optional.of("Uncordon an instance, or start another one.");
         }
+        if (hasRole(Role.DETACHED)) {
+            return Optional.of("Start the application, and check that it uses the instance's session socket.");
+        }
         return hasRole(Role.UNHEALTHY)
                 ? Optional.of("Fix the unhealthy application on at least one instance.")
                 : Optional.empty();

@@ -136,6 +136,16 @@ class SessionMachineTest {
     }
 
     @Test
+    void revokedValidityPeriodStopsTheWorkImmediately() {
+        activateA();
+        elapse(1);
+        held = Optional.of(new Held(new Term(7), new Deadline(now)));
+
+        assertThat(on(new SessionEvent.Tick())).containsExactly("1 WAKE");
+        assertThat(send(A, "WORKING 7")).containsExactly("1 STOP 7 0");
+    }
+
+    @Test
     void drainExtendsTheDeadlineForTheStopTimeoutAndThenWaitsItOut() {
         activateA();
 

@@ -8,6 +8,7 @@ import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.session.Sessions;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.store.Threads;
@@ -147,7 +148,7 @@ final class SimulatedInstance {
                         () -> directory.open(this, simulation.parameters().bug()),
                         Optional.of(healthCheck)
                                 .filter(_ -> simulation.applicationFaults().isEnabled()),
-                        Optional.empty()),
+                        simulation.sessions().map(SessionSimulator::stopTimeout)),
                 new CompositeMeterRegistry(),
                 (before, event, step, _) -> simulation.checker().onStep(this, before, event, step));
     }
@@ -204,6 +205,7 @@ final class SimulatedInstance {
     /** Simulates a second SIGTERM. */
     void cancelWaits() {
         election.handover().cancelWaits();
+        sessions().ifPresent(Sessions::stopWaiting);
     }
 
     /** Simulates the exit of the supervised program. */
@@ -300,6 +302,7 @@ final class SimulatedInstance {
     void crash() {
         if (!crashed) {
             simulation.restarts().onCrash(this);
+            simulation.sessions().ifPresent(it -> it.onInstanceCrash(this));
         }
         crashed = true;
         inbox.clear();
@@ -402,6 +405,10 @@ final class SimulatedInstance {
 
     SimulatedTermWork work() {
         return work;
+    }
+
+    Optional<Sessions> sessions() {
+        return election.sessions();
     }
 
     FencedWorker worker() {

@@ -152,6 +152,7 @@ final class SimulatedStatusEvidence {
                 new LeadershipState.Stores(
                         storeStatus(instance, instance.leaseStore()), storeStatus(instance, Store.POSTGRESQL)),
                 Optional.empty(),
+                false,
                 true,
                 Optional.empty(),
                 instance.timing().worstCaseFailover());

@@ -3,6 +3,7 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.protocol.Event;
+import io.incumbent.election.session.Sessions;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,9 @@ final class SimulatedTermWork implements TermWork {
                     Duration.ofNanos(random.nextLong(instance.timing().ttl().toNanos()));
             var _ = instance.threads().await(new CompletableFuture<>(), duration);
         }
+        if (instance.sessions().isPresent()) {
+            instance.sessions().orElseThrow().drain();
+        }
         status = Status.DRAINED;
         drainedAt = simulation.scheduler().now();
     }
@@ -89,7 +93,9 @@ final class SimulatedTermWork implements TermWork {
 
     /** Checks that a leader that could have continued steps down only for a standby that has proved itself since. */
     private void checkSuccessor(Event event) {
-        if (event instanceof Event.StepDownRequested(var reason, var _, var successor) && reason != EndReason.EXITED) {
+        if (event instanceof Event.StepDownRequested(var reason, var _, var successor)
+                && reason != EndReason.EXITED
+                && reason != EndReason.DETACHED) {
             boolean accepted = successor
                     .map(instance.database().statusEvidence()::instance)
                     .filter(nominee -> nominee.login().preparedAt() >= drainedAt)
@@ -106,6 +112,7 @@ final class SimulatedTermWork implements TermWork {
         if (status == Status.DRAINING) {
             throw new InvariantViolation(Invariant.WORK_RESUMED, instance + " resumed its work during a drain");
         }
+        instance.sessions().ifPresent(Sessions::resume);
         status = Status.RUNNING;
         resumedInThisTerm = true;
     }

@@ -36,6 +36,7 @@ final class Simulation implements AutoCloseable {
     private final RestartSimulator restarts;
     private final ApplicationFaults applications;
     private final OperatorSimulator operators;
+    private final Optional<SessionSimulator> sessions;
     private final List<SimulatedInstance> instances = new ArrayList<>();
     /** All instances, including those that have been replaced. */
     private final List<SimulatedInstance> allInstances = new ArrayList<>();
@@ -47,12 +48,17 @@ final class Simulation implements AutoCloseable {
 
     /** Creates a run whose parameters and faults are drawn from the seed. */
     Simulation(long seed, PlantedBug bug, Trace trace) {
-        this(seed, bug, trace, Optional.empty());
+        this(seed, bug, trace, Optional.empty(), Optional.empty());
+    }
+
+    /** Creates a run in which applications attach sessions. It checks their guarantees instead of the status model. */
+    static Simulation withSessions(long seed, SessionSimulator.ClientBug clientBug, Trace trace) {
+        return new Simulation(seed, PlantedBug.NONE, trace, Optional.empty(), Optional.of(clientBug));
     }
 
     /** Creates a group without faults, and runs it until the first instance is the leader and all have joined. */
     static Simulation settled(Setup setup, long seed, PlantedBug bug, Trace trace) {
-        var simulation = new Simulation(seed, bug, trace, Optional.of(setup));
+        var simulation = new Simulation(seed, bug, trace, Optional.of(setup), Optional.empty());
         simulation.runFor(Duration.ofMillis(100));
         while (simulation.instances.size() < setup.priorities().size()) {
             simulation.startInstance();
@@ -61,7 +67,12 @@ final class Simulation implements AutoCloseable {
         return simulation;
     }
 
-    private Simulation(long runSeed, PlantedBug bug, Trace trace, Optional<Setup> setup) {
+    private Simulation(
+            long runSeed,
+            PlantedBug bug,
+            Trace trace,
+            Optional<Setup> setup,
+            Optional<SessionSimulator.ClientBug> clientBug) {
         long seed = runSeed % SCHEDULE_STEP;
         var scenarioRandom = new SplittableRandom(seed);
         this.setup = setup;
@@ -79,6 +90,7 @@ final class Simulation implements AutoCloseable {
         this.restarts = new RestartSimulator(this, seed);
         this.operators = new OperatorSimulator(this, seed);
         this.applications = new ApplicationFaults(this, seed);
+        this.sessions = clientBug.map(it -> new SessionSimulator(this, seed, it));
         if (setup.isPresent()) {
             healed = true;
             network.heal();
@@ -118,12 +130,13 @@ final class Simulation implements AutoCloseable {
         leaseModes.injectFaults();
         applications.injectFaults();
         operators.issueCommands();
+        sessions.ifPresent(SessionSimulator::injectFaults);
         runUntil(4 * ttl + random.nextLong(4 * ttl));
         heal();
         // Production never reuses IDs. With reused IDs, the safety invariants still hold, but electing the next leader
         // can take a long time.
         if (!parameters.reusedIds()) {
-            new RecoveryCheck(this).run();
+            sessions.ifPresentOrElse(SessionSimulator::checkRecovery, () -> new RecoveryCheck(this).run());
         }
     }
 
@@ -133,7 +146,8 @@ final class Simulation implements AutoCloseable {
                 trace.printStores(scheduler.now(), leaseModes.mode(), stores);
             }
             checker.check();
-            if (setup.isEmpty()) {
+            sessions.ifPresent(SessionSimulator::check);
+            if (setup.isEmpty() && sessions.isEmpty()) {
                 statusChecker.checkIfDue();
             }
         }
@@ -181,6 +195,7 @@ final class Simulation implements AutoCloseable {
     private void track(SimulatedInstance instance) {
         instances.add(instance);
         allInstances.add(instance);
+        sessions.ifPresent(it -> it.onInstanceStart(instance));
         if (leaseModes.mode() == LeaseModes.Mode.SWITCHING) {
             log(instance.toString(), () -> "keeps its lease in " + instance.leaseStore());
         }
@@ -296,6 +311,10 @@ final class Simulation implements AutoCloseable {
 
     Optional<Setup> setup() {
         return setup;
+    }
+
+    Optional<SessionSimulator> sessions() {
+        return sessions;
     }
 
     Priorities priorities() {

@@ -79,6 +79,7 @@ class StatusEvaluatorTest {
         "stepped_down, true, 20",
         "failback, true, 20",
         "unhealthy, false, 20",
+        "detached, false, 20",
         "crashed, false, 2020"
     })
     void measuresGracefulReleaseFromTheRelease(String reason, boolean planned, long millis) {
@@ -170,6 +171,7 @@ class StatusEvaluatorTest {
         "ineligible, true, COOLDOWN, uncordon",
         "ineligible, false, INELIGIBLE, ''",
         "unhealthy, false, UNHEALTHY, cordon",
+        "detached, false, DETACHED, cordon",
         "draining, false, STOPPED, ''",
         "resting, false, INELIGIBLE, ''"
     })
@@ -314,6 +316,7 @@ class StatusEvaluatorTest {
                 reachesRedis ? Optional.empty() : Optional.of(waitingFor),
                 new LeadershipState.Stores(Optional.of(redis), Optional.empty()),
                 Optional.empty(),
+                false,
                 true,
                 Optional.empty(),
                 Duration.ofMillis(9500)));

@@ -65,7 +65,7 @@ class ApplicationHealthTest {
         setHealthy(firstApplication, true);
         awaitLeader(first);
         setHealthy(secondApplication, true);
-        await().atMost(TIMEOUT).until(() -> second.state().isApplicationHealthy());
+        await().atMost(TIMEOUT).until(() -> second.state().isApplicationReady());
 
         setHealthy(firstApplication, false);
         awaitLeader(second);

@@ -1,0 +1,70 @@
+// Package incumbent runs work in only one replica of an application, by attaching a session to the Incumbent instance
+// next to it.
+//
+//	err := incumbent.Run(ctx, "", func(ctx context.Context, term incumbent.Term) {
+//		for ctx.Err() == nil {
+//			placeOrders(ctx, term.Number)
+//		}
+//	})
+package incumbent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"time"
+)
+
+const (
+	socketVariable = "INCUMBENT_APPLICATION_SOCKET"
+	maxPathBytes   = 107
+	reconnectDelay = 100 * time.Millisecond
+)
+
+// Term is the permission to work.
+type Term struct {
+	// Number is the fencing token. It increases whenever another session becomes the active one.
+	Number int64
+	// Group is the election group, which a fenced transaction needs.
+	Group string
+}
+
+// Work runs while this process is the active one. Its context is canceled when it must stop. Returning confirms the
+// stop, so it must first wait for any goroutines that it has started.
+type Work func(ctx context.Context, term Term)
+
+// Run attaches to the instance that listens on the socket, and calls work whenever this process becomes the active
+// one. Calls never overlap. An empty path selects the environment variable INCUMBENT_APPLICATION_SOCKET.
+//
+// Run blocks until ctx is canceled. It then stops the work, waits for it, detaches and returns nil. Connection errors
+// stop the work and are logged, and Run reconnects. It returns an error only for invalid arguments.
+func Run(ctx context.Context, path string, work Work) error {
+	if path == "" {
+		path = os.Getenv(socketVariable)
+	}
+	switch {
+	case path == "":
+		return errors.New("incumbent: no session socket is configured: pass its path, or set " + socketVariable)
+	case len(path) > maxPathBytes:
+		return fmt.Errorf("incumbent: the socket path %s is longer than %d bytes: use a shorter one", path, maxPathBytes)
+	case work == nil:
+		return errors.New("incumbent: work is nil")
+	}
+	outageLogged := false
+	for ctx.Err() == nil {
+		s := session{ctx: ctx, work: work}
+		s.run(path, func(err error) {
+			if s.established || !outageLogged {
+				outageLogged = true
+				slog.Warn("no session with the Incumbent instance; retrying", "socket", path, "error", err)
+			}
+		})
+		select {
+		case <-ctx.Done():
+		case <-time.After(reconnectDelay):
+		}
+	}
+	return nil
+}

@@ -1,0 +1,261 @@
+package io.incumbent.election.simulation;
+
+import io.incumbent.election.simulation.SessionSimulator.ClientBug;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated process whose client follows {@code docs/session-protocol.md}, on the machine of its instance. */
+final class SimulatedApplication {
+
+    private static final long RECONNECT_DELAY = Duration.ofMillis(100).toNanos();
+
+    private final SessionSimulator sessions;
+    private final Simulation simulation;
+    private final RandomGenerator random;
+    private final double clockRate;
+    private final Queue<Runnable> pending = new ArrayDeque<>();
+    private SimulatedInstance instance;
+    private @Nullable SimulatedSocket socket;
+    private @Nullable Work work;
+    private long period;
+    private long sentAt;
+    private long requests;
+    private boolean awaitingResponse;
+    private boolean woken;
+    private boolean failed;
+    private boolean paused;
+    private boolean dead;
+
+    /** The deadline is in real time. */
+    private static final class Work {
+        private final long term;
+        private long deadline;
+        private boolean stopping;
+
+        Work(long term) {
+            this.term = term;
+        }
+    }
+
+    SimulatedApplication(SessionSimulator sessions, Simulation simulation, SimulatedInstance instance) {
+        this.sessions = sessions;
+        this.simulation = simulation;
+        this.random = sessions.random();
+        this.instance = instance;
+        this.clockRate = instance.copyMachineClock().rate();
+        after(0, this::connect);
+    }
+
+    /** Returns the term if the work is within its deadline and has not ended. This applies during a pause too. */
+    Optional<Long> activeTerm() {
+        return Optional.ofNullable(work)
+                .filter(it -> !dead && now() < it.deadline)
+                .map(it -> it.term);
+    }
+
+    SimulatedInstance instance() {
+        return instance;
+    }
+
+    /** Makes the next connection go to the process that has replaced the instance. */
+    void moveTo(SimulatedInstance replacement) {
+        instance = replacement;
+    }
+
+    boolean isDead() {
+        return dead;
+    }
+
+    void kill() {
+        dead = true;
+        if (socket != null) {
+            socket.closeByClient();
+        }
+    }
+
+    void pause() {
+        paused = true;
+    }
+
+    void resume() {
+        paused = false;
+        while (!pending.isEmpty()) {
+            deliver(pending.remove());
+        }
+    }
+
+    /** Sends an invalid request, after which the instance closes the connection. */
+    void sendGarbage() {
+        if (socket != null) {
+            socket.sendToInstance("?");
+        }
+    }
+
+    /** Makes the client see an error on a connection that the instance still considers open. */
+    void injectError() {
+        if (socket != null) {
+            deliver(this::onError);
+        }
+    }
+
+    void onInstanceCrash(SimulatedInstance crashed) {
+        if (socket != null && socket.leadsTo(crashed)) {
+            socket.close();
+        }
+    }
+
+    void deliver(Runnable action) {
+        if (paused) {
+            pending.add(action);
+        } else if (!dead) {
+            action.run();
+        }
+    }
+
+    private void connect() {
+        if (instance.crashed()) {
+            after(RECONNECT_DELAY, this::connect);
+            return;
+        }
+        failed = false;
+        period = realNanos(instance.timing().trust().toMillis());
+        socket = new SimulatedSocket(simulation, random, instance, this);
+        send("ATTACH 1");
+    }
+
+    private void send(String line) {
+        if (socket == null) {
+            return;
+        }
+        long request = ++requests;
+        sentAt = now();
+        awaitingResponse = true;
+        woken = false;
+        socket.sendToInstance(line);
+        after(period / 8, () -> {
+            if (request == requests) {
+                sendNext();
+            }
+        });
+        after(period, () -> {
+            if (request == requests && awaitingResponse) {
+                onError();
+            }
+        });
+    }
+
+    private void sendNext() {
+        woken = true;
+        if (!awaitingResponse && !failed) {
+            stopIfDue();
+            send(work == null ? "IDLE" : (work.stopping ? "STOPPING " : "WORKING ") + work.term);
+        }
+    }
+
+    void onLine(SimulatedSocket from, String line) {
+        if (from != socket || failed) {
+            return;
+        }
+        simulation.log(toString(), () -> "reads " + line);
+        var fields = line.split(" ", -1);
+        switch (fields[0]) {
+            case "WAKE", "ATTACHED" -> woken = true;
+            case "WAIT" -> {}
+            case "RUN", "STOP" -> onGrant(from, fields);
+            default -> onError();
+        }
+        awaitingResponse &= fields[0].equals("WAKE");
+        if (woken) {
+            sendNext();
+        }
+    }
+
+    private void onGrant(SimulatedSocket from, String[] fields) {
+        long start = sessions.bug() == ClientBug.COUNTS_FROM_THE_RESPONSE ? now() : sentAt;
+        long deadline = start + realNanos(Long.parseLong(fields[2]));
+        stopIfDue();
+        if (from.latestRequest().equals("IDLE") && deadline - now() > period / 4) {
+            work = new Work(Long.parseLong(fields[1]));
+            sessions.onStart(from, work.term);
+        }
+        if (work != null) {
+            work.deadline = deadline;
+            after(deadline - period / 4 - now(), this::stopIfDue);
+            if (fields[0].equals("STOP")) {
+                stop();
+            }
+        }
+    }
+
+    void onClosed(SimulatedSocket from) {
+        if (from == socket) {
+            onError();
+        }
+    }
+
+    private void onError() {
+        failed = true;
+        stop();
+        if (work == null || sessions.bug() == ClientBug.CLOSES_ON_AN_ERROR) {
+            close();
+        }
+    }
+
+    private void close() {
+        if (socket != null) {
+            socket.closeByClient();
+            socket = null;
+            requests++;
+            reconnectWhenIdle();
+        }
+    }
+
+    private void reconnectWhenIdle() {
+        after(RECONNECT_DELAY, work == null ? this::connect : this::reconnectWhenIdle);
+    }
+
+    private void stopIfDue() {
+        if (work != null && work.deadline - now() <= period / 4) {
+            stop();
+        }
+    }
+
+    /** Until the faults have ended, stopping can take longer than the stop timeout and the last deadline together. */
+    private void stop() {
+        if (work == null || work.stopping) {
+            return;
+        }
+        work.stopping = true;
+        long limit = simulation.healed() || random.nextBoolean() ? period / 20 : 3 * period;
+        after(random.nextLong(limit), () -> {
+            simulation.log(toString(), "has stopped");
+            work = null;
+            if (failed) {
+                close();
+            } else {
+                sendNext();
+            }
+        });
+    }
+
+    private void after(long delay, Runnable action) {
+        simulation.scheduler().after(delay, () -> deliver(action));
+    }
+
+    private long realNanos(long millis) {
+        return (long) (millis * 1_000_000 / clockRate);
+    }
+
+    private long now() {
+        return simulation.scheduler().now();
+    }
+
+    @Override
+    public String toString() {
+        return "application " + sessions.numberOf(this) + " of " + instance;
+    }
+}

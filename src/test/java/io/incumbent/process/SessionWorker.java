@@ -1,0 +1,82 @@
+package io.incumbent.process;
+
+import io.incumbent.client.Session;
+import io.incumbent.client.StaleTermException;
+import io.incumbent.client.Term;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/**
+ * The test application for the Java client. Its Go and Python counterparts are in {@code src/test/clients}.
+ *
+ * <p>Each prints lines with an event, a term and the time in microseconds. A {@code step} proves that the term was
+ * active at that time, because the clock is read before the term is checked. After {@code stopping}, the work takes
+ * another {@code STOP_MILLIS} until it has {@code stopped}.
+ *
+ * <p>If {@code DATABASE_URL} is set, each step of this application also makes a fenced write.
+ */
+final class SessionWorker {
+
+    private final long stopMillis = Long.parseLong(System.getenv("STOP_MILLIS"));
+    private final Optional<DataSource> database =
+            Optional.ofNullable(System.getenv("DATABASE_URL")).map(SessionWorker::dataSource);
+
+    private SessionWorker() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+        var worker = new SessionWorker();
+        var session =
+                Session.builder().onStart(worker::work).onStop(worker::stop).attach();
+        Runtime.getRuntime().addShutdownHook(new Thread(session::close));
+        System.out.println("running");
+        Thread.currentThread().join();
+    }
+
+    private static DataSource dataSource(String url) {
+        var source = new PGSimpleDataSource();
+        source.setUrl(url);
+        return source;
+    }
+
+    private void work(Term term) throws InterruptedException {
+        for (var now = Instant.now(); term.isActive(); now = Instant.now()) {
+            report("step", term, now);
+            database.ifPresent(source -> write(term, source));
+            Thread.sleep(10);
+        }
+    }
+
+    private void stop(Term term) throws InterruptedException {
+        report("stopping", term, Instant.now());
+        Thread.sleep(stopMillis);
+        var now = Instant.now();
+        if (term.remaining().isPositive()) {
+            report("in-time", term, now);
+        }
+        report("stopped", term, now);
+    }
+
+    /** The transaction is slow, so that a pause usually begins after the term was checked and before the fence. */
+    private static void write(Term term, DataSource source) {
+        try {
+            term.fenced(source, "public", connection -> {
+                try (var insert = connection.prepareStatement("INSERT INTO writes SELECT ? FROM pg_sleep(0.1)")) {
+                    insert.setLong(1, term.number());
+                    return insert.executeUpdate();
+                }
+            });
+        } catch (StaleTermException _) {
+            report("rejected", term, Instant.now());
+        } catch (SQLException _) {
+            report("failed", term, Instant.now());
+        }
+    }
+
+    private static void report(String event, Term term, Instant at) {
+        System.out.println(event + " " + term.number() + " " + ChronoUnit.MICROS.between(Instant.EPOCH, at));
+    }
+}
