@@ -19,6 +19,7 @@ class ChartSessionsTest {
 
     private static final String PATH = "/run/incumbent/session.sock";
     private static final String BASE = "stores.existingSecret=stores,extraContainers[0].name=proxy,"
+            + "extraContainers[0].image=proxy,applicationContainers[0].image=app,"
             + "applicationContainers[0].name=app,applicationContainers[0].env[0].name=A,"
             + "applicationContainers[0].env[0].value=b";
     private static final String WITH_SOCKET = BASE + ",incumbent.application.socket=" + PATH;

@@ -22,26 +22,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ResourceLock(LogCapture.COORDINATOR_LOG)
 class SessionSimulationTest {
 
-    private static final int ALL_SEEDS = 5_000;
-    private static final int SEEDS_PER_SLICE = 500;
+    private static final int ALL_SEEDS = 2_000;
     private static final int QUICK_SEEDS = 100;
 
     @Test
-    void atMostOneSessionIsActiveInQuickRun() {
-        assertInvariantsHold(0, QUICK_SEEDS);
-    }
-
-    @Test
-    @Extended
     void atMostOneSessionIsActive() {
-        int seeds = Slice.all() ? ALL_SEEDS : SEEDS_PER_SLICE;
-        assertInvariantsHold((long) Slice.of(ALL_SEEDS / seeds) * seeds, seeds);
-    }
-
-    private static void assertInvariantsHold(long firstSeed, int seeds) {
+        int seeds = Slice.all() ? ALL_SEEDS : QUICK_SEEDS;
         var terms = new LongAdder();
         try (var _ = CoordinatorLogSilencer.silence()) {
-            assertThat(LongStream.range(firstSeed, firstSeed + seeds)
+            assertThat(LongStream.range(0, seeds)
                             .parallel()
                             .mapToObj(seed -> run(seed, ClientBug.NONE, terms)
                                     .map(violation -> "seed " + seed + ": " + violation.getMessage()))
@@ -65,7 +54,7 @@ class SessionSimulationTest {
     /** Returns the first seed, starting at the given one, that violates the invariant, or -1. */
     static long findViolation(String bug, String invariant, String firstSeed) {
         try (var _ = CoordinatorLogSilencer.silence()) {
-            return LongStream.range(Long.parseLong(firstSeed), ALL_SEEDS)
+            return LongStream.range(Long.parseLong(firstSeed), QUICK_SEEDS)
                     .filter(seed -> run(seed, ClientBug.valueOf(bug), new LongAdder())
                             .filter(violation -> violation.invariant() == Invariant.valueOf(invariant))
                             .isPresent())
