@@ -18,7 +18,8 @@ class ArchiveTest {
     private static final String BUILD = """
             set -e
             chmod 777 "$1"
-            tar -cf - pom.xml scripts src/main/docker deploy helm examples docs ./*.md LICENSE | tar -xf - -C "$1"
+            tar -cf - pom.xml scripts src/main/docker clients deploy helm examples docs ./*.md LICENSE |
+                tar -xf - -C "$1"
             cd "$1"
             chmod -R a+rwX .
             umask "$2"

@@ -54,7 +54,7 @@ class SessionSimulationTest {
     /** Returns the first seed, starting at the given one, that violates the invariant, or -1. */
     static long findViolation(String bug, String invariant, String firstSeed) {
         try (var _ = CoordinatorLogSilencer.silence()) {
-            return LongStream.range(Long.parseLong(firstSeed), QUICK_SEEDS)
+            return LongStream.range(Long.parseLong(firstSeed), ALL_SEEDS)
                     .filter(seed -> run(seed, ClientBug.valueOf(bug), new LongAdder())
                             .filter(violation -> violation.invariant() == Invariant.valueOf(invariant))
                             .isPresent())
@@ -77,42 +77,42 @@ class SessionSimulationTest {
                         "saveDeadline(response) && ",
                         "",
                         Invariant.P9_ONE_ACTIVE_SESSION,
-                        0),
+                        31),
                 new CoreMutant(
                         "releases while the session is working",
                         "session/Sessions",
                         "serial.execute(() -> release(() -> executor.accept(command)));",
                         "executor.accept(command);",
                         Invariant.P9_ONE_ACTIVE_SESSION,
-                        0),
+                        18),
                 new CoreMutant(
                         "releases at the stop timeout",
                         "session/SessionTransition",
                         "when active.until().hasPassed(now)",
                         "when active.extendUntil().orElse(active.until()).earlier(active.until()).hasPassed(now)",
                         Invariant.P9_ONE_ACTIVE_SESSION,
-                        0),
+                        228),
                 new CoreMutant(
                         "takes its own close as the end of the work",
                         "session/SessionTransition",
                         "sessions.remove(id);\n        commands.add(",
                         "onClosedByClient(id); commands.add(",
                         Invariant.P9_ONE_ACTIVE_SESSION,
-                        0),
+                        11),
                 new CoreMutant(
                         "passes a spent term to the next session",
                         "session/SessionTransition",
                         "case Grant.Spent spent -> !holds(spent.term());",
                         "case Grant.Spent spent -> true;",
                         Invariant.P9_ONE_SESSION_PER_TERM,
-                        0),
+                        1),
                 new CoreMutant(
                         "passes a paused term to a waiting worker",
                         "session/SessionTransition",
                         "owner == id || !holds(term);",
                         "true;",
                         Invariant.P9_ONE_SESSION_PER_TERM,
-                        0),
+                        16),
                 new CoreMutant(
                         "keeps a term whose session has ended",
                         "session/Sessions",
