@@ -1,6 +1,6 @@
 -- name: select_unfinished
 -- Finds the most recent unfinished signal of a schedule. Signals are recognized by their keys, such as
--- report@2026-11-30T05:00:00Z, so that those of earlier releases and of the "allow" policy count too. These keys sort by
+-- report@2026-11-30T05:00:00Z, so that runs from earlier releases and the "allow" policy count too. These keys sort by
 -- time, and the colon is the character after the digits. The pattern excludes webhooks that share the source.
 --
 -- Only the last 1,000 signals are checked, so the cost depends on neither the queue nor the retention period. OFFSET 0

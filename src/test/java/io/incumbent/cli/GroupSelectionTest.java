@@ -148,7 +148,7 @@ class GroupSelectionTest {
         assertThat(run(group, "status --quiet").exitCode()).isEqualTo(exitCode);
     }
 
-    /** The responses are those of another program, of another group, and of an older instance of another group. */
+    /** The responses come from another program, another group, and an older instance of another group. */
     @ParameterizedTest
     @ValueSource(strings = {"", "\"group\":\"other\",\"trustedForMillis\":0", "\"trustedForMillis\":0"})
     void quietStatusIgnoresHealthOfOthers(String data) throws IOException {

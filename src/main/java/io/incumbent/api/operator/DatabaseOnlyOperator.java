@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /**
  * Executes operator commands through PostgreSQL alone, for a process that does not take part in the election. The
- * requests and responses are those of {@link OperatorResource}. The database role takes the place of the token.
+ * requests and responses match {@link OperatorResource}. The database role replaces the token.
  */
 @Singleton
 public final class DatabaseOnlyOperator {

@@ -19,7 +19,7 @@ final class Jobs {
     private Jobs() {}
 
     /**
-     * Returns whether an instance is trying in vain to become or remain the leader. That is an outage even if the
+     * Returns whether an instance is failing to become or remain the leader. That is an outage even if the
      * latest term belonged to a job.
      */
     static boolean needsLeader(TermRow term, GroupSnapshot snapshot, Optional<LeadershipState> local) {

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /**
  * The two stores, and the means to call them without blocking.
  *
- * @param callTimeout the timeout of all calls except those of the election protocol, which computes its own
+ * @param callTimeout the timeout of all calls outside the election protocol, which computes its own timeouts
  */
 public record ElectionStores(LeaseStore lease, TermStore terms, StoreCalls calls, Duration callTimeout) {
 

@@ -25,7 +25,7 @@ class DotEnvFileTest {
     @TempDir
     Path directory;
 
-    /** The expected values are those of {@code docker compose config}. */
+    /** The expected values come from {@code docker compose config}. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             "a b"                                   | a b
