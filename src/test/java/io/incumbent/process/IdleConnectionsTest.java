@@ -29,8 +29,8 @@ class IdleConnectionsTest {
     private static final Duration STABLE_PERIOD = Duration.ofSeconds(6);
 
     /** Ignores logins that last only for one query, such as that of the consistency check. */
-    private static final String COUNT_CONNECTIONS = """
-            SELECT count(*) FROM pg_stat_activity
+    private static final String LAST_STATEMENTS = """
+            SELECT query FROM pg_stat_activity
              WHERE application_name = ? AND backend_start < clock_timestamp() - interval '500 milliseconds'
             """;
 
@@ -56,9 +56,9 @@ class IdleConnectionsTest {
                         .during(STABLE_PERIOD)
                         .untilAsserted(() -> {
                             for (var name : List.of("redis", "postgresql", "run")) {
-                                assertThat(count(admin, COUNT_CONNECTIONS, name))
-                                        .as(name)
-                                        .isBetween(1, 2);
+                                assertThat(lastStatements(admin, name))
+                                        .as("the last statement on each connection of %s", name)
+                                        .hasSizeBetween(1, 2);
                             }
                         });
 
@@ -70,6 +70,10 @@ class IdleConnectionsTest {
                         .isGreaterThan(17);
             }
         }
+    }
+
+    private static List<String> lastStatements(Connection admin, String applicationName) throws SQLException {
+        return Sql.query(admin, LAST_STATEMENTS, row -> row.getString(1), applicationName);
     }
 
     /** Returns the settings of an instance that is alone in its group and can be found by its application name. */

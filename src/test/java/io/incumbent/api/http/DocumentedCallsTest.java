@@ -44,8 +44,14 @@ class DocumentedCallsTest {
             Pattern.compile("(?:(GET|HEAD|POST) )?(/(?:[a-z][a-z/{}-]*)?)(?:\\?.*)?");
 
     /** File system paths and JSON pointers that look like URL paths. */
-    private static final Set<String> NON_URL_PATHS =
-            Set.of("/opt/bot/run", "/usr/local", "/usr/local/bin", "/etc/systemd/system/", "/secret", "/a/b");
+    private static final Set<String> NON_URL_PATHS = Set.of(
+            "/opt/bot/run",
+            "/usr/local",
+            "/usr/local/bin",
+            "/etc/systemd/system/",
+            "/run/incumbent",
+            "/secret",
+            "/a/b");
 
     /** The management port used in the documentation. */
     private static final int MANAGEMENT_PORT = 9000;

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wraps the election's connection pool, keeps it small, and tracks how long it has been exhausted.
  *
- * <p>The election's calls are short but often start at the same moment. If all open connections are in use, a call
- * therefore waits briefly for one of them, which is usually faster than a login. After that wait, the pool opens
- * another connection, so a slow or hung call delays the others only by that wait and a login.
+ * <p>The election's calls are short but often start at the same moment. A call therefore waits briefly for the others
+ * to finish, which is usually faster than a login. After that wait, it uses another connection, so a slow or hung call
+ * delays the others only by that wait and a login. A call also waits if a spare connection is open, because calls that
+ * keep starting together would otherwise prevent that connection from ever being closed as idle.
  */
 public final class MonitoredPool {
 
@@ -29,7 +30,7 @@ public final class MonitoredPool {
     /**
      * Wraps a pool, which must have metrics enabled.
      *
-     * @param sharingTimeout how long a call waits for an open connection before the pool opens another one
+     * @param sharingTimeout how long a call waits for other calls before it uses another connection
      */
     public MonitoredPool(AgroalDataSource pool, Duration sharingTimeout) {
         this.pool = pool;
@@ -50,7 +51,7 @@ public final class MonitoredPool {
         lock.lock();
         try {
             long remainingNanos = sharingTimeout.toNanos();
-            while (borrowers >= Math.max(1, openConnections()) && remainingNanos > 0) {
+            while (borrowers > 0 && remainingNanos > 0) {
                 remainingNanos = returned.awaitNanos(remainingNanos);
             }
             borrowers++;
@@ -69,16 +70,6 @@ public final class MonitoredPool {
         } finally {
             lock.unlock();
         }
-    }
-
-    /**
-     * Agroal's two counts cannot be read atomically. Their sum is too high if a connection is returned in between, so
-     * this method uses the lower of two readings of the active count.
-     */
-    private long openConnections() {
-        int inUseBefore = inUse();
-        long available = pool.getMetrics().availableCount();
-        return available + Math.min(inUseBefore, inUse());
     }
 
     private Connection getConnection() throws SQLException {

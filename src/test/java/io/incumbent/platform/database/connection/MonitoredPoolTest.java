@@ -49,19 +49,24 @@ class MonitoredPoolTest {
         }
     }
 
+    /** Otherwise, periodic calls that start together would keep the spare connection from ever being closed as idle. */
     @Test
-    void callDoesNotWaitWhileAnotherConnectionIsFree() throws Exception {
+    void concurrentCallsLeaveASpareConnectionUnused() throws Exception {
         try (var dataSource = newDataSource()) {
             try (var _ = dataSource.getConnection();
                     var _ = dataSource.getConnection()) {
                 assertThat(dataSource.getMetrics().activeCount()).isEqualTo(2);
             }
-            var pool = new MonitoredPool(dataSource, Duration.ofHours(1));
+            var pool = new MonitoredPool(dataSource, Duration.ofMinutes(1));
+            var secondCall = new FutureTask<>(() -> pool.withConnection(MonitoredPoolTest::backendPid));
 
-            int inUse = pool.withConnection(
-                    _ -> pool.withConnection(_ -> pool.state().inUse()));
+            int firstPid = pool.withConnection(connection -> {
+                var thread = Thread.startVirtualThread(secondCall);
+                await().until(() -> secondCall.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
+                return backendPid(connection);
+            });
 
-            assertThat(inUse).isEqualTo(2);
+            assertThat(secondCall.get()).isEqualTo(firstPid);
         }
     }
 
