@@ -202,9 +202,7 @@ final class Dispatcher {
         return client.listener() instanceof Listener.Unusable unusable
                 && switch (unusable.kind()) {
                     case NO_RESPONSE, OTHER_GROUP, OTHER_PROGRAM -> true;
-                    // Many programs respond with 401 to every request. That must not prevent reading the status.
-                    case ACCESS_DENIED -> invocation.command().group == Command.Group.INSPECT;
-                    case INSTANCE_ERROR -> false;
+                    case ACCESS_DENIED, INSTANCE_ERROR -> false;
                 };
     }
 

@@ -78,7 +78,7 @@ class GroupSelectionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"status, 200", "history, 404", "status, 401", "pause, 200", "pause, 307"})
+    @CsvSource({"status, 200", "history, 404", "pause, 200", "pause, 307"})
     void usesDatabaseIfPortBelongsToAnotherProgram(String line, int status) throws IOException {
         listener.respond("/leadership", status, "{\"role\":\"admin\",\"group\":\"shop\"}");
 
@@ -110,6 +110,17 @@ class GroupSelectionTest {
         assertThat(run("shop", "pause").exitCode()).isEqualTo(1);
         assertThat(listener.requests()).last().asString().contains(path);
         assertThat(listener.authorizedPaths()).doesNotContain("/leadership");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"status, 401, 3", "history, 403, 1"})
+    void statusCommandsDoNotFallBackAfterRejection(String line, int status, int exitCode) throws IOException {
+        listener.respond("/leadership", status, "{}");
+
+        var result = run("shop", line);
+
+        assertThat(result.action()).isEqualTo(new Action.Exit(exitCode));
+        assertThat(result.err()).contains("set quarkus.http.port to a different port");
     }
 
     @ParameterizedTest
