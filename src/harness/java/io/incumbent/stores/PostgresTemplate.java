@@ -30,6 +30,8 @@ final class PostgresTemplate {
         var directory = Path.of(System.getProperty("java.io.tmpdir"), "incumbent-pg-template-" + UUID.randomUUID());
         try {
             EmbeddedPostgres.builder()
+                    // By default, it picks an ephemeral port, which an outgoing connection can take during initdb.
+                    .setPort(Ports.free())
                     .setDataDirectory(directory)
                     .setServerConfig("unix_socket_directories", "")
                     .setRegisterShutdownHook(false)
