@@ -9,7 +9,7 @@ SELECT clock_timestamp() AS at FROM (SELECT) route FOR KEY SHARE OF route;
 -- the previous run among the terms of invocations that skipped the job.
 --
 -- An earlier release records no run. Its term ends as 'exited' if it ran the job, and the start of that term stands
--- for the time of the invocation.
+-- for the time of the invocation. Later releases register a priority, and such a term of theirs belongs to a daemon.
 SELECT h.term, h.instance, h.hostname, h.run_command_digest,
        coalesce(lower(h.run_invoked), h.gained_at) AS invoked_earliest,
        coalesce(upper(h.run_invoked), h.gained_at) AS invoked_latest,
@@ -24,7 +24,8 @@ SELECT h.term, h.instance, h.hostname, h.run_command_digest,
    AND h.term >= coalesce((SELECT term FROM leadership_history
                             WHERE group_name = :group_name AND gained_at < :since
                             ORDER BY gained_at DESC, term DESC OFFSET 100 LIMIT 1), 0)
-   AND (h.run_started_at IS NOT NULL OR h.lost_reason = 'exited')
+   AND (h.run_started_at IS NOT NULL OR h.lost_reason = 'exited' AND NOT EXISTS (
+           SELECT FROM instance_metadata i WHERE i.instance = h.instance AND i.priority IS NOT NULL))
  ORDER BY h.term DESC
    FOR KEY SHARE OF route;
 

@@ -6,6 +6,7 @@ import io.incumbent.cli.Commands;
 import io.incumbent.platform.config.ConfigFiles;
 import io.incumbent.platform.config.RenamedKeys;
 import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.run.CommandLineException;
@@ -181,7 +182,7 @@ public final class Main {
     }
 
     private static void exit(int code, Throwable cause) {
-        if (cause != null) {
+        if (cause != null && !isCausedByShutdown(cause)) {
             var explanation = StartupErrorMessage.explain(cause);
             if (explanation.isEmpty()) {
                 Log.of(Main.class).fatal("startup failed", cause);
@@ -189,6 +190,13 @@ public final class Main {
             printStartupError(explanation.orElseGet(() -> StartupErrorMessage.rootCause(cause)));
         }
         System.exit(code);
+    }
+
+    /** If SIGTERM arrives during startup, whatever registers a shutdown hook next fails. That is not an error. */
+    private static boolean isCausedByShutdown(Throwable error) {
+        return Causes.of(error)
+                .anyMatch(cause ->
+                        cause instanceof IllegalStateException && "Shutdown in progress".equals(cause.getMessage()));
     }
 
     private static void printWarning(String message) {

@@ -22,6 +22,8 @@ record JobReport(int exitCode, String message, boolean routine) {
     static final int EX_UNAVAILABLE = 69;
     static final int EX_TEMPFAIL = 75;
 
+    private static final int KILLED = 137;
+
     static JobReport of(JobEnding ending, LeadershipState state) {
         var job = "job \"%s\"".formatted(state.group());
         return switch (ending) {
@@ -58,6 +60,14 @@ record JobReport(int exitCode, String message, boolean routine) {
     private static JobReport ofResult(String job, RunResult result) {
         var noRetry = " It is not started again in this window.";
         return switch (result) {
+            // A killed job has no chance to print anything, so cron would send no mail.
+            case RunResult.Exited(int exitCode)
+            when exitCode == KILLED ->
+                new JobReport(
+                        KILLED,
+                        job + " exited with code 137. It or incumbent-guard was probably killed with SIGKILL,"
+                                + " for example because the host ran out of memory." + noRetry,
+                        false);
             case RunResult.Exited(int exitCode) -> new JobReport(exitCode, job + " exited with code " + exitCode, true);
             case RunResult.TimedOut _ ->
                 new JobReport(RunLog.TIMED_OUT, job + " was stopped because it exceeded --timeout", false);

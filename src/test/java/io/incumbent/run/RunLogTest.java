@@ -173,8 +173,25 @@ class RunLogTest {
         first.acquireLeadership();
         second.acquireLeadership();
         first.execute("UPDATE leadership_history SET lost_reason = 'exited' WHERE lost_at IS NOT NULL");
+        first.execute("UPDATE instance_metadata SET priority = NULL");
 
         assertThat(((RunDecision.Skip) decision(invocation(second, 0, "backup").recordRun())).reason())
                 .isEqualTo(SkipReason.DUPLICATE);
+    }
+
+    @Test
+    void exitedTermOfADaemonIsNoRun() {
+        first.acquireLeadership();
+        second.acquireLeadership();
+        first.execute("UPDATE leadership_history SET lost_reason = 'exited' WHERE lost_at IS NOT NULL");
+
+        assertThat(decision(invocation(second, 0, "backup").recordRun())).isInstanceOf(RunDecision.Recorded.class);
+    }
+
+    @Test
+    void killedJobIsReportedAtEveryLogLevel() {
+        var ending = new JobEnding.Ran(first.acquireLeadership(), new RunResult.Exited(137));
+
+        assertThat(JobReport.of(ending, first.state()).routine()).isFalse();
     }
 }

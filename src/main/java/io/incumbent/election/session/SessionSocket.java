@@ -15,8 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Serves the session protocol on a Unix domain socket. One thread accepts connections and splits their input into
@@ -110,7 +112,7 @@ public final class SessionSocket {
         var client = new Client(channel);
         boolean isFull = openConnections.incrementAndGet() > MAX_SESSIONS;
         channel.configureBlocking(false);
-        if (isFull) {
+        if (isFull && !dropSilentClient()) {
             client.send(new Response.Rejected("this instance already has " + MAX_SESSIONS + " sessions").line());
             client.close();
             return;
@@ -119,11 +121,26 @@ public final class SessionSocket {
         channel.register(selector, SelectionKey.OP_READ, client);
     }
 
+    /** Makes room by closing the oldest connection that has sent no request, and returns whether there was one. */
+    private boolean dropSilentClient() {
+        var oldest = selector.keys().stream()
+                .flatMap(key -> key.isValid() && key.attachment() instanceof Client client && client.silent
+                        ? Stream.of(client)
+                        : Stream.<Client>empty())
+                .min(Comparator.comparingLong(client -> client.id));
+        oldest.ifPresent(client -> {
+            client.silent = false;
+            sessions.drop(client.id);
+        });
+        return oldest.isPresent();
+    }
+
     private final class Client implements Sessions.Connection {
 
         private final SocketChannel channel;
         private final ByteBuffer input = ByteBuffer.allocate(MAX_LINE_BYTES);
         private long id;
+        private boolean silent = true;
 
         Client(SocketChannel channel) {
             this.channel = channel;
@@ -152,6 +169,7 @@ public final class SessionSocket {
             int start = 0;
             for (int i = 0; i < input.position(); i++) {
                 if (input.get(i) == '\n') {
+                    silent = false;
                     sessions.onLine(id, new String(input.array(), start, i - start, StandardCharsets.US_ASCII));
                     start = i + 1;
                 }

@@ -177,13 +177,18 @@ class SessionSocketTest {
     void limitsTheNumberOfSessions() throws IOException {
         var clients = new ArrayList<Client>();
         try {
-            for (int i = 0; i <= SessionSocket.MAX_SESSIONS; i++) {
+            var silent = new Client();
+            clients.add(silent);
+            for (int i = 0; i < SessionSocket.MAX_SESSIONS; i++) {
                 clients.add(new Client());
+                assertThat(clients.getLast().request("ATTACH 1\n")).startsWith("ATTACHED");
             }
+            assertThat(silent.lines.readLine())
+                    .as("the silent connection has made room")
+                    .isNull();
+            clients.add(new Client());
 
             assertThat(clients.getLast().lines.readLine()).isEqualTo("ERROR this instance already has 256 sessions");
-            assertThat(clients.get(SessionSocket.MAX_SESSIONS - 1).request("ATTACH 1\n"))
-                    .startsWith("ATTACHED");
         } finally {
             for (var client : clients) {
                 client.close();
