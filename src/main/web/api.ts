@@ -31,6 +31,14 @@ export interface GroupStatus {
   instances: Instance[] | null;
   /** Missing if the response comes from a release that does not record runs. */
   runs?: JobRun[] | null;
+  /** Missing if the response comes from a release that cannot pause delivery. */
+  deliveries?: {pauses: DeliveryPause[]} | null;
+}
+
+export interface DeliveryPause {
+  /** Null if all sources are paused. */
+  source: string | null;
+  reason: string | null;
 }
 
 export interface JobRun {

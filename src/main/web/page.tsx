@@ -110,7 +110,13 @@ function Page() {
           canManage={canManage}
         />
         {access?.mayRead ? (
-          <Signals queue={queue ?? undefined} now={now} mayRetry={access.mayRetry && databaseAvailable} />
+          <Signals
+            queue={queue ?? undefined}
+            pauses={status?.deliveries?.pauses ?? []}
+            now={now}
+            mayRetry={access.mayRetry && databaseAvailable}
+            canManage={canManage}
+          />
         ) : (
           <section>
             <h2>Webhooks</h2>

@@ -1,7 +1,8 @@
 // biome-ignore-all lint/a11y/noNoninteractiveTabindex: Keyboard users must be able to focus a scrollable <pre>.
 import {useEffect, useRef, useState} from "preact/hooks";
-import {type Queue, request, type Signal, type SignalDetails, usePolled} from "./api";
+import {type DeliveryPause, type Queue, request, type Signal, type SignalDetails, usePolled} from "./api";
 import {type Action, ActionButton, Tabs} from "./controls";
+import {deleteAll, deleteSignal, isPaused, Pauses, pauseDelivery} from "./queue-actions";
 import {formatDeliveryResult, formatSeconds, formatTime, pluralize} from "./text";
 import {Traffic} from "./traffic";
 
@@ -22,9 +23,11 @@ const STATUS_LABELS: Record<string, string> = {
   COMPLETED: "Completed",
   FAILED: "Failed",
   DEAD: "Dead-lettered",
+  DELETED: "Deleted",
 };
 const STATUS_TONES: Record<string, string> = {COMPLETED: "good", FAILED: "warn", DEAD: "bad"};
 const RETRYABLE_STATUSES = ["COMPLETED", "FAILED", "DEAD"];
+const DELETABLE_STATUSES = [...RETRYABLE_STATUSES, "QUEUED"];
 const OUTCOME_LABELS: Record<string, string> = {
   processing: "In progress",
   completed: "Completed",
@@ -52,13 +55,17 @@ const decodeBase64 = (base64: string) =>
 const useSignals = (limit: number, filter: string, enabled = true) =>
   usePolled<{signals: Signal[]}>(enabled && `signals?limit=${limit}${filter}`, 5_000);
 
-/** Returns an action that retries all signals with the same status, source and error as the given one. */
-function retryAll({status, source, detail}: Signal, now: number): Action {
-  const statusLabel = STATUS_LABELS[status]?.toLowerCase();
+/** Describes all signals with the same status, source and error as the given one. */
+function describeSimilar({status, source, detail}: Signal) {
   const errorClause = detail ? ` whose error contains “${detail}”` : "";
+  return `All ${STATUS_LABELS[status]?.toLowerCase()} signals from ${source}${errorClause}`;
+}
+
+function retryAll(signal: Signal, now: number): Action {
+  const {status, source, detail} = signal;
   return {
     title: "Retry all",
-    description: `All ${statusLabel} signals from ${source}${errorClause} ${RETRY_DESCRIPTION}`,
+    description: `${describeSimilar(signal)} ${RETRY_DESCRIPTION}`,
     run: async () => {
       const selection = {status, source, attemptedBefore: new Date(now).toISOString(), ...(detail && {error: detail})};
       let more: boolean;
@@ -69,14 +76,20 @@ function retryAll({status, source, detail}: Signal, now: number): Action {
   };
 }
 
-interface SignalPanelProps {
-  id: string;
+interface SignalsProps {
+  queue?: Queue;
+  pauses: DeliveryPause[];
   now: number;
   mayRetry: boolean;
+  canManage: boolean;
+}
+
+interface SignalPanelProps extends SignalsProps {
+  id: string;
   onClose: () => void;
 }
 
-function SignalPanel({id, now, mayRetry, onClose}: SignalPanelProps) {
+function SignalPanel({id, pauses, now, mayRetry, canManage, onClose}: SignalPanelProps) {
   const {value: signal, error} = usePolled<SignalDetails>(`signals/${id}`, 15_000);
   const panel = useRef<HTMLElement>(null);
   useEffect(() => panel.current?.focus(), [id]);
@@ -99,6 +112,12 @@ function SignalPanel({id, now, mayRetry, onClose}: SignalPanelProps) {
             >
               Retry
             </ActionButton>
+          )}
+          {canManage && signal && DELETABLE_STATUSES.includes(signal.status) && (
+            <ActionButton action={deleteSignal(id)}>Delete</ActionButton>
+          )}
+          {canManage && signal && !isPaused(pauses, signal.source) && (
+            <ActionButton action={pauseDelivery(signal.source)}>Pause source</ActionButton>
           )}
           <button type="button" onClick={onClose}>
             Close
@@ -137,7 +156,8 @@ function SignalPanel({id, now, mayRetry, onClose}: SignalPanelProps) {
   );
 }
 
-export function Signals({queue, now, mayRetry}: {queue?: Queue; now: number; mayRetry: boolean}) {
+export function Signals(props: SignalsProps) {
+  const {queue, pauses, now, mayRetry, canManage} = props;
   const [selectedTab, setSelectedTab] = useState<number>();
   const [searchKey, setSearchKey] = useState("");
   const [openId, setOpenId] = useState("");
@@ -189,7 +209,16 @@ export function Signals({queue, now, mayRetry}: {queue?: Queue; now: number; may
               </strong>{" "}
               {formatDeliveryResult(signals[0]?.detail ?? "No error details")}
             </span>
-            {mayRetry && signals[0] && <ActionButton action={retryAll(signals[0], now)}>Retry all</ActionButton>}
+            {signals[0] && (
+              <span class="row">
+                {mayRetry && <ActionButton action={retryAll(signals[0], now)}>Retry all</ActionButton>}
+                {canManage && (
+                  <ActionButton action={deleteAll(signals[0], describeSimilar(signals[0]), now)}>
+                    Delete all
+                  </ActionButton>
+                )}
+              </span>
+            )}
           </p>
           {renderRows(signals.slice(0, ROWS_PER_CAUSE))}
           {signals.length > ROWS_PER_CAUSE && (
@@ -205,7 +234,13 @@ export function Signals({queue, now, mayRetry}: {queue?: Queue; now: number; may
     <>
       <Traffic failed={failed.value?.signals ?? []} now={now} />
       <section aria-label="Signals">
-        <h2>Signals (stored webhooks)</h2>
+        <div class="row spread">
+          <h2>Signals (stored webhooks)</h2>
+          {canManage && !isPaused(pauses, null) && (
+            <ActionButton action={pauseDelivery(null)}>Pause delivery</ActionButton>
+          )}
+        </div>
+        <Pauses pauses={pauses} canManage={canManage} />
         <div class="row spread">
           <Tabs
             label="Filter by status"
@@ -237,7 +272,7 @@ export function Signals({queue, now, mayRetry}: {queue?: Queue; now: number; may
             {tab === FAILURES_TAB ? renderFailuresByCause() : renderRows(list.value?.signals ?? [])}
             <p class="dim">{list.error ?? dead.error ?? (isEmpty && emptyMessage)}</p>
           </div>
-          {openId && <SignalPanel id={openId} now={now} mayRetry={mayRetry} onClose={() => setOpenId("")} />}
+          {openId && <SignalPanel {...props} id={openId} onClose={() => setOpenId("")} />}
         </div>
       </section>
     </>

@@ -387,6 +387,16 @@ try {
   await page.getByRole("button", {name: /^Queued\s*order-21/}).waitFor();
   await screenshot(page, "queued-signals");
 
+  // The operator pauses delivery, deletes a signal, and resumes.
+  await confirm(button(page, "Pause delivery"));
+  await expectText(page, "Delivery from all sources");
+  await page.getByRole("button", {name: /^Queued\s*order-21/}).click();
+  await confirm(button(page, "Delete"));
+  await page.getByRole("article").getByText("Deleted").waitFor();
+  await checkLayoutAndAccessibility(page, "delivery-paused");
+  await confirm(button(page, "Resume delivery"));
+  await button(page, "Pause delivery").waitFor();
+
   // The last standby crashes.
   process.kill(web1.pid, "SIGKILL");
   await expectHeading(page, "Leader: web-3 (no standby available)");

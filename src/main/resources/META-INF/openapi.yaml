@@ -327,6 +327,7 @@ paths:
                          name: web-1, candidacy: standing, priority: 0, mayTakeOver: false, ttlMillis: 9000, marginMillis: 1000,
                          heartbeatMillis: 3000, address: null, role: leader, roleLabel: Leader, actions: [cordon]}
                     runs: []
+                    deliveries: {dead: 0, oldestWaitingSeconds: 0.4, failing: false, pauses: []}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
@@ -902,7 +903,7 @@ paths:
                   summary: One signal was due
                   value:
                     signals:
-                      - {id: 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70, token: Zm9vYmFyYmF6cXV4cXV1.1, attempt: 1, term: 7, source: shop,
+                      - {id: 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70, token: Zm9vYmFyYmF6cXV4cXV1.1, attempt: 1, replay: 0, term: 7, source: shop,
                          key: order-17, orderingKey: null, contentType: application/json, traceparent: null, tracestate: null,
                          receivedAt: "2026-11-30T12:00:00.123456Z", ageSeconds: 0.012, body: {side: buy, amount: 1.5}}
         "400": {$ref: "#/components/responses/InvalidBody"}
@@ -1090,6 +1091,184 @@ paths:
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /queue/pause:
+    post:
+      tags: [Operators]
+      summary: Pause delivery
+      description: >-
+        Stops dispatchers and pull workers from claiming the signals of one source, or of all sources. Webhooks are
+        still accepted, and deliveries in progress finish.
+      operationId: pauseDelivery
+      security: [{token: []}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PauseDelivery"}
+            examples: {one: {value: {source: shop, reason: bad release}}}
+        required: false
+      responses:
+        "200":
+          description: The pauses after the command.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/DeliveryPauses"}
+              examples: {one: {value: {pauses: [{source: shop, since: "2026-01-02T03:05:09Z", reason: bad release}], olderInstances: []}}}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOperator"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /queue/resume:
+    post:
+      tags: [Operators]
+      summary: Resume delivery
+      description: >-
+        Ends the pause of one source. Without a source, it ends every pause.
+      operationId: resumeDelivery
+      security: [{token: []}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PauseDelivery"}
+            examples: {one: {value: {source: shop}}}
+        required: false
+      responses:
+        "200":
+          description: The pauses after the command.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/DeliveryPauses"}
+              examples: {one: {value: {pauses: [], olderInstances: []}}}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOperator"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "409":
+          description: A source was specified, but all sources are paused.
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /queue/replay:
+    post:
+      tags: [Operators]
+      summary: Replay completed signals in bulk
+      description: >-
+        Queues one batch of the matching completed signals for another delivery. Repeat the request with `cursor` set to
+        `next` until `next` is null. A request without a cursor continues an unfinished replay of the last 24 hours that
+        had the same `name` and `source`. It keeps the original time range, and skips the signals already queued.
+      operationId: replaySignals
+      security: [{token: []}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Replay"}
+            examples: {one: {value: {source: shop, receivedAfter: "2026-01-02T03:00:00Z", receivedBefore: "2026-01-02T04:00:00Z"}}}
+        required: true
+      responses:
+        "200":
+          description: The result of this batch.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Batch"}
+              examples: {one: {value: {count: 17, next: null, continuedFrom: null}}}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOperator"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  /queue/delete:
+    post:
+      tags: [Operators]
+      summary: Delete signals in bulk
+      description: >-
+        Erases one batch of the matching signals, and keeps their keys. Repeat the request with `cursor` set to `next`
+        until `next` is null.
+      operationId: deleteSignals
+      security: [{token: []}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Delete"}
+            examples: {one: {value: {status: DEAD, source: shop}}}
+        required: true
+      responses:
+        "200":
+          description: The result of this batch.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Batch"}
+              examples: {one: {value: {count: 17, next: null, continuedFrom: null}}}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOperator"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedBody"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+  "/signals/{id}/delete":
+    post:
+      tags: [Operators]
+      summary: Delete a signal
+      description: >-
+        Erases the body, the headers and the attempts of a signal. Its key is kept until its retention period ends, so
+        the same webhook is still recognized as a duplicate.
+      operationId: deleteSignal
+      security: [{token: []}]
+      parameters: [{$ref: "#/components/parameters/SignalId"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Reason"}
+            examples: {one: {value: {reason: crashes the target}}}
+        required: false
+      responses:
+        "200":
+          description: The signal is deleted.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SignalStatus"}
+              examples: {one: {value: {id: 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70, status: DELETED}}}
+        "400": {$ref: "#/components/responses/InvalidBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/NoOperator"}
+        "404": {$ref: "#/components/responses/NoSuchSignal"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "409":
+          description: The signal is being delivered.
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedBody"}
         "431": {$ref: "#/components/responses/HeadersTooLong"}
@@ -1316,13 +1495,15 @@ components:
     ClaimedSignal:
       description: A signal that a worker holds until its claim expires.
       type: object
-      required: [id, token, attempt, term, source, key, orderingKey, contentType, traceparent, tracestate, receivedAt, ageSeconds, body]
+      required: [id, token, attempt, replay, term, source, key, orderingKey, contentType, traceparent, tracestate, receivedAt, ageSeconds, body]
       properties:
         id: {type: string, examples: [019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70],
           description: The signal ID. Use it as the idempotency key for every side effect.}
         token: {type: string, examples: [Zm9vYmFyYmF6cXV4cXV1.1],
           description: The claim token. Include it in every request that reports a result or extends the claim.}
         attempt: {type: integer, format: int32, examples: [1], description: "The attempt number, starting at 1."}
+        replay: {type: integer, format: int32, examples: [0],
+          description: How many times an operator has requeued the signal after it was completed.}
         term: {type: [integer, "null"], format: int64, examples: [7],
           description: "The term of the claim, which is the fencing token. Null if all instances process signals."}
         source: {type: string, examples: [default], description: The source name given in the webhook request.}
@@ -1491,8 +1672,10 @@ components:
       description: The status of the election group. The text fields are meant for people and may be reworded.
       type: object
       required: [group, asOf, reportedBy, state, title, reason, action, runbook, runbookUrl, leader, standbys,
-                worstCaseFailoverMillis, pause, outage, instances, runs]
+                worstCaseFailoverMillis, pause, outage, instances, runs, deliveries]
       properties:
+        deliveries: {anyOf: [{$ref: "#/components/schemas/DeliveryHealth"}, {type: "null"}],
+          description: The state of the deliveries. Null if PostgreSQL could not be queried.}
         group: {type: string, examples: [default], description: The name of the election group.}
         asOf: {type: string, $ref: "#/components/schemas/Instant",
           description: When the status was computed (clock of the responding instance).}
@@ -1501,7 +1684,8 @@ components:
         state: {type: string, enum: [healthy, no_standby, degraded, paused, idle, no_leader, unknown],
           examples: [healthy],
           description: "The overall state. There is a leader in the first four states. `degraded` means that the
-            leader's renewal is overdue or that the responding instance cannot reach a store. `idle` means that the
+            leader's renewal is overdue, that the responding instance cannot reach a store, or that every recent
+            delivery has failed. `idle` means that the
             group is between the runs of a job, and needs no leader. `unknown` means that the
             responding instance is not the leader and cannot query PostgreSQL."}
         title: {type: string, examples: ["Leader: web-0"], description: A short headline.}
@@ -1931,6 +2115,98 @@ components:
         attemptedBefore: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
           pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
           description: Select only signals whose last attempt started before this time.}
+    PauseDelivery:
+      description: The source to pause or resume.
+      type: object
+      additionalProperties: false
+      properties:
+        source: {type: [string, "null"], minLength: 1, maxLength: 200, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "The source. By default, the command applies to all sources."}
+        reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "A one-line reason, which is recorded with the command."}
+    DeliveryPause:
+      description: A pause of delivery.
+      type: object
+      required: [source, since, reason]
+      properties:
+        source: {type: [string, "null"], examples: [shop], description: The paused source. Null if all sources are paused.}
+        since: {type: string, $ref: "#/components/schemas/Instant", description: When the pause began (database clock).}
+        reason: {type: [string, "null"], examples: [bad release],
+          description: The reason that the operator gave. Null if none was given.}
+    DeliveryPauses:
+      description: The pauses of delivery in the group.
+      type: object
+      required: [pauses, olderInstances]
+      properties:
+        pauses: {type: array, items: {$ref: "#/components/schemas/DeliveryPause"}, description: "The pauses, oldest first."}
+        olderInstances: {type: array, items: {type: string}, examples: [[web-0-1c9e04ab]],
+          description: The IDs of the running instances whose release ignores pauses.}
+    DeliveryHealth:
+      description: The state of the group's deliveries.
+      type: object
+      required: [dead, oldestWaitingSeconds, failing, pauses]
+      properties:
+        dead: {type: integer, format: int32, examples: [0], description: "The number of dead letters, capped at 10,000."}
+        oldestWaitingSeconds: {type: number, format: double, examples: [0.04],
+          description: How long the oldest signal has been waiting since it was stored or retried manually.}
+        failing: {type: boolean, examples: [false],
+          description: "Whether every attempt has failed for a minute, or five times in a row."}
+        pauses: {type: array, items: {$ref: "#/components/schemas/DeliveryPause"}, description: "The pauses, oldest first."}
+    Replay:
+      description: A filter that selects the completed signals to replay.
+      type: object
+      additionalProperties: false
+      required: [receivedAfter, receivedBefore]
+      properties:
+        name: {type: [string, "null"], minLength: 1, maxLength: 1000, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "Identifies the replay, so that it can be continued. By default, the filter identifies it."}
+        source: {type: [string, "null"], minLength: 1, maxLength: 200, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "Select only signals from this source. By default, all sources are included."}
+        error: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: Select only signals whose last attempt has a `detail` that contains this text.}
+        receivedAfter: {type: string, $ref: "#/components/schemas/Instant",
+          pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
+          description: Select only signals that were stored at or after this time.}
+        receivedBefore: {type: string, $ref: "#/components/schemas/Instant",
+          pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
+          description: Select only signals that were stored before this time.}
+        cursor: {type: [string, "null"], pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
+          description: The value of `next` in the previous response.}
+        reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "A one-line reason, which is recorded with the command."}
+    Delete:
+      description: A filter that selects the signals to delete.
+      type: object
+      additionalProperties: false
+      required: [status]
+      properties:
+        status: {type: string, enum: [QUEUED, FAILED, DEAD, COMPLETED], description: Select only signals with this status.}
+        source: {type: [string, "null"], minLength: 1, maxLength: 200, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "Select only signals from this source. By default, all sources are included."}
+        error: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: Select only signals whose last attempt has a `detail` that contains this text.}
+        receivedAfter: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
+          pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
+          description: Select only signals that were stored at or after this time.}
+        receivedBefore: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
+          pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
+          description: Select only signals that were stored before this time.}
+        dryRun: {type: [boolean, "null"], description: Count the signals instead of deleting them.}
+        cursor: {type: [string, "null"], pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
+          description: The value of `next` in the previous response.}
+        reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "A one-line reason, which is recorded with the command."}
+    Batch:
+      description: The result of one batch of a bulk operation.
+      type: object
+      required: [count, next, continuedFrom]
+      properties:
+        count: {type: integer, format: int32, examples: [1000],
+          description: The number of signals in this batch. It can be 0 even if later batches are not empty.}
+        next: {type: [string, "null"], examples: [42.019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70],
+          description: The `cursor` for the next request. Null if the operation has finished.}
+        continuedFrom: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
+          description: When the unfinished replay began that this first request continues. Null otherwise.}
     Signal:
       description: A signal (a stored webhook) and its processing status. Timestamps use the database clock.
       type: object
@@ -1945,8 +2221,8 @@ components:
           description: "The ordering key. Signals with the same source and ordering key are processed in order of
             arrival. Null if the signal can be processed concurrently with any other."}
         status: {type: string, examples: [COMPLETED],
-          description: "One of `QUEUED` (waiting), `PROCESSING` (claimed), `COMPLETED`, `FAILED` (will be retried) or
-            `DEAD` (dead-lettered). More values may be added."}
+          description: "One of `QUEUED` (waiting), `PROCESSING` (claimed), `COMPLETED`, `FAILED` (will be retried),
+            `DEAD` (dead-lettered) or `DELETED`. More values may be added."}
         receivedAt: {type: string, $ref: "#/components/schemas/Instant", description: When the signal was stored.}
         receivedBy: {type: string, examples: [web-0-1c9e04ab],
           description: The ID of the instance that stored the signal.}
@@ -2103,7 +2379,7 @@ components:
       name: status
       in: query
       description: Return only signals with this status.
-      schema: {type: string, enum: [QUEUED, PROCESSING, COMPLETED, FAILED, DEAD]}
+      schema: {type: string, enum: [QUEUED, PROCESSING, COMPLETED, FAILED, DEAD, DELETED]}
     Source:
       name: source
       in: query
@@ -2176,7 +2452,7 @@ components:
       description: This term was never issued.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NoSuchSignal:
-      description: No signal has this ID, or the signal has been deleted.
+      description: No signal has this ID, or its retention period has ended.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     MethodNotAllowed:
       description: The path does not support this method. The `Allow` header lists the supported methods.

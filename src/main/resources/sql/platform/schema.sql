@@ -53,9 +53,12 @@ WITH expected (tab, columns, privileges) AS (VALUES
      ARRAY['SELECT']),
     ('deliveries',
      ARRAY['arrival', 'attempt', 'claimed_at', 'claimed_by', 'claimed_term', 'detail', 'due_at',
-           'finished_at', 'group_name', 'held', 'ordering_key', 'past', 'retried_at', 'retried_by',
+           'finished_at', 'group_name', 'held', 'ordering_key', 'past', 'replay', 'retried_at', 'retried_by',
            'signal', 'source', 'status', 'wait_ms'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
+    ('delivery_pauses',
+     ARRAY['group_name', 'paused_at', 'reason', 'source'],
+     ARRAY['SELECT', 'INSERT', 'DELETE']),
     ('instance_metadata',
      ARRAY['address', 'candidacy', 'connections_max', 'group_name', 'handover_message', 'heartbeat', 'hostname',
            'instance', 'last_heartbeat_at', 'margin', 'name', 'nonce', 'priority', 'released_bid', 'stale_after',
@@ -85,8 +88,8 @@ WITH expected (tab, columns, privileges) AS (VALUES
            'term_hostname', 'ttl'],
      ARRAY['SELECT', 'INSERT', 'UPDATE']),
     ('leadership_orders',
-     ARRAY['action', 'group_name', 'id', 'instance', 'ordered_at', 'ordered_by', 'reason', 'refused',
-           'stand_back', 'term'],
+     ARRAY['action', 'finished_at', 'group_name', 'id', 'instance', 'ordered_at', 'ordered_by', 'reason', 'refused',
+           'replay_name', 'replay_range', 'signal_count', 'signal_filter', 'signal_source', 'stand_back', 'term'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('schedules',
      ARRAY['expression', 'fired_until', 'group_name', 'name'],
@@ -97,12 +100,13 @@ WITH expected (tab, columns, privileges) AS (VALUES
     ('signals',
      ARRAY['body', 'body_digest', 'content_type', 'group_name', 'headers', 'id', 'json', 'key', 'key_use',
            'received_at', 'received_by', 'received_term', 'source', 'traceparent', 'tracestate'],
-     ARRAY['SELECT', 'INSERT', 'DELETE'])),
+     ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE'])),
 expected_column (tab, name) AS (SELECT tab, unnest(columns) FROM expected),
 expected_index (name) AS (SELECT unnest(
     ARRAY['database_identity_pk', 'deliveries_due_again', 'deliveries_due_first',
           'deliveries_due_of_source', 'deliveries_in_order', 'deliveries_in_trouble',
-          'deliveries_one_in_flight', 'deliveries_pk', 'instance_metadata_group', 'instance_metadata_pk',
+          'deliveries_one_in_flight', 'deliveries_pk', 'delivery_pauses_pk',
+          'instance_metadata_group', 'instance_metadata_pk',
           'leadership_gap_cause', 'leadership_gap_instance', 'leadership_gap_pk',
           'leadership_history_began', 'leadership_history_instance', 'leadership_history_open',
           'leadership_history_pk', 'leadership_history_reason', 'leadership_lease_pk',
@@ -152,7 +156,7 @@ SELECT string_agg(DISTINCT coalesce(quote_ident(r.rolname), 'PUBLIC'), ', ') AS 
  WHERE c.oid IN (SELECT to_regclass(unnest(ARRAY[
        'database_identity', 'deliveries', 'instance_metadata', 'instances', 'leadership', 'leadership_gap',
        'leadership_history', 'leadership_lease', 'leadership_orders', 'schedules', 'schema_compatibility', 'signals',
-       'incumbent_schema_history'])))
+       'delivery_pauses', 'incumbent_schema_history'])))
    AND a.privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER')
    AND CASE WHEN a.grantee = 0 THEN true
             WHEN r.oid = c.relowner OR r.rolname = current_user OR r.rolname = ANY (:expected_roles::text[]) THEN false

@@ -12,6 +12,11 @@
 WITH RECURSIVE clock AS MATERIALIZED (
     SELECT clock_timestamp() AS at, CASE WHEN current_setting('synchronous_commit') = 'off'
                                          THEN set_config('synchronous_commit', 'on', true) END AS durable),
+-- The caller has already excluded the sources that it believes are paused. If the pauses have changed, nothing is
+-- claimed, and the caller tries again. A pause therefore applies to every claim that starts after it is committed.
+pauses AS MATERIALIZED (
+    SELECT sources, sources @> :paused::text[] AND sources <@ :paused::text[] AS unchanged
+      FROM (SELECT coalesce(array_agg(source), '{}') AS sources FROM delivery_pauses WHERE group_name = :group_name) p),
 -- The sources that are scanned separately, so that a backlog in other sources does not slow the scan. They are either
 -- named, or listed with a loose index scan. The first LIMIT only tells the planner the length of the array.
 chosen AS (SELECT unnest(:sources::text[]) COLLATE "C" AS source LIMIT {sources}),                 -- if NAMED_SOURCES
@@ -44,7 +49,7 @@ due_retries AS MATERIALIZED (
        AND d.signal <> ALL (:excluded::uuid[])                                                     -- if EXCLUDE_IDS
        AND coalesce((SELECT octet_length(body) FROM signals WHERE id = d.signal), 0) <= :max_bytes -- if SKIP_LARGER
        AND coalesce(d.source <> ALL (:sources::text[]), false)                                     -- if SKIP_SOURCES
-       AND d.due_at <= (SELECT at FROM clock)
+       AND d.due_at <= (SELECT at FROM clock) AND (SELECT unchanged FROM pauses)
        AND (d.ordering_key IS NULL OR d.status = 'PROCESSING' OR NOT (
             EXISTS (SELECT FROM deliveries e
                      WHERE e.group_name = d.group_name AND e.source = d.source AND e.ordering_key = d.ordering_key
@@ -68,7 +73,7 @@ due_fresh AS MATERIALIZED (
        AND d.signal <> ALL (:excluded::uuid[])                                                     -- if EXCLUDE_IDS
        AND coalesce((SELECT octet_length(body) FROM signals WHERE id = d.signal), 0) <= :max_bytes -- if SKIP_LARGER
        AND coalesce(d.source <> ALL (:sources::text[]), false)                                     -- if SKIP_SOURCES
-       AND d.due_at <= (SELECT at FROM clock)
+       AND d.due_at <= (SELECT at FROM clock) AND (SELECT unchanged FROM pauses)
        AND (d.ordering_key IS NULL OR d.status = 'PROCESSING' OR NOT (
             EXISTS (SELECT FROM deliveries e
                      WHERE e.group_name = d.group_name AND e.source = d.source AND e.ordering_key = d.ordering_key
@@ -115,14 +120,15 @@ claimed AS (
                   'from', d.claimed_at, 'to', d.due_at, 'outcome', 'lost', 'detail', 'no outcome was reported'))
                ELSE d.past END
      WHERE d.ctid = ANY (ARRAY(SELECT place FROM given))
-    RETURNING d.signal, d.attempt, d.ordering_key, d.arrival, d.retried_at)
+    RETURNING d.signal, d.attempt, d.ordering_key, d.arrival, d.retried_at, d.replay)
 SELECT s.id, c.attempt, s.source, s.key, c.ordering_key, s.content_type, s.traceparent, s.tracestate,
-       s.headers, s.json, s.body, s.received_at,
+       s.headers, s.json, s.body, s.received_at, c.replay,
        (1000 * extract(epoch FROM clock.at - s.received_at))::bigint AS age_millis,
        (1000 * extract(epoch FROM clock.at - greatest(s.received_at, c.retried_at)))::bigint AS tried_millis,
        (SELECT count(*) FROM given WHERE status = 'PROCESSING') AS lost,
        (1000 * extract(epoch FROM clock.at - (SELECT min(due_at) FROM given)))::bigint AS late_millis,
        (SELECT size FROM sized WHERE size IS NOT NULL AND total > :max_bytes ORDER BY total LIMIT 1) AS next_size,
-       EXISTS (SELECT FROM sized WHERE size IS NULL) AS stray
+       EXISTS (SELECT FROM sized WHERE size IS NULL) AS stray,
+       (SELECT sources FROM pauses WHERE NOT unchanged) AS changed_pauses
   FROM clock LEFT JOIN (claimed c JOIN signals s ON s.id = c.signal) ON true
  ORDER BY c.arrival;

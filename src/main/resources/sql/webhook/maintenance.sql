@@ -89,7 +89,8 @@ WITH seen AS MATERIALIZED (
 ), old AS MATERIALIZED (
     SELECT d.signal FROM seen JOIN deliveries d USING (signal)
      WHERE d.group_name = :group_name
-       AND (d.status = 'COMPLETED' AND d.finished_at < clock_timestamp() - :retention_ms * interval '1 ms'
+       AND (d.status IN ('COMPLETED', 'DELETED')
+                AND d.finished_at < clock_timestamp() - :retention_ms * interval '1 ms'
             OR d.status = 'DEAD' AND d.finished_at < clock_timestamp() - :dead_retention_ms::bigint * interval '1 ms')
        FOR UPDATE OF d SKIP LOCKED
 ), done AS (
@@ -97,7 +98,7 @@ WITH seen AS MATERIALIZED (
 ), gone AS (
     DELETE FROM signals s USING done WHERE s.id = done.signal RETURNING done.status
 )
-SELECT (SELECT count(*) FROM gone WHERE status = 'COMPLETED') AS completed,
+SELECT (SELECT count(*) FROM gone WHERE status <> 'DEAD') AS completed,
        (SELECT count(*) FROM gone WHERE status = 'DEAD') AS dead,
        (SELECT count(*) FROM seen) AS scanned,
        (SELECT signal FROM seen ORDER BY signal DESC LIMIT 1) AS last_scanned;

@@ -1,10 +1,10 @@
--- name: retry_one
--- Requeues a signal. For a finished signal, the last attempt is first copied to the attempt history, because the next
--- claim overwrites its columns. Only the first signal of each ordering key becomes claimable, and the others are marked
--- as held.
+-- name: retry_listed
+-- Requeues the listed signals that have one of the statuses. For a finished signal, the last attempt is first copied to
+-- the attempt history, because the next claim overwrites its columns. Only the first signal of each ordering key
+-- becomes claimable, and the others are marked as held.
 UPDATE deliveries d
    SET status = 'QUEUED', due_at = clock_timestamp(), retried_at = clock_timestamp(), retried_by = :requested_by,
-       finished_at = NULL,
+       finished_at = NULL, replay = d.replay + (d.status = 'COMPLETED')::int,
        past = CASE WHEN d.status IN ('DEAD', 'COMPLETED') AND d.claimed_at IS NOT NULL THEN
            CASE WHEN jsonb_array_length(d.past) >= 50 THEN d.past - 0 ELSE d.past END
            || jsonb_build_array(jsonb_build_object('attempt', d.attempt, 'by', d.claimed_by, 'term', d.claimed_term,
@@ -16,16 +16,17 @@ UPDATE deliveries d
                      AND e.arrival < d.arrival AND e.status IN ('QUEUED', 'FAILED', 'PROCESSING')))
   FROM (SELECT signal, row_number() OVER (PARTITION BY source, ordering_key ORDER BY arrival) AS place
           FROM (SELECT d.signal, d.source, d.ordering_key, d.arrival FROM deliveries d
-                 WHERE signal = :signal AND group_name = :group_name AND status IN ('FAILED', 'DEAD', 'COMPLETED')
-                   FOR UPDATE) AS d) AS chosen
+                 WHERE signal = ANY (:signals::uuid[]) AND group_name = :group_name
+                   AND status = ANY (:statuses::text[])
+                 ORDER BY signal FOR UPDATE) AS d) AS chosen
  WHERE d.signal = chosen.signal;
 
 -- name: retry_selected
--- Like retry_one, but for the oldest signals that match a selection. This statement and the next are planned for their
+-- Like retry_listed, but for the oldest signals that match a selection. This statement and the next are planned for their
 -- actual values, so that the planner can use the partial index on failed and dead signals.
 UPDATE deliveries d
    SET status = 'QUEUED', due_at = clock_timestamp(), retried_at = clock_timestamp(), retried_by = :requested_by,
-       finished_at = NULL,
+       finished_at = NULL, replay = d.replay + (d.status = 'COMPLETED')::int,
        past = CASE WHEN d.status IN ('DEAD', 'COMPLETED') AND d.claimed_at IS NOT NULL THEN
            CASE WHEN jsonb_array_length(d.past) >= 50 THEN d.past - 0 ELSE d.past END
            || jsonb_build_array(jsonb_build_object('attempt', d.attempt, 'by', d.claimed_by, 'term', d.claimed_term,

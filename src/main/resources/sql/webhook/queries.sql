@@ -99,3 +99,50 @@ SELECT (SELECT count(*) FROM members) AS instances,
                    - coalesce(current_setting('reserved_connections', true)::int, 0))
           FROM pg_roles r, pg_database d
          WHERE r.rolname = session_user AND d.datname = current_database()) AS connections_available;
+
+-- name: select_recent_failures
+-- Counts the failed attempts since the last successful delivery, and finds out whether one of them is a minute old and
+-- has yet to be retried successfully. No index covers completed signals, so the query looks for that delivery where the
+-- dispatcher is working: among the newest signals, before the latest failure, and before the oldest waiting signal.
+-- Without failures, it does not look at all.
+WITH troubled AS MATERIALIZED (
+    (SELECT signal, status, past, finished_at, claimed_at FROM deliveries
+      WHERE group_name = :group_name AND status = 'FAILED' ORDER BY signal DESC LIMIT 50)
+     UNION ALL
+    (SELECT signal, status, past, finished_at, claimed_at FROM deliveries
+      WHERE group_name = :group_name AND status = 'DEAD' ORDER BY signal DESC LIMIT 50)),
+failures AS MATERIALIZED (
+    SELECT (attempt ->> 'to')::timestamptz AS at, status FROM troubled, jsonb_array_elements(past) AS attempt
+     WHERE status = 'FAILED' AND attempt ->> 'outcome' = 'failed'
+     UNION ALL
+    SELECT finished_at, status FROM troubled WHERE finished_at > statement_timestamp() - interval '10 minutes'),
+anchors (signal) AS (
+    SELECT 'ffffffff-ffff-ffff-ffff-ffffffffffff'::uuid
+     UNION ALL (SELECT signal FROM troubled ORDER BY claimed_at DESC NULLS LAST LIMIT 1)
+     UNION ALL (SELECT signal FROM deliveries
+                 WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held
+                   AND attempt = 0 ORDER BY due_at, arrival LIMIT 1))
+SELECT count(*) AS failures,
+       coalesce(bool_or(status = 'FAILED' AND at < statement_timestamp() - interval '1 minute'), false) AS persistent
+  FROM failures
+ WHERE at > (SELECT coalesce(max(d.finished_at), '-infinity') FROM anchors CROSS JOIN LATERAL (
+                    SELECT group_name, status, finished_at FROM deliveries
+                     WHERE signal < anchors.signal ORDER BY signal DESC LIMIT 2000) AS d
+              WHERE d.group_name = :group_name AND d.status = 'COMPLETED');
+
+-- name: select_oldest_waiting
+-- Finds how long the oldest signal has been waiting since it was stored or retried manually. A signal that is held is
+-- younger than the one that it waits for.
+SELECT coalesce(greatest(0, 1000 * extract(epoch FROM clock_timestamp() - min(greatest(s.received_at, d.retried_at)))),
+                0)::bigint
+  FROM ((SELECT signal, retried_at FROM deliveries
+          WHERE group_name = :group_name AND status = 'FAILED' ORDER BY signal LIMIT 1)
+         UNION ALL
+        (SELECT signal, retried_at FROM deliveries
+          WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held
+            AND attempt = 0 ORDER BY due_at, arrival LIMIT 1)
+         UNION ALL
+        (SELECT signal, retried_at FROM deliveries
+          WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held
+            AND attempt > 0 AND due_at <= statement_timestamp() ORDER BY due_at, arrival LIMIT 1)) AS d
+  JOIN signals s ON s.id = d.signal;

@@ -7,6 +7,10 @@ import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.cli.http.HttpConnector;
+import io.incumbent.cli.http.HttpResult;
+import io.incumbent.cli.http.InstanceTls;
+import io.incumbent.cli.http.InstanceUrl;
 import io.incumbent.platform.auth.TokenLine;
 import io.incumbent.platform.config.TextFile;
 import io.incumbent.platform.logging.LogText;

@@ -99,15 +99,26 @@ enum Command {
             its recent attempts and its body.""", """
             incumbent signals --status dead --source github
             incumbent signals 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70"""),
-    QUEUE(Group.QUEUE, "Show how many signals are in each state.", """
-            Each count is capped at 10,000.""", "incumbent queue"),
-    RETRY(Group.QUEUE, "Queue one or many signals for immediate delivery.", """
-            With an ID, retries that signal. Its status must be FAILED, DEAD (dead-lettered) or COMPLETED. A COMPLETED \
-            signal is delivered again.
+    QUEUE(Group.QUEUE, "Show the queue, pause or resume delivery, or delete signals.", """
+            Without an action, shows how many signals are in each state. Each count is capped at 10,000. The actions \
+            require the operator role:
 
-            With --status, retries every signal that matches the filters, oldest first.""", """
+              pause   Stop delivering signals. Webhooks are still accepted.
+              resume  End the pause of one source, or all pauses.
+              delete  Erase the signal with an ID or a key, or all signals with a
+                      status. Their keys are kept, to recognize duplicates.""", """
+            incumbent queue
+            incumbent queue pause --source shop --reason 'bad release'
+            incumbent queue delete --status dead --source shop"""),
+    RETRY(Group.QUEUE, "Queue one or many signals for immediate delivery.", """
+            With an ID or --key, retries that signal. Its status must be FAILED, DEAD (dead-lettered) or COMPLETED. A \
+            COMPLETED signal is delivered again.
+
+            With --status, retries every signal that matches the filters, oldest first. Replaying COMPLETED signals \
+            requires --received-after and the operator role. If a replay is interrupted, repeat the command.""", """
             incumbent retry 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70
-            incumbent retry --status dead --source github --received-after 2h"""),
+            incumbent retry --status dead --source github --received-after 2h
+            incumbent retry --status completed --source shop --received-after 1h"""),
     SMOKE_TEST(Group.OTHER, "Test a Helm release from inside the Kubernetes cluster.", """
             'helm test' runs this command in its own pod. NAME is one of:
 

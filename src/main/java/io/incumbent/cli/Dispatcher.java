@@ -2,6 +2,7 @@ package io.incumbent.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.platform.config.ConfigOption;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.logging.LogText;
@@ -139,7 +140,7 @@ final class Dispatcher {
             case INSTANCES, HISTORY -> inspect(invocation);
             case STEP_DOWN, TRANSFER, PAUSE, RESUME, CORDON, UNCORDON -> manage(invocation);
             case SIGNALS -> new Action.Exit(signalCommands(invocation).signals());
-            case QUEUE -> new Action.Exit(signalCommands(invocation).queue());
+            case QUEUE -> new Action.Exit(new QueueCommands(invocation, ApiClient.of(invocation), System.in).run());
             case RETRY -> new Action.Exit(signalCommands(invocation).retry());
             case SMOKE_TEST -> smokeTest(invocation);
             case COMPLETION -> print(AutoComplete.bash("incumbent", CommandTree.complete()));

@@ -21,9 +21,13 @@ record Invocation(Command command, ParseResult parsed, Optional<String> group, P
         return parsed.matchedOptionValue(Options.URL, List.of());
     }
 
-    /** Returns the value of the command's single positional argument. */
+    /** Returns the value of the command's first positional argument. */
     Optional<String> argument() {
-        return Optional.ofNullable(parsed.matchedPositional(0)).map(argument -> argument.getValue());
+        return argument(0);
+    }
+
+    Optional<String> argument(int index) {
+        return Optional.ofNullable(parsed.matchedPositional(index)).map(argument -> argument.getValue());
     }
 
     /** Returns the values of a positional argument that can be repeated. */

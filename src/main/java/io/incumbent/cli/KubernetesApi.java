@@ -2,6 +2,8 @@ package io.incumbent.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.cli.SmokeTestCommand.SmokeTestFailure;
+import io.incumbent.cli.http.HttpConnector;
+import io.incumbent.cli.http.HttpResult;
 import io.incumbent.platform.kubernetes.ApiException;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.logging.LogText;

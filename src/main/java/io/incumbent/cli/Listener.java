@@ -1,6 +1,7 @@
 package io.incumbent.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.cli.http.HttpResult;
 import io.incumbent.platform.logging.LogText;
 import java.net.URI;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package io.incumbent.cli;
 
+import io.incumbent.cli.http.HttpConnector;
+import io.incumbent.cli.http.HttpResult;
+import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.platform.config.ConfigFiles;
 import io.incumbent.platform.config.ConfigOption;
 import io.quarkus.runtime.configuration.ConfigurationException;

@@ -1,5 +1,6 @@
 package io.incumbent.cli;
 
+import io.incumbent.cli.http.InstanceTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,7 +19,7 @@ final class Options {
     static final String PORT = "--port";
     static final String URL = "--url";
     static final String TOKEN_FILE = "--token-file";
-    static final String CA_FILE = "--ca-file";
+    static final String CA_FILE = InstanceTls.CA_FILE_OPTION;
     static final String JSON = "--json";
     static final String OUTPUT = "--output";
     static final String ALL = "--all";
@@ -45,12 +46,13 @@ final class Options {
     static final String ERROR = "--error";
     static final String RECEIVED_AFTER = "--received-after";
     static final String RECEIVED_BEFORE = "--received-before";
+    static final String YES = "--yes";
 
     static final int DEFAULT_LIMIT = 20;
     private static final int MAX_LIMIT = 1000;
     private static final int MAX_PORT = 65_535;
 
-    private static final String TIME_FORMAT =
+    static final String TIME_FORMAT =
             " TIME is a timestamp, such as 2026-01-31T08:00:00Z, or a duration before now, such as 2h.";
 
     private Options() {}
@@ -102,12 +104,13 @@ final class Options {
             case TRANSFER -> List.of(instance(), reason(), term());
             case PAUSE, RESUME -> List.of(reason());
             case CORDON, UNCORDON -> List.of(instance(), reason());
-            case SIGNALS -> signals();
-            case RETRY -> retry();
+            case SIGNALS -> QueueOptions.signals();
+            case QUEUE -> QueueOptions.queue();
+            case RETRY -> QueueOptions.retry();
             // The command validates the name, so that its error can list the tests.
             case SMOKE_TEST -> List.of(positionals("NAME", "The test to run."));
             case HELP -> List.of(positional("COMMAND", false, "The command to show the help for."));
-            case MIGRATE, QUEUE, COMPLETION, VERSION -> List.of();
+            case MIGRATE, COMPLETION, VERSION -> List.of();
         };
     }
 
@@ -148,32 +151,6 @@ final class Options {
                 time(TO, "Show only entries that began before this time."),
                 limit(),
                 cursor());
-    }
-
-    private static List<ArgSpec> signals() {
-        return List.of(
-                positional("ID", false, "The ID of the signal to show."),
-                choice(
-                                STATUS,
-                                "STATUS",
-                                "Show only signals with this status",
-                                List.of("QUEUED", "PROCESSING", "COMPLETED", "FAILED", "DEAD"))
-                        .build(),
-                text(SOURCE, "SOURCE", "Show only signals from this source."),
-                text(KEY, "KEY", "Show only signals with exactly this key."),
-                limit(),
-                cursor());
-    }
-
-    private static List<ArgSpec> retry() {
-        return List.of(
-                positional("ID", false, "The signal ID, as shown by 'incumbent signals'."),
-                choice(STATUS, "STATUS", "Retry all signals with this status", List.of("DEAD", "FAILED"))
-                        .build(),
-                text(SOURCE, "SOURCE", "Retry only signals from this source."),
-                text(ERROR, "TEXT", "Retry only signals whose last error contains this text."),
-                time(RECEIVED_AFTER, "Retry only signals that were received at or after this time." + TIME_FORMAT),
-                time(RECEIVED_BEFORE, "Retry only signals that were received before this time."));
     }
 
     private static List<ArgSpec> connection() {
@@ -223,7 +200,7 @@ final class Options {
         return positional("INSTANCE", true, "The name or ID of the instance, or a unique prefix of the ID.");
     }
 
-    private static OptionSpec reason() {
+    static OptionSpec reason() {
         return text(REASON, "TEXT", "A reason to record with the command.");
     }
 
@@ -232,20 +209,24 @@ final class Options {
                 Do nothing if this term has already ended. This makes the command safe to repeat.""");
     }
 
-    private static OptionSpec limit() {
+    static OptionSpec limit() {
         return integer(LIMIT, "N", 1, MAX_LIMIT, "Show at most N entries (up to 1000). Default: 20.");
     }
 
-    private static OptionSpec cursor() {
+    static OptionSpec cursor() {
         return text(CURSOR, "CURSOR", "Show the next page. The previous page prints the value to use.");
     }
 
-    private static ArgSpec positional(String label, boolean required, String description) {
+    static ArgSpec positional(String label, boolean required, String description) {
+        return positional(0, label, required, description);
+    }
+
+    static ArgSpec positional(int index, String label, boolean required, String description) {
         return PositionalParamSpec.builder()
                 .paramLabel(label)
                 .description(description)
                 .type(String.class)
-                .index("0")
+                .index(String.valueOf(index))
                 .arity(required ? "1" : "0..1")
                 .required(required)
                 .build();
@@ -263,11 +244,11 @@ final class Options {
                 .build();
     }
 
-    private static OptionSpec flag(String name, String description) {
+    static OptionSpec flag(String name, String description) {
         return OptionSpec.builder(name).arity("0").description(description).build();
     }
 
-    private static OptionSpec text(String name, String label, String description) {
+    static OptionSpec text(String name, String label, String description) {
         return option(name, label, String.class, text -> text)
                 .description(description)
                 .build();
@@ -279,7 +260,7 @@ final class Options {
                 .build();
     }
 
-    private static OptionSpec time(String name, String description) {
+    static OptionSpec time(String name, String description) {
         return option(name, "TIME", Instant.class, OptionValues::time)
                 .description(description)
                 .build();
@@ -297,7 +278,7 @@ final class Options {
                 .build();
     }
 
-    private static OptionSpec.Builder choice(String name, String label, String description, List<String> choices) {
+    static OptionSpec.Builder choice(String name, String label, String description, List<String> choices) {
         return option(name, label, String.class, text -> OptionValues.choice(text, choices))
                 .completionCandidates(choices)
                 .description(description + ": " + OptionValues.list(choices) + ".");

@@ -26,7 +26,8 @@ final class ResponseFormatter {
                 + line("Runbook: ", model.path("runbookUrl"))
                 + line("Group: ", model.path("group"))
                 + termLine(model.path("leader"))
-                + outageLine(model.path("outage"));
+                + outageLine(model.path("outage"))
+                + SignalFormatter.deliveries(model.path("deliveries"));
         return lines.isEmpty() ? "" : lines + System.lineSeparator() + runs(model.path("runs"));
     }
 

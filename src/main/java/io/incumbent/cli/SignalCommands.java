@@ -12,19 +12,11 @@ record SignalCommands(Invocation invocation, ApiClient api) {
     private static final List<String> LIST_OPTIONS =
             List.of(Options.STATUS, Options.SOURCE, Options.KEY, Options.LIMIT, Options.CURSOR);
 
-    /** Maps each filter of a bulk retry to its field in the request. */
-    private static final Map<String, String> RETRY_FILTERS = Map.of(
-            Options.STATUS, "status",
-            Options.SOURCE, "source",
-            Options.ERROR, "error",
-            Options.RECEIVED_AFTER, "receivedAfter",
-            Options.RECEIVED_BEFORE, "receivedBefore");
-
     int signals() {
         var id = invocation.argument();
         if (id.isPresent()) {
             invocation.reject("a signal ID", LIST_OPTIONS);
-            var signal = api.get(path(id.get()), Map.of());
+            var signal = api.get(selection().path(id.get()), Map.of());
             invocation.printGroupOfList(api.group());
             invocation.print(signal, SignalFormatter.details(signal));
         } else {
@@ -35,29 +27,35 @@ record SignalCommands(Invocation invocation, ApiClient api) {
         return ExitCode.SUCCESS;
     }
 
-    int queue() {
-        var counts = api.get("/queue", Map.of());
-        invocation.printGroupOfList(api.group());
-        invocation.print(counts, SignalFormatter.queue(counts));
-        return ExitCode.SUCCESS;
-    }
-
     int retry() {
-        var id = invocation.argument();
+        var id = selection().single(invocation.argument());
+        var status = invocation.option(Options.STATUS, String.class);
         if (id.isPresent()) {
-            invocation.reject(
-                    "a signal ID", RETRY_FILTERS.keySet().stream().sorted().toList());
             retryOne(id.get());
-        } else if (invocation.has(Options.STATUS)) {
-            retryMatching();
+        } else if (status.isEmpty()) {
+            throw invocation.usageError("Specify a signal ID or --key, or --status to retry in bulk.");
+        } else if (status.get().equals("COMPLETED")) {
+            replayCompleted();
         } else {
-            throw invocation.usageError("Specify a signal ID, or --status DEAD or --status FAILED to retry in bulk.");
+            retryMatching();
         }
         return ExitCode.SUCCESS;
     }
 
+    private void replayCompleted() {
+        if (!invocation.has(Options.RECEIVED_AFTER)) {
+            throw invocation.usageError("Replaying completed signals requires a time range. Add --received-after.");
+        }
+        var request = selection().filterUntilNow().put("name", selection().filterText());
+        request.remove("status");
+        invocation.printGroup(api.group());
+        var replay = new BulkOperation(invocation, api, "/queue/replay", "queued for replay");
+        long total = replay.run(request);
+        invocation.print(newObject().put("retried", total).put("more", false), replay.describe(total));
+    }
+
     private void retryOne(String id) {
-        var path = path(id);
+        var path = selection().path(id);
         invocation.printGroup(api.group());
         boolean wasCompleted = api.find(path)
                 .filter(signal -> signal.path("status").asText().equals("COMPLETED"))
@@ -75,9 +73,7 @@ record SignalCommands(Invocation invocation, ApiClient api) {
 
     private void retryMatching() {
         invocation.printGroup(api.group());
-        var filter = newObject();
-        RETRY_FILTERS.forEach((option, field) ->
-                invocation.option(option, Object.class).ifPresent(value -> filter.put(field, value.toString())));
+        var filter = selection().filter();
         // Use the instance's clock, because this host's clock may be far from the database's.
         var startedAt = api.get("/queue", Map.of()).path("asOf").asText();
         long total = 0;
@@ -104,11 +100,8 @@ record SignalCommands(Invocation invocation, ApiClient api) {
                 : "%d %s queued for immediate retry.".formatted(retried, retried == 1 ? "signal" : "signals");
     }
 
-    private String path(String id) {
-        if (id.isBlank()) {
-            throw invocation.usageError("The signal ID is empty.");
-        }
-        return "/signals/" + ApiClient.encode(id);
+    private SignalSelection selection() {
+        return new SignalSelection(invocation, api);
     }
 
     private static ObjectNode newObject() {

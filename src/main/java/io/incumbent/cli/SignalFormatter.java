@@ -7,6 +7,7 @@ import static io.incumbent.cli.ResponseFormatter.time;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.webhook.query.QueueCounts;
 import java.time.Duration;
 
 /** Formats signals and queue statistics as text for operators. */
@@ -61,6 +62,27 @@ final class SignalFormatter {
         return signal.hasNonNull("body")
                 ? "%nBody:%n%s%n".formatted(LogText.oneLine(signal.path("body").toString()))
                 : "%nBody (Base64):%n%s%n".formatted(LogText.oneLine(text(signal, "bodyBase64")));
+    }
+
+    static String pauses(JsonNode pauses) {
+        var table = new TextTable("PAUSED SOURCE", "SINCE", "REASON");
+        for (var pause : pauses) {
+            table.addRow(
+                    pause.hasNonNull("source") ? text(pause, "source") : "(all)",
+                    time(pause, "since"),
+                    text(pause, "reason"));
+        }
+        return pauses.isEmpty() ? "Delivery is not paused." + System.lineSeparator() : table.toString();
+    }
+
+    /** Formats the deliveries in the status. Returns nothing for a group without dead letters or waiting signals. */
+    static String deliveries(JsonNode deliveries) {
+        int dead = deliveries.path("dead").asInt();
+        long oldestMillis = Math.round(deliveries.path("oldestWaitingSeconds").asDouble() * 1000);
+        return (dead > 0 ? "Dead letters: %d%s%n".formatted(dead, dead >= QueueCounts.MAX_COUNT ? " or more" : "") : "")
+                + (oldestMillis > 0
+                        ? "Oldest waiting signal: %s%n".formatted(DurationText.of(Duration.ofMillis(oldestMillis)))
+                        : "");
     }
 
     static String queue(JsonNode counts) {

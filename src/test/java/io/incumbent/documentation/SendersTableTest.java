@@ -31,7 +31,7 @@ class SendersTableTest {
         var row = provider.settings();
         var allValues = String.join("\n", row.values());
         var settings = (provider.kind() == Provider.Kind.NONE ? "" : ", `secret`")
-                + (allValues.contains("{url}") ? ", `public-url`" : "")
+                + (allValues.contains("{url") ? ", `public-url`" : "")
                 + (allValues.contains("{verify-token}") ? ", `verify-token`" : "");
         return "| [%s](%s) | `scheme=%s`%s | %s | %s | %s | %s |"
                 .formatted(

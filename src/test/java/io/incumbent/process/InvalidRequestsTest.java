@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Verifies that every invalid request receives a problem response that explains the error, regardless of which layer of
@@ -124,6 +125,18 @@ class InvalidRequestsTest {
         assertThat(sendInvalidRequest(managementUri, line, headers, ""))
                 .contains(" " + status + " ")
                 .contains(expectedDetail);
+    }
+
+    /** The delivery client accepts responses with these flaws, which must not relax the server's parser. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "GET /leadership HTTP/1.1\nHost: x\nConnection: close\n\n",
+                "GET / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"
+            })
+    void rejectsAmbiguousFraming(String request) throws IOException {
+        assertThat(RawRequest.send(mainUri, request).lines().findFirst().orElseThrow())
+                .contains(" 400 ");
     }
 
     private static String sendInvalidRequest(URI server, String line, String headers, String body) throws IOException {

@@ -4,12 +4,15 @@ import static io.incumbent.api.http.Requests.at;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.platform.auth.TokenLine;
 import io.incumbent.process.FaultInjector.InstanceFault;
 import io.incumbent.stores.PostgresServer;
 import io.restassured.path.json.JsonPath;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +24,14 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * A single chaos run. Senders post signals while instances are killed and frozen, and the target records what it
- * receives. The records of the senders and the target are then compared.
+ * A single chaos run. Senders post signals while instances are killed and frozen, and an operator pauses and
+ * replays deliveries. The target records what it receives. The records of the senders and the target are then compared.
  */
 final class SignalChaos implements AutoCloseable {
 
     private static final int INSTANCES = 3;
+    private static final Path OPERATORS_FILE =
+            Path.of("src/test/resources/operators.txt").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /**
@@ -45,6 +50,9 @@ final class SignalChaos implements AutoCloseable {
     private final SignalSenders senders;
     private final FaultInjector faults;
     private final DeliveryAudit audit;
+    private final String operatorToken =
+            TokenLine.readAll(OPERATORS_FILE).getFirst().token();
+    private long replayed;
 
     SignalChaos(Scenario scenario, Map<String, String> stores, String database) throws IOException {
         this.scenario = scenario;
@@ -81,6 +89,7 @@ final class SignalChaos implements AutoCloseable {
         // The final requests to list and retry dead letters must succeed at the first attempt.
         settings.put("INCUMBENT_QUERY_TIMEOUT", "8s");
         settings.put("INCUMBENT_DATABASE_URL", database + "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS);
+        settings.put("INCUMBENT_ACCESS_OPERATORS_FILE", OPERATORS_FILE.toString());
         if (scenario.ordered()) {
             settings.put("INCUMBENT_SIGNALS_ORDERING_POINTER", "/customer");
         }
@@ -94,7 +103,18 @@ final class SignalChaos implements AutoCloseable {
         for (int i = 0; i < scenario.faults().size(); i++) {
             int requiredSignalCount = Math.min((i + 1) * signalsPerFault, scenario.signals());
             await("enough signals have been sent", () -> senders.startedCount() >= requiredSignalCount);
+            // Every other fault happens during a pause, so a new leader must both honor the pause and see it end.
+            boolean paused = i % 2 == 1;
+            if (paused) {
+                command("/queue/pause", Map.of());
+            }
             faults.inject(scenario.faults().get(i));
+            if (i > 0) {
+                replayRecentSignals();
+            }
+            if (paused) {
+                command("/queue/resume", Map.of());
+            }
         }
         senderThread.join();
         awaitDrained();
@@ -114,6 +134,36 @@ final class SignalChaos implements AutoCloseable {
         audit.addViolations(leaders.violations());
         System.out.println(summary() + " terms=" + leaders.termCount());
         assertThat(audit.violations()).as(summary() + "\n" + cluster.logTails()).isEmpty();
+    }
+
+    private void replayRecentSignals() {
+        var now = Instant.now();
+        var request = new HashMap<>(
+                Map.of("receivedAfter", now.minusSeconds(10).toString(), "receivedBefore", now.toString()));
+        String next;
+        do {
+            var batch = command("/queue/replay", request);
+            replayed += batch.getLong("count");
+            next = batch.getString("next");
+            request.put("cursor", next);
+        } while (next != null);
+    }
+
+    /** Repeats an operator command until an instance accepts it. */
+    private JsonPath command(String path, Map<String, String> body) {
+        return Awaitility.await(path)
+                .pollInSameThread()
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () -> given(at(cluster.randomInstance().orElseThrow().httpPort()))
+                                .auth()
+                                .oauth2(operatorToken)
+                                .contentType("application/json")
+                                .body(body)
+                                .post(path),
+                        response -> response.statusCode() == 200)
+                .jsonPath();
     }
 
     private void awaitDrained() {
@@ -211,7 +261,7 @@ final class SignalChaos implements AutoCloseable {
         var sendLogs = senders.sendLogs().values();
         int requestCount = target.requests().size();
         return ("chaos policy=%s%s sent=%d accepted=%d duplicates=%d rejected=%d unknown=%d delivered=%d redelivered=%d"
-                        + " kills=%d pauses=%d switches=%d late=%d lost=%d doubled=%d")
+                        + " kills=%d pauses=%d switches=%d replayed=%d late=%d lost=%d doubled=%d")
                 .formatted(
                         scenario.policy(),
                         scenario.ordered() ? " ordered" : "",
@@ -225,6 +275,7 @@ final class SignalChaos implements AutoCloseable {
                         faults.kills(),
                         faults.pauses(),
                         faults.switches(),
+                        replayed,
                         audit.toleratedStaleTermCount(),
                         audit.lostCount(),
                         audit.duplicatedCount());

@@ -151,6 +151,28 @@ class StoreOutageTest {
         assertGapRecorded("redis_unreachable");
     }
 
+    /** Each change of the role would be an event, and a standby bids several times per second during an outage. */
+    @Test
+    void standbyKeepsItsRoleDuringRedisOutage() {
+        var standby = cluster.others(leader).getFirst();
+        redis.pause();
+        try {
+            awaitTermExpiry();
+            await("the outage is noticed", () -> !given(at(standby.httpPort()))
+                    .get("/leadership")
+                    .jsonPath()
+                    .getBoolean("stores.redis.reachable"));
+
+            assertThat(given(at(standby.httpPort()))
+                            .get("/leadership")
+                            .jsonPath()
+                            .getString("role"))
+                    .isEqualTo("follower");
+        } finally {
+            redis.resume();
+        }
+    }
+
     /** Waits long enough for any term to have expired, regardless of which instance held it. */
     private static void awaitTermExpiry() {
         var since = System.nanoTime();

@@ -28,6 +28,7 @@ class WebUiBrowserTest {
     /**
      * An hour of completed deliveries, and an instance that was last seen yesterday. The deliveries extend two minutes
      * into the future, so that the traffic chart has not dropped to zero when the README screenshot is taken.
+     * They finish after the test's timeout, so that the failures in the test never make the group degraded.
      */
     private static final String SEED_HISTORY = """
             WITH past AS (
@@ -40,7 +41,7 @@ class WebUiBrowserTest {
                 INSERT INTO signals (id, group_name, source, key, body_digest, body, received_at, received_by)
                 SELECT id, 'orders', source, 'evt_' || right(id::text, 12), sha256('{}'), '{}', at, 'web-0' FROM past)
             INSERT INTO deliveries (signal, group_name, source, status, finished_at)
-            SELECT id, 'orders', source, 'COMPLETED', at FROM past;
+            SELECT id, 'orders', source, 'COMPLETED', at + interval '10 minutes' FROM past;
             INSERT INTO instance_metadata (instance, group_name, hostname, version, last_heartbeat_at)
             VALUES ('web-0-0a1b2c3d', 'orders', 'web-0', '0.1.0', now() - interval '20 hours')
             """;

@@ -1,5 +1,6 @@
 package io.incumbent.api.access;
 
+import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
@@ -74,6 +75,7 @@ final class JwtVerifier {
      *     another service would then be accepted
      */
     JwtVerifier(String location, SigningKeys keys, AccessConfig config) {
+        ConfigRules.requireSingleUrl("incumbent.access.keys", location);
         this.issuer = requireSetting("issuer", config.issuer());
         this.audience = requireSetting("audience", config.audience());
         this.groupsClaim = new GroupsClaim(config);

@@ -5,8 +5,11 @@ import io.incumbent.api.body.RequestBodies;
 import io.incumbent.api.http.Problem;
 import io.incumbent.api.http.ProblemException;
 import io.incumbent.api.http.QueryParams;
+import io.incumbent.api.queue.QueueCommandRequests.DeleteRequest;
 import io.incumbent.webhook.dispatch.queue.ManualRetry;
 import io.incumbent.webhook.dispatch.queue.ManualRetry.RetryResult;
+import io.incumbent.webhook.operations.QueueCommand;
+import io.incumbent.webhook.operations.QueueOperations;
 import io.incumbent.webhook.query.SignalQueries;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -26,7 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Lists signals with their delivery status, and lets operators retry them manually. Any instance can serve these
+ * Lists signals with their delivery status, and lets operators retry or delete them. Any instance can serve these
  * requests.
  */
 @Path("/signals")
@@ -39,13 +42,19 @@ class SignalResource {
 
     private final SignalQueries signals;
     private final ManualRetry manualRetry;
+    private final QueueOperations operations;
     private final CallerDescriber callerDescriber;
     private final RequestBodies bodies;
 
     SignalResource(
-            SignalQueries signals, ManualRetry manualRetry, CallerDescriber callerDescriber, RequestBodies bodies) {
+            SignalQueries signals,
+            ManualRetry manualRetry,
+            QueueOperations operations,
+            CallerDescriber callerDescriber,
+            RequestBodies bodies) {
         this.signals = signals;
         this.manualRetry = manualRetry;
+        this.operations = operations;
         this.callerDescriber = callerDescriber;
         this.bodies = bodies;
     }
@@ -95,6 +104,25 @@ class SignalResource {
                                         .formatted(status))
                         .toResponse();
             case RetryResult.NotFound() -> Problem.noSuchSignal().toResponse();
+        };
+    }
+
+    @POST
+    @Path("{id}/delete")
+    public Response delete(@PathParam("id") String id, @Context HttpServerRequest request)
+            throws SQLException, InterruptedException {
+        var body = bodies.readOptional(request, DeleteRequest.class);
+        var signal = parseId(id);
+        return switch (operations.delete(signal, new QueueCommand(callerDescriber.describe(request), body.reason()))) {
+            case DELETED -> statusResponse(signal, DeliveryStatus.DELETED);
+            case IN_PROGRESS ->
+                Problem.of(
+                                409,
+                                "not-waiting",
+                                "The signal is being delivered. Pause its source, and"
+                                        + " delete it once the attempt has ended.")
+                        .toResponse();
+            case NOT_FOUND -> Problem.noSuchSignal().toResponse();
         };
     }
 

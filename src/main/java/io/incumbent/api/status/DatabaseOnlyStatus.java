@@ -9,6 +9,7 @@ import io.incumbent.election.history.LeadershipQueries.Position;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
+import io.incumbent.webhook.query.SignalQueries;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,18 +22,21 @@ import java.util.Optional;
 public final class DatabaseOnlyStatus {
 
     private final StatusReader reader;
+    private final SignalQueries signalQueries;
     private final InstanceIdentity identity;
     private final ObjectMapper json;
 
-    DatabaseOnlyStatus(LeadershipQueries queries, InstanceIdentity identity, ObjectMapper json) {
+    DatabaseOnlyStatus(
+            LeadershipQueries queries, SignalQueries signalQueries, InstanceIdentity identity, ObjectMapper json) {
         this.reader = new StatusReader(queries, Optional::empty);
+        this.signalQueries = signalQueries;
         this.identity = identity;
         this.json = json;
     }
 
     /** Returns the response of {@code GET /status}, in which {@code reportedBy} is null. */
     public JsonNode status() {
-        return json.valueToTree(reader.status(identity.group(), Optional.empty()));
+        return json.valueToTree(StatusResponse.of(reader.status(identity.group(), Optional.empty()), signalQueries));
     }
 
     /** Returns the response of {@code GET /instances}. */

@@ -5,7 +5,6 @@ import io.incumbent.election.Leadership;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.LeadershipQueries.Position;
-import io.incumbent.election.status.GroupStatus;
 import io.incumbent.election.status.InstanceStatus;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
@@ -52,13 +51,13 @@ class HistoryResource {
     /** Succeeds even if PostgreSQL is unavailable, because that is when operators need it most. */
     @GET
     @Path("status")
-    public GroupStatus status() {
+    public StatusResponse status() {
         var group = leadership.state().group();
         try {
-            return reader.status(group, Optional.of(leaderlessImpact()));
+            return StatusResponse.of(reader.status(group, Optional.of(leaderlessImpact())), signalQueries);
         } catch (DatabaseUnavailableException | PoolExhaustedException e) {
             LOG.debug("failed to query the status of the group", e);
-            return reader.statusWithoutDatabase(group);
+            return StatusResponse.withoutDeliveries(reader.statusWithoutDatabase(group));
         }
     }
 

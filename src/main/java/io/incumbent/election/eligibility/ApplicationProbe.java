@@ -42,6 +42,7 @@ public final class ApplicationProbe implements Callable<Optional<String>> {
      * @throws ConfigurationException if the URL is not a valid HTTP or HTTPS URL
      */
     public ApplicationProbe(Vertx vertx, URI url, Duration timeout) {
+        ConfigRules.requireSingleUrl("incumbent.application.health-url", url.toString());
         if (!ConfigRules.isHttpUrl(url)) {
             throw new ConfigurationException("incumbent.application.health-url is "
                     + LogText.withoutCredentials(url.toString())

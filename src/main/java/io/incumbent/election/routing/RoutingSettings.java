@@ -70,6 +70,7 @@ public record RoutingSettings(
                     + "credentials");
         }
         var url = config.apiUrl().orElseGet(this::inClusterApiUrl);
+        ConfigRules.requireSingleUrl(KEY_PREFIX + "api-url", url.toString());
         if (ServerAddress.of(url).isEmpty()) {
             throw new ConfigurationException(KEY_PREFIX + "api-url is "
                     + LogText.quoted(LogText.withoutCredentials(url.toString()))

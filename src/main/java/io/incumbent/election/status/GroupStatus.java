@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The response of {@code GET /status}. The fields are documented in META-INF/openapi.yaml. */
+/** What {@code GET /status} says about the election. The fields are documented in META-INF/openapi.yaml. */
 @RegisterForReflection
 public record GroupStatus(
         String group,
@@ -28,6 +28,27 @@ public record GroupStatus(
         @Nullable List<InstanceStatus> instances,
         @Nullable List<JobRun> runs) {
 
+    /** Returns a copy with another verdict, for conditions that are outside the election. */
+    public GroupStatus withVerdict(State state, String title, String reason, @Nullable String action) {
+        return new GroupStatus(
+                group,
+                asOf,
+                reportedBy,
+                state,
+                title,
+                reason,
+                action,
+                runbook,
+                runbookUrl,
+                leader,
+                standbys,
+                worstCaseFailoverMillis,
+                pause,
+                outage,
+                instances,
+                runs);
+    }
+
     /** The overall state of the group. */
     @RegisterForReflection
     public enum State {
@@ -35,7 +56,7 @@ public record GroupStatus(
         HEALTHY,
         /** There is a leader, but no standby can take over. */
         NO_STANDBY,
-        /** There is a leader, but its renewal is overdue or the reporting instance cannot reach a store. */
+        /** There is a leader, but its renewal is overdue, a store is unreachable, or every delivery fails. */
         DEGRADED,
         /** There is a leader, and an operator has paused automatic failover. */
         PAUSED,

@@ -16,6 +16,7 @@ import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /** Describes this instance's view of the election, from memory. This class is thread-safe. */
 public final class LeadershipStateReader {
@@ -58,8 +59,10 @@ public final class LeadershipStateReader {
                 application.status().map(status -> new Application(status.healthy(), status.detail(), status.since()));
         boolean eligible = eligibility.forElection().isEmpty();
         var pause = diagnosis.pause().map(current -> new Pause(current.since(), current.reason()));
-        var publicRole = publicRole(role, eligible, now);
         var stores = new Stores(calls.status(Store.REDIS), calls.status(Store.POSTGRES));
+        boolean storesReachable = Stream.concat(stores.redis().stream(), stores.postgresql().stream())
+                .allMatch(store -> store.reachable());
+        var publicRole = publicRole(role, eligible && storesReachable, now);
         var wait = diagnosis.waitingFor(role, now);
         var snapshot = new StateObserver.Snapshot(
                 publicRole, leader, wait.map(Wait::code), stores.withoutLastErrors(), eligible, pause);
@@ -83,14 +86,14 @@ public final class LeadershipStateReader {
                 timing.worstCaseFailover());
     }
 
-    private static PublicRole publicRole(Role role, boolean eligible, long now) {
+    private static PublicRole publicRole(Role role, boolean canWin, long now) {
         return switch (role) {
             case Role.Leader _ -> role.verifiedRecord(now).isPresent() ? PublicRole.LEADER : PublicRole.UNVERIFIED;
             case Role.Standby _ -> PublicRole.FOLLOWER;
             // A standby bids once per renew interval just to check that the leader is still alive. Keep reporting it as
-            // a follower during those bids.
+            // a follower during those bids, and during the rapid retries of a store outage.
             case Role.Candidate _ ->
-                eligible && role.knownLeader(now).isEmpty() ? PublicRole.CANDIDATE : PublicRole.FOLLOWER;
+                canWin && role.knownLeader(now).isEmpty() ? PublicRole.CANDIDATE : PublicRole.FOLLOWER;
             case Role.SteppingDown steppingDown -> steppingDown.stopping() ? PublicRole.STOPPED : PublicRole.FOLLOWER;
             case Role.Stopped _ -> PublicRole.STOPPED;
         };

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 public final class ConfigRules {
 
     private static final Pattern NAME_PATTERN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
+    private static final Pattern URL_LIST_PATTERN = Pattern.compile("(?i)[^?]*[,;] *https?://");
 
     /** Sorted from largest to smallest, so that a duration is formatted with the fewest digits. */
     private static final List<Unit> UNITS = List.of(
@@ -67,6 +68,14 @@ public final class ConfigRules {
     /** Returns whether the URL is an HTTP or HTTPS URL with a host and a valid port, and no credentials or fragment. */
     public static boolean isHttpUrl(URI url) {
         return ServerAddress.of(url).isPresent() && url.getRawFragment() == null;
+    }
+
+    /** Rejects a list of URLs, which would otherwise pass as one URL with an odd path. A query may contain URLs. */
+    public static void requireSingleUrl(String key, String url) {
+        if (URL_LIST_PATTERN.matcher(url).lookingAt()) {
+            throw new ConfigurationException(key + " contains a list of URLs, but it takes only one. If the comma or"
+                    + " semicolon is part of the path, write it as %2C or %3B.");
+        }
     }
 
     /** Creates the exception for a violated rule. The message is formatted only on failure, to keep startup fast. */

@@ -10,13 +10,16 @@ import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.ClaimSchedule.PlannedClaim;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler.Capacity;
+import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
+import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.QueueMaintenance;
 import io.incumbent.webhook.dispatch.queue.SourceSelection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -67,6 +70,7 @@ final class Dispatcher {
     private final Ticker ticker;
     private final Duration lease;
     private final ClaimSchedule schedule;
+    private final SourceRotation rotation;
     private final ClaimsInProgress inProgress;
     private final OutageLog claimOutages;
     private final OutageLog maintenanceOutages;
@@ -102,6 +106,7 @@ final class Dispatcher {
         this.lease = config.claimLease();
         this.loop = loops.create("dispatcher", Work.NO_IO);
         this.schedule = createSchedule(config, ticker.nanos());
+        this.rotation = new SourceRotation(sources, ticker.nanos());
         this.claimOutages = outageLogs.create("claiming signals");
         this.maintenanceOutages = outageLogs.create("queue maintenance");
         this.inProgress = new ClaimsInProgress(
@@ -201,12 +206,10 @@ final class Dispatcher {
     private void claim(PlannedClaim plan) {
         try {
             var request = plan.request().withSources(sources).excluding(inProgress.signalsWithExpiringClaims());
-            var result = claims.claim(owner.get(), request, lease);
+            var result = claimAndDeliver(request);
             claimOutages.recordSuccess();
             switch (result) {
-                case ClaimResult.Claimed(var signals, var hasMore, var requestedAt) -> {
-                    var deadline = Deadline.after(lease, requestedAt);
-                    signals.forEach(signal -> inProgress.startDelivery(signal, deadline));
+                case ClaimResult.Claimed(var signals, var hasMore, var _) -> {
                     int retries = (int)
                             signals.stream().filter(signal -> !signal.isFresh()).count();
                     schedule.recordSuccess(plan, signals.size(), retries);
@@ -229,6 +232,37 @@ final class Dispatcher {
         } finally {
             loop.wake();
         }
+    }
+
+    /** Offers the request to the sources whose turn it is, and then offers the rest to all sources. */
+    private ClaimResult claimAndDeliver(ClaimRequest request) throws SQLException {
+        var delivered = new ArrayList<ClaimedSignal>();
+        var turn = rotation.nextTurn(ticker.nanos());
+        if (turn.isPresent() && startDeliveries(request.withSources(turn.get())) instanceof ClaimResult.Claimed first) {
+            rotation.recordTurn(first.signals(), request.max());
+            if (first.signals().size() == request.max()) {
+                return first;
+            }
+            delivered.addAll(first.signals());
+        }
+
+        var rest = request.minus(delivered);
+        var result = startDeliveries(rest);
+        if (result instanceof ClaimResult.Claimed(var signals, var hasMore, var requestedAt)) {
+            rotation.recordClaim(signals, rest.max());
+            delivered.addAll(signals);
+            return new ClaimResult.Claimed(delivered, hasMore, requestedAt);
+        }
+        return result;
+    }
+
+    private ClaimResult startDeliveries(ClaimRequest request) throws SQLException {
+        var result = claims.claim(owner.get(), request, lease);
+        if (result instanceof ClaimResult.Claimed(var signals, var _, var requestedAt)) {
+            var deadline = Deadline.after(lease, requestedAt);
+            signals.forEach(signal -> inProgress.startDelivery(signal, deadline));
+        }
+        return result;
     }
 
     /**

@@ -52,7 +52,8 @@ class IntakeMeters {
     private final OutageLog outages = new OutageLog(
             Log.of(IntakeMeters.class),
             PostgresFailure::of,
-            cause -> LogMessage.of("cannot store signals; senders are asked to retry")
+            cause -> LogMessage.of("cannot store signals; senders are asked to retry. "
+                            + PostgresFailure.of(cause).explanation())
                     .withQuoted("error", LogText.detail(String.valueOf(cause.getMessage()))),
             "signal storage recovered");
 

@@ -31,6 +31,8 @@ class PostgresSignalQueries implements SignalQueries {
     private static final SqlStatement SELECT_DETAILS = SqlStatement.load(FILE, "select_details");
     private static final SqlStatement SELECT_TIME_SINCE_QUEUED = SqlStatement.load(FILE, "select_time_since_queued");
     private static final SqlStatement SELECT_TRAFFIC = SqlStatement.load(FILE, "select_traffic");
+    private static final SqlStatement SELECT_RECENT_FAILURES = SqlStatement.load(FILE, "select_recent_failures");
+    private static final SqlStatement SELECT_OLDEST_WAITING = SqlStatement.load(FILE, "select_oldest_waiting");
 
     private final QueryRunner runner;
 
@@ -62,6 +64,23 @@ class PostgresSignalQueries implements SignalQueries {
     public QueueCounts counts() {
         return runner.query(QueueCounts.statement(runner.group()), QueueCounts::fromRow)
                 .getFirst();
+    }
+
+    @Override
+    public DeliveryHealth health() {
+        boolean failing = runner.query(
+                        SELECT_RECENT_FAILURES.with("group_name", runner.group()),
+                        row -> row.getInt("failures") >= DeliveryHealth.FAILURE_THRESHOLD
+                                || row.getBoolean("persistent"))
+                .getFirst();
+        double oldestSeconds = runner.query(
+                        SELECT_OLDEST_WAITING.with("group_name", runner.group()), row -> row.getLong(1) / 1e3)
+                .getFirst();
+        return new DeliveryHealth(
+                counts().dead(),
+                oldestSeconds,
+                failing,
+                runner.query(DeliveryPause.statement(runner.group()), DeliveryPause::fromRow));
     }
 
     @Override

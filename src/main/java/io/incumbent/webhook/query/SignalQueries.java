@@ -27,6 +27,8 @@ public interface SignalQueries {
 
     QueueCounts counts();
 
+    DeliveryHealth health();
+
     /** Returns the signal counts for the last hour by source and minute, as JSON. */
     String recentTrafficJson();
 

@@ -18,7 +18,9 @@ public enum DeliveryStatus {
     /** The last attempt failed, and the signal will be retried. */
     FAILED,
     /** The signal is dead-lettered and is only retried manually. */
-    DEAD;
+    DEAD,
+    /** An operator has erased the signal. Only its key remains, to recognize duplicates. */
+    DELETED;
 
     /** Returns the status with the given name, or empty if it was introduced by a newer version. */
     public static Optional<DeliveryStatus> of(String stored) {

@@ -3,6 +3,7 @@ package io.incumbent.api.http;
 import io.incumbent.api.intake.StubIntake;
 import io.incumbent.api.operator.TestOperatorService;
 import io.incumbent.api.queue.TestQueue;
+import io.incumbent.api.queue.TestQueueOperations;
 import io.incumbent.api.status.TestLeadershipQueries;
 import io.incumbent.election.TestLeadership;
 import io.incumbent.election.loop.LeadershipNotifier;
@@ -42,6 +43,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                 TestHealth.class,
                 TestLeadershipQueries.class,
                 TestQueue.class,
+                TestQueueOperations.class,
                 TestOperatorService.class,
                 StubIntake.class,
                 ElectionProducer.class);
@@ -57,6 +59,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         ",",
                         "io.incumbent.api.operator.PostgresOperatorService",
                         "io.incumbent.api.operator.DatabaseOnlyOperator",
+                        "io.incumbent.webhook.operations.PostgresQueueOperations",
                         "io.incumbent.app.CheckCommand",
                         "io.incumbent.app.HealthCommand",
                         "io.incumbent.app.MigrateCommand",

@@ -54,8 +54,9 @@ class ClaimApiTest {
         signal.remove("body");
         assertThat(String.valueOf(signal.remove("token"))).matches("[A-Za-z0-9_-]{20}\\.3");
         assertThat(signal).isEqualTo(new JsonObject("""
-                        {"id": "019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70", "attempt": 3, "term": 7, "source": "shop",
-                         "key": "k-1", "orderingKey": "customer-17", "contentType": "application/json",
+                        {"id": "019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70", "attempt": 3, "replay": 0, "term": 7,
+                         "source": "shop", "key": "k-1", "orderingKey": "customer-17",
+                         "contentType": "application/json",
                          "traceparent": "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
                          "tracestate": "congo=t61rcWkgMzE", "receivedAt": "2026-01-02T03:04:05Z", "ageSeconds": 12.345}
                         """));

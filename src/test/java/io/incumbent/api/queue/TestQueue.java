@@ -7,6 +7,7 @@ import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.ManualRetry;
 import io.incumbent.webhook.dispatch.queue.Outcome;
+import io.incumbent.webhook.query.DeliveryHealth;
 import io.incumbent.webhook.query.QueueCounts;
 import io.incumbent.webhook.query.SignalQueries;
 import io.incumbent.webhook.signal.SignalBody;
@@ -110,6 +111,7 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
         var handle = new ClaimHandle(SIGNAL_ID, owner, 3);
         var signal = new ClaimedSignal(
                 handle,
+                0,
                 "shop",
                 "k-1",
                 Optional.of("customer-17"),
@@ -226,6 +228,11 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
     public QueueCounts counts() {
         recordQuery("counts");
         return new QueueCounts(Instant.parse("2026-01-02T03:05:09Z"), 3, 1, 2, 0, 0, 0, 0.4);
+    }
+
+    @Override
+    public DeliveryHealth health() {
+        return new DeliveryHealth(0, 0.4, false, List.of());
     }
 
     @Override

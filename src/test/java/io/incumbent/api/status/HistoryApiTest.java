@@ -11,6 +11,7 @@ import static org.hamcrest.Matchers.nullValue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.api.http.NoStoresProfile;
+import io.incumbent.api.queue.TestQueue;
 import io.incumbent.election.TestLeadership;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -167,7 +168,8 @@ class HistoryApiTest {
 
     @Test
     void databaseOnlyStatusMatchesHttpResponses() {
-        var databaseOnly = new DatabaseOnlyStatus(history, new InstanceIdentity("orders", "cli", "host", "1"), mapper);
+        var databaseOnly = new DatabaseOnlyStatus(
+                history, new TestQueue(), new InstanceIdentity("orders", "cli", "host", "1"), mapper);
         var status = new JsonObject(get("/status").extract().asString()).putNull("reportedBy");
         var offline = new JsonObject(databaseOnly.status().toString());
 

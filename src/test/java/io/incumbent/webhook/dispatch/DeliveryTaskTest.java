@@ -39,6 +39,7 @@ class DeliveryTaskTest {
     private static DeliveryTask newTask() {
         var signal = new ClaimedSignal(
                 new ClaimHandle(new UUID(0, 1), "web-0", 1),
+                0,
                 "",
                 "key",
                 Optional.empty(),

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -208,5 +209,26 @@ class DispatcherTest {
         }
         startedSignals.add(signal);
         return pendingOutcome;
+    }
+
+    @Test
+    void backlogsDoNotDelayAnotherSource() {
+        queue.insertSignals(100);
+        queue.execute(
+                "UPDATE deliveries SET source = CASE WHEN arrival = 100 THEN 'small'"
+                        + " WHEN arrival > 50 THEN 'second' ELSE source END",
+                "UPDATE signals s SET source = d.source, received_at = now() - interval '1 minute'"
+                        + " FROM deliveries d WHERE d.signal = s.id");
+        var slowTarget = CompletableFuture.delayedExecutor(150, TimeUnit.MILLISECONDS);
+        try (var _ = new TestDispatcher(
+                queue.worker("a", ALL), Map.of("incumbent.dispatch.max-in-flight", "1"), (signal, _) -> {
+                    startedSignals.add(signal);
+                    return CompletableFuture.supplyAsync(() -> new Completed("200"), slowTarget);
+                })) {
+            await().until(() -> startedSignals.size() >= 4);
+
+            assertThat(startedSignals.stream().limit(4).map(ClaimedSignal::source))
+                    .contains("shop", "second", "small");
+        }
     }
 }

@@ -76,7 +76,7 @@ class SendersTest {
             if (kind() != Provider.Kind.NONE) {
                 settings.put("secret", secret);
             }
-            if (provider().getOrDefault("signed", "").contains("{url}")) {
+            if (provider().getOrDefault("signed", "").contains("{url")) {
                 settings.put("public-url", "https://hooks.example.com/signals/" + scheme());
             }
             if (provider().getOrDefault("handshake-conditions", "").contains("{verify-token}")) {
@@ -287,6 +287,22 @@ class SendersTest {
     void dropsDifferentBodyOnlyIfProviderDocumentsThatRetriesDiffer(Sample sample) {
         assertThat(parse(sample).key().onBodyMismatch() == SignalKey.OnBodyMismatch.DROP)
                 .isEqualTo(sample.scheme().equals("stripe"));
+    }
+
+    /** The sample is signed for a URL without a port. */
+    @Test
+    void acceptsTwilioSignatureThatOmitsThePort() {
+        var sample = sample("twilio");
+        var sources = Source.all(TestConfig.of(
+                SourcesConfig.class,
+                Map.of(
+                        "incumbent.sources.s.scheme", "twilio",
+                        "incumbent.sources.s.secret", sample.file().getString("secret"),
+                        "incumbent.sources.s.public-url", "https://hooks.example.com:8443/signals/twilio")));
+        var parser = new SignalParser(
+                TestConfig.of(SignalsConfig.class, Map.of()), sources, true, InstantSource.fixed(sample.sentAt()));
+
+        assertThat(SignalRequests.isAccepted(parser, sample.request())).isTrue();
     }
 
     @ParameterizedTest

@@ -53,6 +53,7 @@ public final class TestDelivery {
     public static ClaimedSignal signal(String source, int attempt, String body) {
         return new ClaimedSignal(
                 new ClaimHandle(UUID.randomUUID(), "me", attempt),
+                0,
                 source,
                 "k",
                 Optional.empty(),

@@ -82,6 +82,11 @@ public enum PostgresFailure implements FailureKind {
         this.advice = advice;
     }
 
+    /** Returns what went wrong and what to do about it, in two sentences. */
+    public String explanation() {
+        return summary + ". " + advice + ".";
+    }
+
     /**
      * Classifies an error by examining its cause chain. If the chain contains several SQL errors, the innermost one is
      * used, because the outer ones are only wrappers.

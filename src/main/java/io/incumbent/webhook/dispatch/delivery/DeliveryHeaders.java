@@ -45,6 +45,11 @@ record DeliveryHeaders(
         authorization.ifPresent(value -> headers.put("Authorization", value));
         headers.put("Idempotency-Key", id);
         headers.put("Incumbent-Attempt", String.valueOf(signal.handle().attempt()));
+        if (signal.replay() > 0) {
+            headers.put("Incumbent-Replay", String.valueOf(signal.replay()));
+        } else {
+            headers.remove("Incumbent-Replay"); // A stored header must not pass for a replay.
+        }
         headers.put("Incumbent-Accepted-At", ISO_MILLIS.format(signal.receivedAt()));
         headers.put("Incumbent-Source", signal.source());
         putIfPrintable(headers, "Incumbent-Group", group);

@@ -32,6 +32,11 @@ public final class DeliverySettings {
 
     private static final Duration MAX_SIGNAL_AGE = Duration.ofDays(3650);
 
+    private static final String BASIC_AUTHENTICATION_HINT =
+            ". For Basic authentication, set incumbent.delivery.authorization (or the"
+                    + " source's authorization setting) to 'Basic ' followed by"
+                    + " the output of: printf USER:PASSWORD | base64";
+
     private DeliverySettings() {}
 
     /**
@@ -76,10 +81,12 @@ public final class DeliverySettings {
      */
     static HttpTarget httpTarget(Target target) {
         var url = target.url();
+        ConfigRules.requireSingleUrl(target.urlKey(), url.toString());
         if (!ConfigRules.isHttpUrl(url)) {
             throw new ConfigurationException(target.urlKey() + " is " + LogText.withoutCredentials(url.toString())
                     + ", but it must be an http or https URL with a host and without a username,"
-                    + " password or fragment, for example http://orders:8080/signals");
+                    + " password or fragment, for example http://orders:8080/signals"
+                    + (url.getRawUserInfo() == null ? "" : BASIC_AUTHENTICATION_HINT));
         }
         return HttpTarget.of(url);
     }

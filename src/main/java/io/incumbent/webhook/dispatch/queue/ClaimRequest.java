@@ -1,5 +1,6 @@
 package io.incumbent.webhook.dispatch.queue;
 
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -38,6 +39,16 @@ public record ClaimRequest(
     /** Returns a copy of this request that does not claim the given signals. */
     public ClaimRequest excluding(Set<UUID> signals) {
         return new ClaimRequest(max, retries, retryShare, newestFirst, sources, signals);
+    }
+
+    /** Returns the part of this request that remains after the given signals were claimed for it. */
+    public ClaimRequest minus(List<ClaimedSignal> claimed) {
+        int claimedRetries =
+                (int) claimed.stream().filter(signal -> !signal.isFresh()).count();
+        int remaining = max - claimed.size();
+        int remainingRetries = Math.clamp(retries - claimedRetries, 0, remaining);
+        int remainingShare = Math.clamp(retryShare - claimedRetries, 0, remainingRetries);
+        return new ClaimRequest(remaining, remainingRetries, remainingShare, newestFirst, sources, excluded);
     }
 
     /** Returns a request that is split evenly between retries and fresh signals. */

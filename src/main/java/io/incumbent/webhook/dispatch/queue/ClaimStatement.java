@@ -38,23 +38,37 @@ class ClaimStatement {
      * @param nextBodyBytes the body size of the first due signal that exceeded the size limit, if any
      * @param foundOrphans whether due rows without a signal were found, in which case more signals may be due behind
      *     them
+     * @param changedPauses the paused sources, if nothing was claimed because they differ from the expected ones
      */
     record Claimed(
-            List<ClaimedSignal> signals, int takenOver, Duration lag, OptionalInt nextBodyBytes, boolean foundOrphans) {
+            List<ClaimedSignal> signals,
+            int takenOver,
+            Duration lag,
+            OptionalInt nextBodyBytes,
+            boolean foundOrphans,
+            Optional<PausedSources> changedPauses) {
         /** Merges the result rows. The statement returns at least one row, even if nothing was claimed. */
         static Claimed merge(List<Claimed> rows) {
             var first = rows.getFirst();
             var signals = rows.stream().flatMap(row -> row.signals.stream()).toList();
-            return new Claimed(signals, first.takenOver, first.lag, first.nextBodyBytes, first.foundOrphans);
+            return new Claimed(
+                    signals, first.takenOver, first.lag, first.nextBodyBytes, first.foundOrphans, first.changedPauses);
         }
     }
 
-    /** Builds the statement for one claim. */
+    /** Builds the statement for one claim. The request must already exclude the paused sources. */
     FencedStatement<Claimed> build(
-            String group, String owner, ClaimRequest request, Optional<Mark> mark, Duration lease, SizeLimit limit) {
+            String group,
+            String owner,
+            ClaimRequest request,
+            PausedSources paused,
+            Optional<Mark> mark,
+            Duration lease,
+            SizeLimit limit) {
         var exactSize = limit instanceof SizeLimit.SingleBody(int bytes) ? Optional.of(bytes) : Optional.empty();
         var statement = variant(request, mark, limit)
                 .with("group_name", group)
+                .with("paused", paused.names().toArray(String[]::new))
                 .with("retries_from", mark.map(Mark::retries))
                 .with("fresh_from", mark.map(Mark::fresh))
                 .with("max", request.max())
@@ -86,12 +100,19 @@ class ClaimStatement {
                 row.getInt("lost"),
                 Duration.ofMillis(Math.max(0, row.getLong("late_millis"))),
                 row.getObject("next_size") == null ? OptionalInt.empty() : OptionalInt.of(row.getInt("next_size")),
-                row.getBoolean("stray"));
+                row.getBoolean("stray"),
+                readChangedPauses(row));
+    }
+
+    private static Optional<PausedSources> readChangedPauses(ResultSet row) throws SQLException {
+        var names = row.getArray("changed_pauses");
+        return names == null ? Optional.empty() : Optional.of(new PausedSources(List.of((String[]) names.getArray())));
     }
 
     private static ClaimedSignal readSignal(ResultSet row, String owner, Optional<Term> term) throws SQLException {
         return new ClaimedSignal(
                 new ClaimHandle(row.getObject("id", UUID.class), owner, row.getInt("attempt")),
+                row.getInt("replay"),
                 row.getString("source"),
                 row.getString("key"),
                 Sql.optionalString(row, "ordering_key"),

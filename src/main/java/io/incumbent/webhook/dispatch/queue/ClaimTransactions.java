@@ -50,6 +50,9 @@ final class ClaimTransactions {
     private final LowWaterMarks marks;
     private final ClaimMeters meters;
 
+    /** The pauses that the last claim saw. Each claim verifies them, so an outdated value only costs a statement. */
+    private volatile PausedSources lastSeenPauses = PausedSources.NONE;
+
     ClaimTransactions(
             Leadership leadership,
             ConnectionPool connections,
@@ -68,19 +71,34 @@ final class ClaimTransactions {
     }
 
     /**
-     * Claims one batch of signals.
+     * Claims one batch of signals from the sources that are not paused.
      *
      * @return the batch, or empty if the claim must be fenced and this instance is not the leader
      */
     Optional<Claimed> claim(String owner, ClaimRequest request, Duration lease, SizeLimit limit) throws SQLException {
-        var mark = marks.markFor(request.sources());
-        var statement = claimStatement.build(identity.group(), owner, request, mark, lease, limit);
-        var result = runRetryingConflicts(statement).map(Claimed::merge);
-        result.ifPresent(batch -> {
-            meters.recordClaimed(batch);
-            marks.recordClaim(request.sources(), batch.signals().size());
-        });
-        return result;
+        var paused = lastSeenPauses;
+        while (true) {
+            var sources = paused.removeFrom(request.sources());
+            var statement = claimStatement.build(
+                    identity.group(),
+                    owner,
+                    request.withSources(sources),
+                    paused,
+                    marks.markFor(sources),
+                    lease,
+                    limit);
+            var result = runRetryingConflicts(statement).map(Claimed::merge);
+            var changedPauses = result.flatMap(Claimed::changedPauses);
+            if (changedPauses.isEmpty()) {
+                result.ifPresent(batch -> {
+                    meters.recordClaimed(batch);
+                    marks.recordClaim(sources, batch.signals().size());
+                });
+                return result;
+            }
+            paused = changedPauses.get();
+            lastSeenPauses = paused;
+        }
     }
 
     private Optional<List<Claimed>> runRetryingConflicts(FencedStatement<Claimed> statement) throws SQLException {

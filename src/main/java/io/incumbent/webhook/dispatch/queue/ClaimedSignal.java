@@ -11,6 +11,7 @@ import java.util.Optional;
 /**
  * A signal that this instance or a pull worker has claimed.
  *
+ * @param replay how many times the signal was requeued after it had been completed
  * @param trace the trace context of the incoming request, if it had one
  * @param headers the other request headers that were stored, or empty if the source was not configured
  * @param json whether the body is JSON
@@ -22,6 +23,7 @@ import java.util.Optional;
  */
 public record ClaimedSignal(
         ClaimHandle handle,
+        int replay,
         String source,
         String key,
         Optional<String> orderingKey,

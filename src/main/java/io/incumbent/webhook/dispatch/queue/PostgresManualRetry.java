@@ -21,7 +21,8 @@ class PostgresManualRetry implements ManualRetry {
     private static final Log LOG = Log.of(PostgresManualRetry.class);
 
     private static final String FILE = "webhook/manual_retry.sql";
-    private static final SqlStatement RETRY_ONE = SqlStatement.load(FILE, "retry_one");
+    private static final SqlStatement RETRY_LISTED =
+            SqlStatement.load(FILE, "retry_listed").uncached();
     private static final SqlStatement RETRY_SELECTED =
             SqlStatement.load(FILE, "retry_selected").uncached();
     private static final SqlStatement ANY_SELECTED =
@@ -42,7 +43,11 @@ class PostgresManualRetry implements ManualRetry {
     @Override
     public RetryResult retry(UUID signal, String requestedBy) throws SQLException {
         var group = identity.group();
-        var update = RETRY_ONE.with("group_name", group).with("signal", signal).with("requested_by", requestedBy);
+        var update = RETRY_LISTED
+                .with("group_name", group)
+                .with("signals", new UUID[] {signal})
+                .with("statuses", new String[] {"FAILED", "DEAD", "COMPLETED"})
+                .with("requested_by", requestedBy);
         int updated = connections.withConnection(update::execute);
         if (updated == 0) {
             var status = connections.withConnection(connection ->

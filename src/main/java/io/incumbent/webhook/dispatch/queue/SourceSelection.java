@@ -2,6 +2,7 @@ package io.incumbent.webhook.dispatch.queue;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Selects the sources whose signals are claimed.
@@ -19,5 +20,15 @@ public record SourceSelection(List<String> names, boolean inverted) {
 
     public static SourceSelection except(Collection<String> names) {
         return new SourceSelection(names.stream().distinct().sorted().toList(), true);
+    }
+
+    /** Returns this selection without the given sources. */
+    public SourceSelection without(Collection<String> excluded) {
+        if (excluded.isEmpty()) {
+            return this;
+        }
+        return inverted
+                ? except(Stream.concat(names.stream(), excluded.stream()).toList())
+                : of(names.stream().filter(name -> !excluded.contains(name)).toList());
     }
 }

@@ -39,6 +39,7 @@ public final class SignatureVerifier {
     private final List<VerificationKey> keys;
     private final boolean needsParsedBody;
     private final boolean signsForm;
+    private final boolean allowsAnyPort;
     private final boolean usesPublicKey;
     private final int maxSignatures;
 
@@ -47,6 +48,7 @@ public final class SignatureVerifier {
         this.keys = keys;
         this.needsParsedBody = format.needsParsedBody();
         this.signsForm = format.content().contains(new Part.Form());
+        this.allowsAnyPort = format.content().parts().stream().anyMatch(Part.UrlWithAnyPort.class::isInstance);
         this.usesPublicKey = keys.stream().anyMatch(VerificationKey::isPublic);
         this.maxSignatures = usesPublicKey ? MAX_PUBLIC_KEY_SIGNATURES : MAX_HMAC_SIGNATURES;
     }
@@ -146,20 +148,27 @@ public final class SignatureVerifier {
         if (signsForm && request.form().fields().isEmpty()) {
             return Optional.of(SignatureErrors.invalidSignature(format));
         }
+        return isSigned(envelope, request, body, false) || (allowsAnyPort && isSigned(envelope, request, body, true))
+                ? Optional.empty()
+                : Optional.of(SignatureErrors.invalidSignature(format));
+    }
+
+    private boolean isSigned(Envelope envelope, RequestValues request, byte[] body, boolean withPort) {
         var content = new ArrayList<byte[]>();
         for (var part : format.content().parts()) {
-            content.add(resolve(part, envelope, request, body));
+            content.add(resolve(part, envelope, request, body, withPort));
         }
         for (var key : keys) {
             if (key.verifies(content, envelope.signatures())) {
-                return Optional.empty();
+                return true;
             }
         }
-        return Optional.of(SignatureErrors.invalidSignature(format));
+        return false;
     }
 
-    private static byte[] resolve(Part part, Envelope envelope, RequestValues request, byte[] body) {
+    private static byte[] resolve(Part part, Envelope envelope, RequestValues request, byte[] body, boolean withPort) {
         return switch (part) {
+            case Part.UrlWithAnyPort url -> (withPort ? url.withPort() : url.withoutPort()).getBytes(UTF_8);
             case Part.Body _ -> body;
             case Part.Literal(var text) -> text.getBytes(UTF_8);
             case Part.Form _ -> request.form().sortedPairs().getBytes(UTF_8);

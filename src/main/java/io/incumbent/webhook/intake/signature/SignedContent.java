@@ -4,6 +4,7 @@ import io.incumbent.webhook.intake.request.Location;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -19,6 +20,23 @@ public record SignedContent(String template, List<Part> parts) {
     public sealed interface Part {
 
         record Literal(String text) implements Part {}
+
+        /** The webhook URL, which the provider may have signed with or without the port. */
+        record UrlWithAnyPort(String withPort, String withoutPort) implements Part {
+
+            private static final Pattern ORIGIN = Pattern.compile("(?i)^(http(s?)://[^/]*?)(:[0-9]+)?(?=/|$)");
+
+            static UrlWithAnyPort of(String url) {
+                var origin = ORIGIN.matcher(url);
+                if (!origin.find()) {
+                    return new UrlWithAnyPort(url, url);
+                }
+                var path = url.substring(origin.end());
+                var port = Objects.requireNonNullElse(
+                        origin.group(3), origin.group(2).isEmpty() ? ":80" : ":443");
+                return new UrlWithAnyPort(origin.group(1) + port + path, origin.group(1) + path);
+            }
+        }
 
         /** The raw request body. */
         record Body() implements Part {}
@@ -42,7 +60,7 @@ public record SignedContent(String template, List<Part> parts) {
      * Parses a template such as <code>{timestamp}.{body}</code>.
      *
      * @param key the configuration key to report in an error
-     * @param publicUrl supplies the webhook URL, and is called only if the template contains <code>{url}</code>
+     * @param publicUrl supplies the webhook URL, and is called only if the template refers to it
      * @throws ConfigurationException if a placeholder is invalid
      */
     public static SignedContent parse(String key, String template, Supplier<String> publicUrl) {
@@ -58,6 +76,7 @@ public record SignedContent(String template, List<Part> parts) {
                 case "id" -> parts.add(new Part.Id());
                 case "timestamp" -> parts.add(new Part.Timestamp());
                 case "url" -> parts.addAll(List.of(new Part.Literal(publicUrl.get()), new Part.Query()));
+                case "url-any-port" -> parts.addAll(List.of(Part.UrlWithAnyPort.of(publicUrl.get()), new Part.Query()));
                 case String location -> parts.add(new Part.Value(Location.parse(key, location)));
             }
             position = placeholder.end();

@@ -1,5 +1,6 @@
 package io.incumbent.webhook.intake.source;
 
+import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.signature.Secrets;
@@ -111,6 +112,7 @@ record AuthMethodParser(SourceSettings settings, Provider provider) {
         var url = settings.text("public-url")
                 .orElseThrow(() -> settings.invalid(
                         "public-url", "is not set. Set it to the value that you configured at the webhook provider."));
+        ConfigRules.requireSingleUrl(settings.key("public-url"), url);
         if (url.contains("?")) {
             throw settings.invalid(
                     "public-url", "contains a query string. Remove it, because it is taken from each request.");

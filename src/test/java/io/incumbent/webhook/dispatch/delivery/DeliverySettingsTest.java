@@ -137,4 +137,20 @@ class DeliverySettingsTest {
         settings.forEach((key, value) -> values.put("incumbent.delivery." + key, value));
         return TestConfig.of(DeliveryConfig.class, values);
     }
+
+    @Test
+    void rejectsListOfUrlsButAllowsUrlsInTheQuery() {
+        assertThatThrownBy(() -> DeliverySettings.httpTarget(target("http://a/,http://b/")))
+                .hasMessageContaining("contains a list of URLs");
+        assertThat(DeliverySettings.httpTarget(target("http://a/?to=http://b/,http://c/"))
+                        .host())
+                .isEqualTo("a");
+    }
+
+    @Test
+    void explainsHowToUseBasicAuthentication() {
+        assertThatThrownBy(() -> DeliverySettings.httpTarget(target("http://ann:hunter2@a/")))
+                .hasMessageContaining("incumbent.delivery.authorization")
+                .hasMessageNotContaining("hunter2");
+    }
 }

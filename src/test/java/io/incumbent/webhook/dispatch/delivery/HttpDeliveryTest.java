@@ -126,6 +126,7 @@ class HttpDeliveryTest {
     void omitsTermHeaderForSignalWithoutTerm() {
         var minimalSignal = new ClaimedSignal(
                 new ClaimHandle(UUID.randomUUID(), "me", 1),
+                0,
                 "shop",
                 "k",
                 Optional.empty(),
@@ -534,6 +535,7 @@ class HttpDeliveryTest {
     static ClaimedSignal signal(int attempt, String key, Duration retryAge, Optional<TraceContext> trace) {
         return new ClaimedSignal(
                 new ClaimHandle(UUID.randomUUID(), "me", attempt),
+                0,
                 "shop",
                 key,
                 Optional.empty(),

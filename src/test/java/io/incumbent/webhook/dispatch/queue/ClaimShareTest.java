@@ -174,6 +174,7 @@ class ClaimShareTest {
                             LeadershipStoreFixture.GROUP,
                             "a",
                             new ClaimRequest(20, 20, 10, false),
+                            PausedSources.NONE,
                             Optional.empty(),
                             LEASE,
                             new SizeLimit.InOrder(Integer.MAX_VALUE))

@@ -5,20 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.MostlyWaits;
-import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.Outcome.Completed;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase.Worker;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -104,22 +99,6 @@ class DeletedSignalsTest {
                         .settled())
                 .hasSize(1);
         assertThat(claim()).hasSize(1);
-    }
-
-    /** Runs the SQL statement exactly as it appears in the manual. */
-    @Test
-    void documentedStatementDropsPendingSignals() throws SQLException, IOException {
-        queue.insertSignals("k", "k", "other");
-        var statement = Pattern.compile("```sql\n(WITH dropped.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("docs/delivery.md")));
-        assertThat(statement.find()).isTrue();
-
-        queue.execute(statement.group(1).replace("'default'", "'" + LeadershipStoreFixture.GROUP + "'"));
-
-        assertThat(queue.queryColumn("SELECT id FROM signals UNION ALL SELECT signal FROM deliveries"))
-                .isEmpty();
-        var nextIds = queue.insertSignals("k");
-        assertThat(claim()).containsExactlyElementsOf(nextIds);
     }
 
     /** Claims signals the way a pull worker does over HTTP. */

@@ -209,6 +209,7 @@ class OldSnapshotTest {
                             LeadershipStoreFixture.GROUP,
                             "a",
                             ClaimRequest.of(20).withSources(sources),
+                            PausedSources.NONE,
                             mark,
                             LEASE,
                             new SizeLimit.InOrder(1 << 20))

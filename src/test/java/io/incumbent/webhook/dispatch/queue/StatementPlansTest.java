@@ -109,6 +109,7 @@ class StatementPlansTest {
                             LeadershipStoreFixture.GROUP,
                             "a",
                             ClaimRequest.of(32).withSources(sources),
+                            PausedSources.NONE,
                             Optional.empty(),
                             Duration.ofMinutes(1),
                             new SizeLimit.InOrder(1 << 20));
@@ -141,7 +142,13 @@ class StatementPlansTest {
                 for (var mark : marks) {
                     for (var limit : List.of(new SizeLimit.InOrder(1 << 20), new SizeLimit.SkipLarger(1 << 20))) {
                         var statement = claim.build(
-                                LeadershipStoreFixture.GROUP, "a", request, mark, Duration.ofMinutes(1), limit);
+                                LeadershipStoreFixture.GROUP,
+                                "a",
+                                request,
+                                PausedSources.NONE,
+                                mark,
+                                Duration.ofMinutes(1),
+                                limit);
 
                         assertThat(statement
                                         .run(connection, Optional.empty())
@@ -167,6 +174,7 @@ class StatementPlansTest {
                         LeadershipStoreFixture.GROUP,
                         "a",
                         ClaimRequest.of(100),
+                        PausedSources.NONE,
                         Optional.empty(),
                         Duration.ofMinutes(1),
                         new SizeLimit.InOrder(1 << 20))

@@ -4,6 +4,7 @@ import io.incumbent.platform.network.UnderscoreHostTls;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.platform.tls.TlsMaterial;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import jdk.net.ExtendedSocketOptions;
 
 /** A pool of connections to a target, for one set of resolved addresses and one version of the TLS files. */
 final class Connections {
@@ -27,7 +29,8 @@ final class Connections {
     /** Shorter than the idle timeout of most servers, which might otherwise close a connection as it is reused. */
     private static final int KEEP_ALIVE_SECONDS = 10;
 
-    private static final int MAX_HEADER_BYTES = 64 * 1024;
+    /** Shorter than the idle timeout of NAT gateways and firewalls. The kernel's default is two hours. */
+    private static final int TCP_KEEPALIVE_SECONDS = 30;
 
     /** Limits the retries after a closed connection, in case the target closes every connection immediately. */
     private static final int MAX_RETRIES_AFTER_CLOSE = 3;
@@ -61,7 +64,6 @@ final class Connections {
         var options = new HttpClientOptions()
                 .setSsl(route.target().secure())
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
-                .setMaxHeaderSize(MAX_HEADER_BYTES)
                 .setTcpKeepAlive(true);
         tls.applyTo(options);
         UnderscoreHostTls.configure(options, route.target().host());
@@ -87,9 +89,11 @@ final class Connections {
 
     private void initializeConnection(HttpConnection connection) {
         newConnections.add(connection);
-        ((ConnectionBase) connection)
-                .channel()
-                .pipeline()
+        var channel = ((ConnectionBase) connection).channel();
+        channel.config().setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), TCP_KEEPALIVE_SECONDS);
+        channel.config().setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), TCP_KEEPALIVE_SECONDS);
+        LenientResponses.install(channel.pipeline());
+        channel.pipeline()
                 .addBefore("handler", null, new InterimResponseFilter())
                 .addBefore("handler", null, new EarlyResponseHandler());
     }

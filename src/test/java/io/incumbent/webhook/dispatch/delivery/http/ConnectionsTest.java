@@ -7,6 +7,7 @@ import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.client;
 import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.send;
 import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.sendAsync;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.MostlyWaits;
@@ -17,6 +18,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
@@ -24,9 +27,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -166,6 +172,29 @@ class ConnectionsTest {
             latch.await();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
+        }
+    }
+
+    /** The kernel's table shows the time until the next probe in hundredths of a second, after the timer's kind 02. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void sendsKeepaliveProbesBeforeANatDropsTheConnection() {
+        try (var server = RawServer.withScript(peer -> {
+            peer.respond(peer.readRequest());
+            peer.readRequest();
+        })) {
+            assertResponse(send(client(server.port()), "x"));
+            var timer = Pattern.compile(":%04X 01 \\S+ 02:(\\w+)".formatted(server.port()));
+
+            await().untilAsserted(() -> {
+                var table = Files.readString(Path.of("/proc/net/tcp"));
+                var ipv6 = Path.of("/proc/net/tcp6");
+                assertThat(timer.matcher(Files.exists(ipv6) ? table + Files.readString(ipv6) : table)
+                                .results()
+                                .map(match -> Long.parseLong(match.group(1), 16) / 100))
+                        .isNotEmpty()
+                        .allMatch(seconds -> seconds <= 30);
+            });
         }
     }
 }

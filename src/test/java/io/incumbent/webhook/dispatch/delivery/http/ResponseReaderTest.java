@@ -24,6 +24,8 @@ class ResponseReaderTest {
     @ValueSource(
             strings = {
                 "HTTP/1.1 202\r\nContent-Length: 3\r\n\r\nabc",
+                "HTTP/1.1 202 Fine\nContent-Length: 3\n\nabc",
+                "HTTP/1.1 202 Fine\r\nContent-Length: 3\r\nContent-Length: 3\r\n\r\nabc",
                 """
                 HTTP/1.1 202 Fine\r
                 Transfer-Encoding: Chunked\r
@@ -47,6 +49,18 @@ class ResponseReaderTest {
             assertThat(response.body()).isEqualTo("abc");
             assertThat(assertResponse(send(client, "second")).body()).isEqualTo("second");
             assertThat(server.connectionCount()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void acceptsChunkedResponseWithLengthAndClosesConnection() {
+        var ambiguous = OK + "Content-Length: 99\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n";
+        try (var server = startServer(ambiguous, false)) {
+            var client = client(server.port());
+
+            assertThat(assertResponse(send(client, "first")).body()).isEqualTo("abc");
+            assertThat(assertResponse(send(client, "second")).body()).isEqualTo("second");
+            assertThat(server.connectionCount()).isEqualTo(2);
         }
     }
 

@@ -1,4 +1,4 @@
-package io.incumbent.cli;
+package io.incumbent.cli.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -28,18 +28,18 @@ import javax.net.ssl.SSLSocketFactory;
  * @param timeout the maximum time from the start of a request to the last byte of the response
  * @param tls determines which certificates are trusted, or empty to use the JVM's default trust store
  */
-record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
+public record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
 
     /** A safety limit that is far larger than any expected response, including a Kubernetes endpoint list. */
     private static final int MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
-    HttpConnector {
+    public HttpConnector {
         // By default, HttpURLConnection silently retries a failed POST. The property is set here because a native image
         // runs static initializers at build time.
         System.setProperty("sun.net.http.retryPost", "false");
     }
 
-    HttpResult get(URI uri) throws IOException {
+    public HttpResult get(URI uri) throws IOException {
         return send("GET", uri, Map.of(), "");
     }
 
@@ -49,7 +49,7 @@ record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
      * @param body the request body, or an empty string for none
      * @throws IOException if there is no response in time. The message includes the request and the cause.
      */
-    HttpResult send(String method, URI uri, Map<String, String> headers, String body) throws IOException {
+    public HttpResult send(String method, URI uri, Map<String, String> headers, String body) throws IOException {
         // The connection's timeouts apply to each read, so the overall timeout needs a separate thread.
         var exchange = new FutureTask<>(() -> exchange(method, uri, headers, body));
         Thread.startVirtualThread(exchange);
@@ -66,7 +66,7 @@ record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
     }
 
     /** Returns whether {@link #send} failed because there was no response in time. */
-    static boolean isTimeout(IOException failure) {
+    public static boolean isTimeout(IOException failure) {
         var cause = failure.getCause();
         return cause instanceof TimeoutException
                 || (cause != null && cause.getCause() instanceof SocketTimeoutException);

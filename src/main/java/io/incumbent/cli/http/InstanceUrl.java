@@ -1,4 +1,4 @@
-package io.incumbent.cli;
+package io.incumbent.cli.http;
 
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.network.ServerAddress;
@@ -7,7 +7,7 @@ import java.net.URISyntaxException;
 import java.util.regex.Pattern;
 
 /** Parses the {@code --url} option and builds request URLs from it. */
-final class InstanceUrl {
+public final class InstanceUrl {
 
     private static final String CREDENTIALS_ADVICE =
             "Remove the username and password. To authenticate, use --token-file.";
@@ -20,7 +20,7 @@ final class InstanceUrl {
      * @param defaultScheme the scheme to assume if the text has none, as in {@code localhost:8081}
      * @throws IllegalArgumentException with advice for the user, if the URL is invalid
      */
-    static URI parse(String text, String defaultScheme) {
+    public static URI parse(String text, String defaultScheme) {
         boolean hasScheme = text.contains("://");
         if (hasScheme && !text.matches("(?i)https?://.*")) {
             throw new IllegalArgumentException("Use http:// or https://.");
@@ -54,7 +54,7 @@ final class InstanceUrl {
     }
 
     /** Appends an API path to the path of the base URL. */
-    static URI append(URI base, String path) {
+    public static URI append(URI base, String path) {
         return URI.create(base.toString().replaceFirst("/+$", "") + path);
     }
 }

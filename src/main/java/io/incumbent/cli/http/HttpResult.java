@@ -1,4 +1,4 @@
-package io.incumbent.cli;
+package io.incumbent.cli.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,12 +9,12 @@ import io.incumbent.platform.logging.LogText;
 import java.net.HttpURLConnection;
 
 /** The status code and body of an HTTP response. */
-record HttpResult(int status, String body) {
+public record HttpResult(int status, String body) {
 
     private static final ObjectReader JSON = new ObjectMapper().reader();
 
     /** Parses the body. Returns a missing node if it is not valid JSON. */
-    JsonNode json() {
+    public JsonNode json() {
         try {
             return JSON.readTree(body);
         } catch (JsonProcessingException e) {
@@ -23,16 +23,16 @@ record HttpResult(int status, String body) {
     }
 
     /** Returns whether the body is an error response from an instance, as opposed to another server. */
-    boolean isIncumbentProblem() {
+    public boolean isIncumbentProblem() {
         return json().path("type").asText().startsWith("tag:incumbent.io,");
     }
 
-    boolean isAccessDenied() {
+    public boolean isAccessDenied() {
         return status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN;
     }
 
     /** Returns the status code and the start of the body, for use in a one-line error message. */
-    String excerpt() {
+    public String excerpt() {
         return body.isBlank() ? String.valueOf(status) : status + " " + LogText.excerpt(body);
     }
 }

@@ -1,4 +1,4 @@
-package io.incumbent.cli;
+package io.incumbent.cli.http;
 
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.tls.TlsFiles;
@@ -21,7 +21,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Decides which certificates a command accepts from an instance. Returns no socket factory for plain HTTP. */
-final class InstanceTls {
+public final class InstanceTls {
+
+    public static final String CA_FILE_OPTION = "--ca-file";
 
     private InstanceTls() {}
 
@@ -30,8 +32,8 @@ final class InstanceTls {
      *
      * @throws ConfigurationException if the file cannot be used
      */
-    static Optional<SSLSocketFactory> verifying(List<URI> urls, Optional<Path> ca) {
-        var files = TlsFiles.caOnly(Options.CA_FILE, ca);
+    public static Optional<SSLSocketFactory> verifying(List<URI> urls, Optional<Path> ca) {
+        var files = TlsFiles.caOnly(CA_FILE_OPTION, ca);
         urls.stream()
                 .filter(url -> !isHttps(url))
                 .flatMap(url ->
@@ -51,7 +53,7 @@ final class InstanceTls {
      * Accepts any certificate from an address of this host. The instance's certificate is issued for its public name,
      * not for 127.0.0.1, and the connection crosses no network. This is as safe as plain HTTP to the same address.
      */
-    static Optional<SSLSocketFactory> forLocalInstance(URI url) throws IOException {
+    public static Optional<SSLSocketFactory> forLocalInstance(URI url) throws IOException {
         if (!isHttps(url) || !isOnThisHost(url)) {
             return verifying(List.of(url), Optional.empty());
         }
@@ -65,8 +67,8 @@ final class InstanceTls {
     }
 
     /** Returns the message of the failure, followed by the fix if it is a TLS failure. */
-    static String explain(Exception failure) {
-        var advice = TlsSettingNames.caOnly(Options.CA_FILE).advice(failure);
+    public static String explain(Exception failure) {
+        var advice = TlsSettingNames.caOnly(CA_FILE_OPTION).advice(failure);
         return failure.getMessage() + advice.map(". "::concat).orElse("");
     }
 

@@ -1,0 +1,116 @@
+package io.incumbent.api.queue;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.incumbent.api.http.JsonField;
+import io.incumbent.api.http.QueryParams;
+import io.incumbent.platform.logging.LogText;
+import io.incumbent.webhook.operations.BatchCursor;
+import io.incumbent.webhook.operations.SignalFilter;
+import io.incumbent.webhook.signal.DeliveryStatus;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.Optional;
+
+/** The request records of {@link QueueCommandResource}. */
+final class QueueCommandRequests {
+
+    private static final int MAX_REASON_LENGTH = 500;
+    private static final int MAX_NAME_LENGTH = 1000;
+
+    private QueueCommandRequests() {}
+
+    /** A request to pause or resume one source, or all of them. */
+    @RegisterForReflection
+    record PauseRequest(Optional<String> source, Optional<String> reason) {
+
+        @JsonCreator
+        static PauseRequest of(@JsonProperty("source") JsonField source, @JsonProperty("reason") JsonField reason) {
+            return new PauseRequest(
+                    source.asSingleLine(QueryParams.MAX_SOURCE_LENGTH), reason.asSingleLine(MAX_REASON_LENGTH));
+        }
+    }
+
+    /** A request to replay one batch of the completed signals in a time range. */
+    @RegisterForReflection
+    record ReplayRequest(
+            SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, Optional<String> reason) {
+
+        @JsonCreator
+        static ReplayRequest of(
+                @JsonProperty("source") JsonField source,
+                @JsonProperty("error") JsonField error,
+                @JsonProperty("receivedAfter") JsonField receivedAfter,
+                @JsonProperty("receivedBefore") JsonField receivedBefore,
+                @JsonProperty("name") JsonField name,
+                @JsonProperty("cursor") JsonField cursor,
+                @JsonProperty("reason") JsonField reason) {
+            if (receivedAfter.asTimestamp().isEmpty()) {
+                throw receivedAfter.invalid("the start of the time range to replay");
+            }
+            if (receivedBefore.asTimestamp().isEmpty()) {
+                throw receivedBefore.invalid("the end of the time range to replay");
+            }
+            return new ReplayRequest(
+                    parseFilter(DeliveryStatus.COMPLETED, source, error, receivedAfter, receivedBefore),
+                    name.asSingleLine(MAX_NAME_LENGTH),
+                    parseCursor(cursor),
+                    reason.asSingleLine(MAX_REASON_LENGTH));
+        }
+    }
+
+    /** A request to delete one batch of signals, or only to count it. */
+    @RegisterForReflection
+    record BulkDeleteRequest(
+            SignalFilter filter, boolean dryRun, Optional<BatchCursor> cursor, Optional<String> reason) {
+
+        @JsonCreator
+        static BulkDeleteRequest of(
+                @JsonProperty("status") JsonField status,
+                @JsonProperty("source") JsonField source,
+                @JsonProperty("error") JsonField error,
+                @JsonProperty("receivedAfter") JsonField receivedAfter,
+                @JsonProperty("receivedBefore") JsonField receivedBefore,
+                @JsonProperty("dryRun") JsonField dryRun,
+                @JsonProperty("cursor") JsonField cursor,
+                @JsonProperty("reason") JsonField reason) {
+            var selected = status.asString()
+                    .flatMap(DeliveryStatus::of)
+                    .filter(value -> value != DeliveryStatus.PROCESSING && value != DeliveryStatus.DELETED)
+                    .orElseThrow(() -> status.invalid("QUEUED, FAILED, DEAD or COMPLETED"));
+            return new BulkDeleteRequest(
+                    parseFilter(selected, source, error, receivedAfter, receivedBefore),
+                    dryRun.asBoolean().orElse(false),
+                    parseCursor(cursor),
+                    reason.asSingleLine(MAX_REASON_LENGTH));
+        }
+    }
+
+    /** A request to delete the signal in the path. */
+    @RegisterForReflection
+    record DeleteRequest(Optional<String> reason) {
+
+        @JsonCreator
+        static DeleteRequest of(@JsonProperty("reason") JsonField reason) {
+            return new DeleteRequest(reason.asSingleLine(MAX_REASON_LENGTH));
+        }
+    }
+
+    private static SignalFilter parseFilter(
+            DeliveryStatus status,
+            JsonField source,
+            JsonField error,
+            JsonField receivedAfter,
+            JsonField receivedBefore) {
+        return new SignalFilter(
+                status,
+                source.asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
+                error.asSingleLine(LogText.MAX_DETAIL_LENGTH),
+                receivedAfter.asTimestamp(),
+                receivedBefore.asTimestamp());
+    }
+
+    private static Optional<BatchCursor> parseCursor(JsonField cursor) {
+        return cursor.asString().map(text -> BatchCursor.parse(text)
+                .orElseThrow(() -> cursor.invalid("the value of 'next' in the previous response")));
+    }
+}

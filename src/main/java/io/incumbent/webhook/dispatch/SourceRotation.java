@@ -1,0 +1,67 @@
+package io.incumbent.webhook.dispatch;
+
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
+import io.incumbent.webhook.dispatch.queue.SourceSelection;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Keeps one source's backlog from delaying the other sources of a target. Claims take the oldest signals. While there
+ * is a backlog, some claims are first offered to the sources that have not had a turn in the current round. The round
+ * ends when those sources cannot fill a claim.
+ */
+final class SourceRotation {
+
+    /** A full claim indicates a backlog if it contains a signal that has waited this long. */
+    private static final Duration BACKLOG_AGE = Duration.ofSeconds(1);
+
+    /** A turn costs an additional statement, so a fast dispatcher offers one for only a few of its claims. */
+    private static final Duration MIN_TURN_INTERVAL = Duration.ofMillis(100);
+
+    /** Senders can choose the names of sources, so a round must be bounded. */
+    private static final int MAX_SOURCES_PER_ROUND = 100;
+
+    private final SourceSelection sources;
+    private final Set<String> served = new HashSet<>();
+    private Deadline nextTurn;
+
+    SourceRotation(SourceSelection sources, long now) {
+        this.sources = sources;
+        this.nextTurn = new Deadline(now);
+    }
+
+    /** Returns the sources that get the first offer of the next claim, or empty if it is an ordinary claim. */
+    synchronized Optional<SourceSelection> nextTurn(long now) {
+        boolean hasOneSource = !sources.inverted() && sources.names().size() == 1;
+        if (served.isEmpty() || hasOneSource || !nextTurn.hasPassed(now)) {
+            return Optional.empty();
+        }
+        nextTurn = Deadline.after(MIN_TURN_INTERVAL, now);
+        return Optional.of(sources.without(served));
+    }
+
+    /** Records what the sources of a turn have received. */
+    synchronized void recordTurn(List<ClaimedSignal> signals, int requested) {
+        markServed(signals, signals.size() == requested);
+    }
+
+    /** Records the result of a claim for all sources. */
+    synchronized void recordClaim(List<ClaimedSignal> signals, int requested) {
+        markServed(
+                signals,
+                signals.size() == requested
+                        && signals.stream().anyMatch(signal -> signal.retryAge().compareTo(BACKLOG_AGE) >= 0));
+    }
+
+    private void markServed(List<ClaimedSignal> signals, boolean roundContinues) {
+        if (roundContinues && served.size() < MAX_SOURCES_PER_ROUND) {
+            signals.forEach(signal -> served.add(signal.source()));
+        } else {
+            served.clear();
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.incumbent.webhook.operations;
+
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Records queue commands in {@code leadership_orders}, in the transaction that carries them out. */
+final class AuditTrail {
+
+    private static final Log LOG = Log.of(AuditTrail.class);
+
+    private static final String FILE = "webhook/queue_operations.sql";
+    private static final SqlStatement INSERT_COMMAND = SqlStatement.load(FILE, "insert_command");
+    private static final SqlStatement SELECT_COMMAND = SqlStatement.load(FILE, "select_command");
+    private static final SqlStatement SELECT_INTERRUPTED_REPLAY = SqlStatement.load(FILE, "select_interrupted_replay");
+    private static final SqlStatement MARK_REPLAY = SqlStatement.load(FILE, "mark_replay");
+    private static final SqlStatement RECORD_PROGRESS = SqlStatement.load(FILE, "record_progress");
+
+    /** A recorded command. Only a replay has a time range. */
+    record Entry(long id, Instant startedAt, Optional<Instant> receivedAfter, Optional<Instant> receivedBefore) {}
+
+    private final String group;
+
+    AuditTrail(InstanceIdentity identity) {
+        this.group = identity.group();
+    }
+
+    /** Adds a command and returns its ID. If it has a filter, only {@link #recordProgress} finishes it. */
+    long add(
+            Connection connection,
+            String action,
+            Optional<String> source,
+            Optional<String> filter,
+            QueueCommand command)
+            throws SQLException {
+        long id = INSERT_COMMAND
+                .with("group_name", group)
+                .with("action", action)
+                .with("source", source)
+                .with("filter", filter)
+                .with("reason", command.reason())
+                .with("issued_by", command.issuedBy())
+                .queryOne(connection, row -> row.getLong("id"));
+        LOG.info(LogMessage.of("queue command received")
+                .with("action", action)
+                .with("command", id)
+                .with("by", command.issuedBy()));
+        return id;
+    }
+
+    Optional<Entry> find(Connection connection, String action, long id) throws SQLException {
+        return SELECT_COMMAND
+                .with("group_name", group)
+                .with("action", action)
+                .with("id", id)
+                .queryFirst(connection, AuditTrail::readEntry);
+    }
+
+    long addReplay(Connection connection, String action, String name, SignalFilter filter, QueueCommand command)
+            throws SQLException {
+        long id = add(connection, action, filter.source(), Optional.of(filter.describe()), command);
+        MARK_REPLAY
+                .with("id", id)
+                .with("name", name)
+                .with("received_after", filter.receivedAfter())
+                .with("received_before", filter.receivedBefore())
+                .execute(connection);
+        return id;
+    }
+
+    /** Finds a replay of the last 24 hours that had the same name and source, and did not finish. */
+    Optional<Long> findInterruptedReplay(Connection connection, String name, Optional<String> source)
+            throws SQLException {
+        return SELECT_INTERRUPTED_REPLAY
+                .with("group_name", group)
+                .with("name", name)
+                .with("source", source)
+                .queryFirst(connection, row -> row.getLong("id"));
+    }
+
+    /** Adds to the number of affected signals. */
+    void recordProgress(Connection connection, long id, int count, boolean finished) throws SQLException {
+        RECORD_PROGRESS
+                .with("id", id)
+                .with("count", count)
+                .with("finished", finished)
+                .execute(connection);
+    }
+
+    private static Entry readEntry(ResultSet row) throws SQLException {
+        return new Entry(
+                row.getLong("id"),
+                Sql.optionalInstant(row, "ordered_at").orElseThrow(),
+                Sql.optionalInstant(row, "received_after"),
+                Sql.optionalInstant(row, "received_before"));
+    }
+}

@@ -1,0 +1,88 @@
+package io.incumbent.webhook.operations;
+
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.webhook.signal.LocalWakeup;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * Requeues completed signals in batches. A replay skips the signals that have been requeued since it began. Repeating
+ * an interrupted replay continues it with its original time range, so no signal is skipped or queued twice.
+ */
+final class BulkReplay {
+
+    private static final String ACTION = "queue-replay";
+
+    private static final SqlStatement RETRY_LISTED =
+            SqlStatement.load("webhook/manual_retry.sql", "retry_listed").uncached();
+
+    private final ConnectionPool connections;
+    private final InstanceIdentity identity;
+    private final AuditTrail audit;
+    private final LocalWakeup wakeup;
+
+    BulkReplay(ConnectionPool connections, InstanceIdentity identity, LocalWakeup wakeup) {
+        this.connections = connections;
+        this.identity = identity;
+        this.audit = new AuditTrail(identity);
+        this.wakeup = wakeup;
+    }
+
+    Optional<Batch> replay(
+            SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, QueueCommand command)
+            throws SQLException {
+        var result = connections.withConnection(connection -> {
+            connection.setAutoCommit(false);
+            var batch = cursor.isPresent()
+                    ? requeue(connection, filter, cursor.get(), false, command)
+                    : begin(connection, filter, name.orElseGet(filter::describe), command);
+            connection.commit();
+            return batch;
+        });
+        wakeup.notifySignalsDue();
+        return result;
+    }
+
+    private Optional<Batch> begin(Connection connection, SignalFilter filter, String name, QueueCommand command)
+            throws SQLException {
+        var interrupted = audit.findInterruptedReplay(connection, name, filter.source());
+        long id = interrupted.isPresent()
+                ? interrupted.get()
+                : audit.addReplay(connection, ACTION, name, filter, command);
+        return requeue(connection, filter, new BatchCursor(id, SignalScan.START), interrupted.isPresent(), command);
+    }
+
+    private Optional<Batch> requeue(
+            Connection connection, SignalFilter filter, BatchCursor cursor, boolean continued, QueueCommand command)
+            throws SQLException {
+        var found = audit.find(connection, ACTION, cursor.command());
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        var entry = found.get();
+        var original = new SignalFilter(
+                filter.status(), filter.source(), filter.error(), entry.receivedAfter(), entry.receivedBefore());
+        var scan = new SignalScan(identity, original, Optional.of(entry.startedAt()));
+        var page = scan.withEarlierArrivals(connection, scan.pageAfter(connection, cursor.after()));
+        int count = RETRY_LISTED
+                .with("group_name", identity.group())
+                .with("signals", page.ids())
+                .with("statuses", new String[] {filter.status().name()})
+                .with("requested_by", command.issuedBy())
+                .execute(connection);
+
+        // An additional, empty step finishes the replay. It shows that the caller has seen the last batch, and will
+        // therefore not repeat the command.
+        boolean finished = cursor.after().equals(SignalScan.END);
+        audit.recordProgress(connection, entry.id(), count, finished);
+        return Optional.of(new Batch(
+                count,
+                finished
+                        ? Optional.empty()
+                        : Optional.of(new BatchCursor(entry.id(), page.next().orElse(SignalScan.END))),
+                continued ? Optional.of(entry.startedAt()) : Optional.empty()));
+    }
+}

@@ -1,0 +1,57 @@
+package io.incumbent.webhook.operations;
+
+import io.incumbent.webhook.query.DeliveryPause;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The operator commands for the queue of this instance's group. They need no term, and each is committed together with
+ * its entry in the audit trail. A call that fails may still have taken effect, and is safe to repeat.
+ */
+public interface QueueOperations {
+
+    /** Pauses one source, or all of them. */
+    PauseState pause(Optional<String> source, QueueCommand command) throws SQLException;
+
+    /**
+     * Ends the pause of one source, or every pause.
+     *
+     * @return the new state, or empty if nothing was changed because a source was given and all sources are paused
+     */
+    Optional<PauseState> resume(Optional<String> source, QueueCommand command) throws SQLException;
+
+    /**
+     * Replays the first batch, or the one at the cursor. Returns empty if the cursor does not belong to a replay.
+     *
+     * @param name identifies the replay if it is repeated. By default, the filter identifies it.
+     */
+    Optional<Batch> replay(
+            SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, QueueCommand command)
+            throws SQLException;
+
+    /** Deletes one signal. Deleting it again succeeds and changes nothing. */
+    DeleteResult delete(UUID signal, QueueCommand command) throws SQLException;
+
+    /** Deletes the first batch, or the one at the cursor. Returns empty if the cursor does not belong to a deletion. */
+    Optional<Batch> delete(SignalFilter filter, Optional<BatchCursor> cursor, QueueCommand command) throws SQLException;
+
+    /** Counts the signals that the same step of a bulk deletion would delete. */
+    Batch count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException;
+
+    /**
+     * The pauses after a command. This record is serialized directly in HTTP responses.
+     *
+     * @param olderInstances the running instances whose release ignores pauses
+     */
+    @RegisterForReflection
+    record PauseState(List<DeliveryPause> pauses, List<String> olderInstances) {}
+
+    enum DeleteResult {
+        DELETED,
+        IN_PROGRESS,
+        NOT_FOUND
+    }
+}

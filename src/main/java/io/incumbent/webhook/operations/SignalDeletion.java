@@ -1,0 +1,114 @@
+package io.incumbent.webhook.operations;
+
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.webhook.operations.QueueOperations.DeleteResult;
+import io.incumbent.webhook.signal.DeliveryStatus;
+import io.incumbent.webhook.signal.LocalWakeup;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Erases signals. Their rows keep the status {@code DELETED} and their keys until the retention period ends. */
+final class SignalDeletion {
+
+    private static final String ACTION = "queue-delete";
+
+    private static final SqlStatement ERASE =
+            SqlStatement.load("webhook/queue_operations.sql", "erase").uncached();
+    private static final SqlStatement UNBLOCK_NEXT = SqlStatement.load("webhook/claimed_signals.sql", "unblock_next");
+
+    private static final String SELECT_STATUS = "SELECT status FROM deliveries WHERE signal = ? AND group_name = ?";
+
+    private static final List<String> DELETABLE = List.of("QUEUED", "PROCESSING", "COMPLETED", "FAILED", "DEAD");
+
+    private record Erased(String source, Optional<String> orderingKey) {}
+
+    private final ConnectionPool connections;
+    private final InstanceIdentity identity;
+    private final AuditTrail audit;
+    private final LocalWakeup wakeup;
+
+    SignalDeletion(ConnectionPool connections, InstanceIdentity identity, LocalWakeup wakeup) {
+        this.connections = connections;
+        this.identity = identity;
+        this.audit = new AuditTrail(identity);
+        this.wakeup = wakeup;
+    }
+
+    DeleteResult delete(UUID signal, QueueCommand command) throws SQLException {
+        var result = connections.withConnection(connection -> {
+            connection.setAutoCommit(false);
+            if (erase(connection, new UUID[] {signal}, DELETABLE) == 0) {
+                return Sql.queryFirst(connection, SELECT_STATUS, row -> row.getString(1), signal, identity.group())
+                        .map(status -> status.equals(DeliveryStatus.DELETED.name())
+                                ? DeleteResult.DELETED
+                                : DeleteResult.IN_PROGRESS)
+                        .orElse(DeleteResult.NOT_FOUND);
+            }
+            long id = audit.add(connection, ACTION, Optional.empty(), Optional.of("id=" + signal), command);
+            audit.recordProgress(connection, id, 1, true);
+            connection.commit();
+            return DeleteResult.DELETED;
+        });
+        wakeup.notifySignalsDue();
+        return result;
+    }
+
+    Optional<Batch> delete(SignalFilter filter, Optional<BatchCursor> cursor, QueueCommand command)
+            throws SQLException {
+        Optional<Batch> result = connections.withConnection(connection -> {
+            connection.setAutoCommit(false);
+            var entry = cursor.isPresent()
+                    ? audit.find(connection, ACTION, cursor.get().command()).map(AuditTrail.Entry::id)
+                    : Optional.of(
+                            audit.add(connection, ACTION, filter.source(), Optional.of(filter.describe()), command));
+            if (entry.isEmpty()) {
+                return Optional.empty();
+            }
+            var page = page(connection, filter, cursor);
+            int count = erase(connection, page.ids(), List.of(filter.status().name()));
+            audit.recordProgress(connection, entry.get(), count, page.next().isEmpty());
+            connection.commit();
+            return Optional.of(
+                    new Batch(count, page.next().map(id -> new BatchCursor(entry.get(), id)), Optional.empty()));
+        });
+        wakeup.notifySignalsDue();
+        return result;
+    }
+
+    Batch count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
+        var page = connections.withConnection(connection -> page(connection, filter, cursor));
+        return new Batch(page.matches().size(), page.next().map(id -> new BatchCursor(0, id)), Optional.empty());
+    }
+
+    private SignalScan.Page page(Connection connection, SignalFilter filter, Optional<BatchCursor> cursor)
+            throws SQLException {
+        return new SignalScan(identity, filter, Optional.empty())
+                .pageAfter(connection, cursor.map(BatchCursor::after).orElse(SignalScan.START));
+    }
+
+    /** Erases the signals that still have one of the statuses, and unblocks the signals that were waiting for them. */
+    private int erase(Connection connection, UUID[] signals, List<String> statuses) throws SQLException {
+        var erased = ERASE.with("group_name", identity.group())
+                .with("signals", signals)
+                .with("statuses", statuses.toArray(String[]::new))
+                .query(connection, row -> new Erased(row.getString("source"), Sql.optionalString(row, "ordering_key")));
+        var keys = erased.stream()
+                .filter(signal -> signal.orderingKey().isPresent())
+                .distinct()
+                .toList();
+        UNBLOCK_NEXT
+                .with("group_name", identity.group())
+                .with("sources", keys.stream().map(Erased::source).toArray(String[]::new))
+                .with(
+                        "ordering_keys",
+                        keys.stream().flatMap(key -> key.orderingKey().stream()).toArray(String[]::new))
+                .execute(connection);
+        return erased.size();
+    }
+}

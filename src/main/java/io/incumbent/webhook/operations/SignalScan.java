@@ -1,0 +1,107 @@
+package io.incumbent.webhook.operations;
+
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.SqlStatement;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Finds the signals that match a filter, one page at a time. No index covers completed signals, because it would slow
+ * every delivery, so the scan follows the primary key.
+ */
+final class SignalScan {
+
+    static final UUID START = new UUID(0, 0);
+    static final UUID END = new UUID(-1, -1);
+
+    /** Limits how long a batch holds row locks. */
+    static final int PAGE_SIZE = 1000;
+
+    private static final int MAX_SCANNED_ROWS = 20_000;
+
+    /** How far the order of IDs can differ from the order of arrival without affecting the order of a replay. */
+    private static final int LOOKAHEAD_ROWS = 10_000;
+
+    private static final String FILE = "webhook/queue_operations.sql";
+    private static final SqlStatement SELECT_SCAN_END =
+            SqlStatement.load(FILE, "select_scan_end").uncached();
+    private static final SqlStatement SELECT_MATCHES =
+            SqlStatement.load(FILE, "select_matches").uncached();
+
+    record Match(UUID signal, long arrival) {}
+
+    /**
+     * The result of one step of the scan, which can be empty even if later pages are not.
+     *
+     * @param next the ID after which the scan continues, or empty if it has reached the end
+     */
+    record Page(List<Match> matches, Optional<UUID> next) {
+
+        UUID[] ids() {
+            return matches.stream().map(Match::signal).toArray(UUID[]::new);
+        }
+    }
+
+    private final String group;
+    private final SignalFilter filter;
+    private final Optional<Instant> notRetriedSince;
+
+    SignalScan(InstanceIdentity identity, SignalFilter filter, Optional<Instant> notRetriedSince) {
+        this.group = identity.group();
+        this.filter = filter;
+        this.notRetriedSince = notRetriedSince;
+    }
+
+    Page pageAfter(Connection connection, UUID after) throws SQLException {
+        var end = findEnd(connection, after, MAX_SCANNED_ROWS);
+        var matches = select(connection, after, end, Optional.empty(), PAGE_SIZE);
+        return new Page(
+                matches,
+                matches.size() == PAGE_SIZE ? Optional.of(matches.getLast().signal()) : end);
+    }
+
+    /**
+     * Adds the ordered signals that arrived before one on the page but have a later ID. Instances assign IDs before the
+     * insert, on their own clocks. Left for the next page, such a signal could be overtaken by its successor.
+     */
+    Page withEarlierArrivals(Connection connection, Page page) throws SQLException {
+        var lastArrival = page.matches().stream().map(Match::arrival).max(Long::compare);
+        if (lastArrival.isEmpty() || page.next().isEmpty()) {
+            return page;
+        }
+        var after = page.next().get();
+        var earlier =
+                select(connection, after, findEnd(connection, after, LOOKAHEAD_ROWS), lastArrival, LOOKAHEAD_ROWS);
+        return new Page(Stream.concat(page.matches().stream(), earlier.stream()).toList(), page.next());
+    }
+
+    private static Optional<UUID> findEnd(Connection connection, UUID after, int rows) throws SQLException {
+        return SELECT_SCAN_END
+                .with("after", after)
+                .with("rows", rows)
+                .queryFirst(connection, row -> row.getObject("signal", UUID.class));
+    }
+
+    private List<Match> select(
+            Connection connection, UUID after, Optional<UUID> end, Optional<Long> arrivedBefore, int limit)
+            throws SQLException {
+        return SELECT_MATCHES
+                .with("group_name", group)
+                .with("after", after)
+                .with("until", end.orElse(END))
+                .with("status", filter.status().name())
+                .with("source", filter.source())
+                .with("error", filter.error())
+                .with("received_after", filter.receivedAfter())
+                .with("received_before", filter.receivedBefore())
+                .with("not_retried_since", notRetriedSince)
+                .with("arrived_before", arrivedBefore)
+                .with("limit", limit)
+                .query(connection, row -> new Match(row.getObject("signal", UUID.class), row.getLong("arrival")));
+    }
+}

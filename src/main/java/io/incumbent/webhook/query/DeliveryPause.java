@@ -1,0 +1,33 @@
+package io.incumbent.webhook.query;
+
+import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A pause of delivery, which is serialized directly in HTTP responses.
+ *
+ * @param source the paused source, or empty if all sources are paused
+ */
+@RegisterForReflection
+public record DeliveryPause(Optional<String> source, Instant since, Optional<String> reason) {
+
+    private static final SqlStatement SELECT_PAUSES =
+            SqlStatement.load("webhook/queue_operations.sql", "select_pauses");
+
+    /** Returns the query for the pauses of a group, oldest first. */
+    public static SqlStatement statement(String group) {
+        return SELECT_PAUSES.with("group_name", group);
+    }
+
+    public static DeliveryPause fromRow(ResultSet row) throws SQLException {
+        return new DeliveryPause(
+                Sql.optionalString(row, "source"),
+                Sql.optionalInstant(row, "paused_at").orElseThrow(),
+                Sql.optionalString(row, "reason"));
+    }
+}

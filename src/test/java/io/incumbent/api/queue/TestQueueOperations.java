@@ -1,0 +1,53 @@
+package io.incumbent.api.queue;
+
+import io.incumbent.webhook.operations.Batch;
+import io.incumbent.webhook.operations.BatchCursor;
+import io.incumbent.webhook.operations.QueueCommand;
+import io.incumbent.webhook.operations.QueueOperations;
+import io.incumbent.webhook.operations.SignalFilter;
+import io.incumbent.webhook.query.DeliveryPause;
+import jakarta.enterprise.inject.Alternative;
+import jakarta.inject.Singleton;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** A stub for which every queue command succeeds. */
+@Alternative
+@Singleton
+public class TestQueueOperations implements QueueOperations {
+
+    private static final Batch LAST_BATCH = new Batch(17, Optional.empty(), Optional.empty());
+
+    @Override
+    public PauseState pause(Optional<String> source, QueueCommand command) {
+        return new PauseState(List.of(new DeliveryPause(source, Instant.EPOCH, command.reason())), List.of());
+    }
+
+    @Override
+    public Optional<PauseState> resume(Optional<String> source, QueueCommand command) {
+        return Optional.of(new PauseState(List.of(), List.of()));
+    }
+
+    @Override
+    public Optional<Batch> replay(
+            SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, QueueCommand command) {
+        return Optional.of(LAST_BATCH);
+    }
+
+    @Override
+    public DeleteResult delete(UUID signal, QueueCommand command) {
+        return DeleteResult.DELETED;
+    }
+
+    @Override
+    public Optional<Batch> delete(SignalFilter filter, Optional<BatchCursor> cursor, QueueCommand command) {
+        return Optional.of(LAST_BATCH);
+    }
+
+    @Override
+    public Batch count(SignalFilter filter, Optional<BatchCursor> cursor) {
+        return LAST_BATCH;
+    }
+}

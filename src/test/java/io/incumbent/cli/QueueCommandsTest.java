@@ -1,0 +1,118 @@
+package io.incumbent.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Isolated // Replaces the standard input.
+class QueueCommandsTest {
+
+    @AutoClose
+    private final StubApi api = new StubApi();
+
+    @BeforeEach
+    void respond() {
+        api.respond("/leadership", 200, """
+                {"group": "shop", "role": "follower", "trustedForMillis": 0, "asOf": "2026-01-02T03:04:05Z"}""");
+        api.respond("/queue/delete", 200, "{\"count\": 3, \"next\": null}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"y, 0, 3", "no, 1, 1", "'', 1, 1"})
+    void bulkDeleteShowsTheCountAndAsksFirst(String answer, int exitCode, int requests) {
+        var original = System.in;
+        System.setIn(new ByteArrayInputStream(answer.getBytes(UTF_8)));
+        try {
+            var result = run("queue delete --status dead");
+
+            assertThat(result.err()).contains("Permanently delete 3 signals?");
+            assertThat(result.exitCode()).isEqualTo(exitCode);
+            assertThat(api.requests())
+                    .filteredOn(request -> request.contains("/queue/delete"))
+                    .hasSize(requests);
+        } finally {
+            System.setIn(original);
+        }
+    }
+
+    @Test
+    void bulkDeleteAsksAgainIfMoreSignalsMatchAfterTheAnswer() {
+        api.respond("/queue/delete", 200, "{\"count\": 5, \"next\": null}");
+        var original = System.in;
+        System.setIn(new ByteArrayInputStream("y\nn\n".getBytes(UTF_8)));
+        try {
+            assertThat(run("queue delete --status dead").err())
+                    .contains("Permanently delete 5 signals?", "Nothing was deleted");
+        } finally {
+            System.setIn(original);
+        }
+    }
+
+    @Test
+    void replayIsNamedAfterTheOptionsAsTheyWereTyped() {
+        api.respond("/queue/replay", 200, "{\"count\": 0, \"next\": null}");
+
+        run("retry --status completed --received-after 1h");
+
+        assertThat(api.requests()).last().asString().contains("--received-after=1h");
+    }
+
+    @Test
+    void yesSkipsTheQuestion() {
+        var result = run("queue delete --status dead --yes");
+
+        assertThat(result.out()).contains("3 signals deleted.");
+        assertThat(result.err()).isEmpty();
+    }
+
+    @Test
+    void pauseWarnsAboutOlderInstances() {
+        api.respond("/queue/pause", 200, "{\"pauses\": [{\"source\": null}], \"olderInstances\": [\"web-0\"]}");
+
+        assertThat(run("queue pause").err()).contains("ignores the pause: web-0.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            []                         | No signal has the key 'k'
+            [{"id": "1"}]              | Signal 1 queued
+            [{"id": "1"}, {"id": "2"}] | Several signals have the key 'k'
+            """)
+    void retriesByKeyOnlyIfItIsUnique(String signals, String message) {
+        api.respond("/signals", 200, "{\"signals\": " + signals + "}");
+        api.respond("/signals/1/retry", 200, "{}");
+
+        var result = run("retry --key k");
+
+        assertThat(result.out() + result.err()).contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            queue pause shop                   | use --source
+            queue pause --key k                | cannot be combined
+            queue purge                        | Unknown action
+            queue delete --source shop         | or --status
+            queue delete 1 --status dead       | cannot be combined
+            retry --status completed           | requires a time range
+            retry --status completed --received-after 1h --received-before 2h | must be earlier
+            """)
+    void rejectsAmbiguousCommandLine(String line, String message) {
+        var result = run(line);
+
+        assertThat(result.exitCode()).isEqualTo(64);
+        assertThat(result.err()).contains(message);
+        assertThat(api.requests()).noneMatch(request -> request.contains("POST"));
+    }
+
+    private TestCli.Result run(String line) {
+        return TestCli.capture((line + " --url 127.0.0.1:" + api.port()).split(" "));
+    }
+}

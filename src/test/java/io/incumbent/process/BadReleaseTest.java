@@ -1,0 +1,123 @@
+package io.incumbent.process;
+
+import static io.incumbent.api.http.Requests.at;
+import static io.restassured.RestAssured.given;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.incumbent.MostlyWaits;
+import io.incumbent.process.HttpReceiver.Reply;
+import io.incumbent.stores.NeedsProcesses;
+import io.incumbent.stores.PostgresServer;
+import io.incumbent.stores.RedisServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator recovers from a release of the target that mishandled one source's events, using only the CLI. */
+@NeedsProcesses
+@MostlyWaits
+class BadReleaseTest {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final Set<String> seen = ConcurrentHashMap.newKeySet();
+    private final List<String> handled = new CopyOnWriteArrayList<>();
+    private volatile boolean fixed;
+
+    @Test
+    void pauseReplayDeleteAndResumeAcrossAFailover(@TempDir Path directory) throws Exception {
+        var tokens = Files.writeString(directory.resolve("operators"), "token-of-an-operator");
+        var postgres = PostgresServer.shared();
+        try (var redis = RedisServer.start();
+                var target = HttpReceiver.start();
+                var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
+                        InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis),
+                        Map.of(
+                                "INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString(),
+                                "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
+                                "INCUMBENT_SIGNALS_ORDERING_POINTER", "/account",
+                                "INCUMBENT_QUERY_TIMEOUT", "8s",
+                                "INCUMBENT_DISPATCH_URL", target.url().toString())))) {
+            target.respondWith(this::handle);
+            var first = cluster.scaleAndAwaitLeader(2);
+            var second = cluster.others(first).getFirst();
+            for (var key : List.of("order-1", "poison", "order-2")) {
+                send(first, "shop", key);
+            }
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> cli(
+                            cluster, first, "signals", "--status", "completed")
+                    .contains("order-2"));
+
+            assertThat(cli(cluster, first, "queue", "pause", "--source", "shop", "--reason", "bad release"))
+                    .contains("bad release");
+            send(first, "shop", "order-3");
+            fixed = true;
+            cluster.kill(first);
+            await().atMost(TIMEOUT).until(() -> cluster.isLeader(second));
+
+            assertThat(cli(
+                            cluster,
+                            second,
+                            "retry",
+                            "--status",
+                            "completed",
+                            "--source",
+                            "shop",
+                            "--received-after",
+                            "1h"))
+                    .contains("3 signals queued for replay.");
+            assertThat(cli(cluster, second, "queue", "delete", "--key", "poison"))
+                    .contains("deleted.");
+            send(second, "shop", "poison");
+            send(second, "mail", "message-1");
+            await().atMost(TIMEOUT).until(() -> handled.contains("message-1"));
+            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(cli(cluster, second, "status"))
+                    .contains("Delivery is paused for source shop (reason: bad release).", "Oldest waiting signal"));
+            assertThat(handled).containsExactly("message-1");
+
+            assertThat(cli(cluster, second, "queue", "resume", "--source", "shop"))
+                    .contains("not paused");
+            await().atMost(TIMEOUT).until(() -> handled.contains("order-3"));
+            assertThat(handled).containsExactly("message-1", "order-1", "order-2", "order-3");
+        }
+    }
+
+    /** Deduplicates by the idempotency key and the replay number. Until it is fixed, it drops every event. */
+    private Reply handle(HttpReceiver.Request request) {
+        var identity = request.header("idempotency-key").orElseThrow() + " "
+                + request.header("incumbent-replay").orElse("0");
+        if (seen.add(identity) && fixed) {
+            handled.add(request.header("incumbent-key").orElseThrow());
+        }
+        return Reply.status(200);
+    }
+
+    private static void send(InstanceProcess instance, String source, String key) {
+        await("the webhook is accepted").atMost(TIMEOUT).untilAsserted(() -> given(at(instance.httpPort()))
+                .header("Idempotency-Key", key)
+                .body("{\"account\": 1}")
+                .post("/signals?source=" + source)
+                .then()
+                .statusCode(200));
+    }
+
+    private static String cli(InstanceCluster cluster, InstanceProcess instance, String... arguments) throws Exception {
+        var line = new ArrayList<>(List.of(arguments));
+        line.addAll(List.of("--url", "127.0.0.1:" + instance.httpPort()));
+        var command = cluster.run(Map.of(), line.toArray(String[]::new));
+        if (command.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS) != 0) {
+            throw new IllegalStateException(cluster.log(command));
+        }
+        return cluster.log(command);
+    }
+}
