@@ -41,6 +41,7 @@ class OnlineMigrationTest {
                     "CREATE SCHEMA aside",
                     "ALTER TABLE leadership_orders SET SCHEMA aside",
                     "ALTER TABLE leadership_lease SET SCHEMA aside",
+                    "ALTER TABLE delivery_pauses SET SCHEMA aside",
                     "DELETE FROM incumbent_schema_history WHERE version::int >= 6");
             reader.setAutoCommit(false);
             reader.createStatement().execute("SELECT FROM leadership");
