@@ -273,7 +273,8 @@ class DatabaseSetupTest {
             PostgresServer.execute(
                     url,
                     "GRANT INSERT, UPDATE, DELETE ON leadership_history, leadership_gap, leadership_orders,"
-                            + " leadership_lease, instance_metadata, signals, deliveries, schedules TO reader");
+                            + " leadership_lease, instance_metadata, signals, deliveries, delivery_pauses, schedules"
+                            + " TO reader");
 
             assertThat(run.awaitReady()).isTrue();
         }
