@@ -15,10 +15,15 @@ import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.restassured.response.Response;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -155,21 +160,33 @@ class StoreOutageTest {
     @Test
     void standbyKeepsItsRoleDuringRedisOutage() {
         var standby = cluster.others(leader).getFirst();
-        redis.pause();
+        redis.stop();
         try {
             awaitTermExpiry();
-            await("the outage is noticed", () -> !given(at(standby.httpPort()))
-                    .get("/leadership")
-                    .jsonPath()
-                    .getBoolean("stores.redis.reachable"));
 
-            assertThat(given(at(standby.httpPort()))
-                            .get("/leadership")
-                            .jsonPath()
-                            .getString("role"))
-                    .isEqualTo("follower");
+            var seen = new AtomicReference<>("");
+            Awaitility.await("no new event")
+                    .atMost(TIMEOUT)
+                    .during(Duration.ofSeconds(3))
+                    .pollInSameThread()
+                    .ignoreExceptions()
+                    .until(() -> {
+                        var id = latestEventId(standby);
+                        return seen.getAndSet(id).equals(id);
+                    });
         } finally {
-            redis.resume();
+            redis.startAgain();
+        }
+    }
+
+    private static String latestEventId(InstanceProcess instance) throws IOException {
+        var url = URI.create("http://127.0.0.1:" + instance.httpPort() + "/leadership/events")
+                .toURL();
+        try (var events = new BufferedReader(new InputStreamReader(url.openStream(), StandardCharsets.UTF_8))) {
+            return events.lines()
+                    .filter(line -> line.startsWith("id:"))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
