@@ -3,7 +3,7 @@
 #
 # PostgreSQL and Redis are not included; they can run on this host or elsewhere. Requires Linux (network_mode: host).
 #
-#   export INCUMBENT_DATABASE_URL=... INCUMBENT_DATABASE_PASSWORD=... INCUMBENT_REDIS_HOSTS=...      (docs/quickstart.md)
+#   export INCUMBENT_DATABASE_URL=... INCUMBENT_DATABASE_PASSWORD=... INCUMBENT_REDIS_HOSTS=...
 #   docker compose -f examples/compose.yaml up        (or podman-compose)
 #   curl localhost:8080/signals -H 'Idempotency-Key: order-17' -d '{"side": "buy"}'
 name: webhooks
@@ -21,9 +21,9 @@ services:
   incumbent:
     image: ${IMAGE:-incumbent:jvm} # Built by "make image".
     environment:
-      INCUMBENT_DATABASE_URL: ${INCUMBENT_DATABASE_URL:?export this variable as described in docs/quickstart.md}
-      INCUMBENT_DATABASE_PASSWORD: ${INCUMBENT_DATABASE_PASSWORD:?export this variable as described in docs/quickstart.md}
-      INCUMBENT_REDIS_HOSTS: ${INCUMBENT_REDIS_HOSTS:?export this variable as described in docs/quickstart.md}
+      INCUMBENT_DATABASE_URL: ${INCUMBENT_DATABASE_URL:?export this variable as described in docs/installation.md}
+      INCUMBENT_DATABASE_PASSWORD: ${INCUMBENT_DATABASE_PASSWORD:?export this variable as described in docs/installation.md}
+      INCUMBENT_REDIS_HOSTS: ${INCUMBENT_REDIS_HOSTS:?export this variable as described in docs/installation.md}
       INCUMBENT_DISPATCH_URL: http://localhost:${APPLICATION_PORT:-3000}/
       # An instance is eligible for election only while its application is healthy.
       INCUMBENT_APPLICATION_HEALTH_URL: http://localhost:${APPLICATION_PORT:-3000}/

@@ -1805,7 +1805,7 @@ components:
       required: [code, at]
       properties:
         code: {type: string, examples: [timeout],
-          description: A store error code from the fixed list in docs/troubleshooting.md.}
+          description: A store error code from the fixed list in docs/runbooks.md.}
         at: {type: string, $ref: "#/components/schemas/Instant",
           description: When the failure occurred (clock of the responding instance).}
     Leader:
@@ -2317,7 +2317,7 @@ components:
         since: {type: string, $ref: "#/components/schemas/Instant",
           description: When the store entered this state (clock of the responding instance).}
         code: {type: [string, "null"], examples: [timeout],
-          description: A store error code from the fixed list in docs/troubleshooting.md. Null if there is no error.}
+          description: A store error code from the fixed list in docs/runbooks.md. Null if there is no error.}
         lastError: {anyOf: [{$ref: "#/components/schemas/LastError"}, {type: "null"}],
           description: "The most recent failure, even if the store has since recovered. Null if there has been no
             failure since startup."}
@@ -2337,7 +2337,7 @@ components:
       required: [code, detail, since, until]
       properties:
         code: {type: string, examples: [lease],
-          description: A machine-readable code from the list in docs/http.md. More values may be added.}
+          description: A machine-readable code from the list in docs/runbooks.md. More values may be added.}
         detail: {type: string, description: A human-readable explanation.}
         since: {type: string, $ref: "#/components/schemas/Instant",
           description: When the instance started waiting (clock of the responding instance).}

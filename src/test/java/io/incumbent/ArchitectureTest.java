@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the source code against the dependency rules in docs/architecture.md and a few style rules. */
+/** Checks the source code against the dependency rules in ARCHITECTURE.md and a few style rules. */
 class ArchitectureTest {
 
     /** The top-level packages, from the bottom layer to the top. Packages in the same layer are independent. */

@@ -18,6 +18,8 @@ final class ProxyConfiguration {
     private static final Pattern NGINX_BLOCK = Pattern.compile("```nginx\n(.*?)```", Pattern.DOTALL);
     private static final Pattern HAPROXY_ROUTE_TO_ALL_BLOCK =
             Pattern.compile("```haproxy\n(frontend clients\n.*?)```", Pattern.DOTALL);
+    private static final Pattern HAPROXY_APPLICATION_BLOCK =
+            Pattern.compile("```haproxy\n([^`]*listen application\n[^`]*)```");
     private static final Pattern FRONTEND = Pattern.compile("(?s)frontend clients\n.*?\n\n");
     private static final Pattern SERVER_LINE = Pattern.compile("(?m)^( *)server instance-\\d\\S*[: ].*\n");
 
@@ -106,6 +108,22 @@ final class ProxyConfiguration {
         var baseConfig = FRONTEND.matcher(Files.readString(COMPOSE_CONFIG)).replaceFirst("");
         return haproxy(baseConfig, port, healthPort, instances) + "\n"
                 + haproxy(documentedBlock.group(1), port, healthPort, instances);
+    }
+
+    /** Returns the documented configuration for the user's application. Only its addresses are replaced. */
+    static String haproxyForApplication(int port, List<ReverseProxy.Replica> replicas) throws IOException {
+        var documentedBlock = HAPROXY_APPLICATION_BLOCK.matcher(Files.readString(DOCUMENTATION_PAGE));
+        if (!documentedBlock.find()) {
+            throw new IllegalStateException("no HAProxy configuration for an application in " + DOCUMENTATION_PAGE);
+        }
+        var text = documentedBlock.group(1).replace("bind :80\n", "bind 127.0.0.1:" + port + "\n");
+        for (int i = 0; i < replicas.size(); i++) {
+            var replica = replicas.get(i);
+            text = text.replace(
+                    "web-%d:3000 port 8080".formatted(i + 1),
+                    "127.0.0.1:%d port %d".formatted(replica.applicationPort(), replica.instancePort()));
+        }
+        return text;
     }
 
     private static String haproxy(String configuration, int port, int healthPort, List<Integer> instances) {

@@ -23,6 +23,9 @@ public final class ReverseProxy implements AutoCloseable {
         NGINX
     }
 
+    /** The ports of one replica of an application and of its Incumbent instance. */
+    public record Replica(int applicationPort, int instancePort) {}
+
     private static final Pattern CLIENT_PORT = Pattern.compile("\\bclient=(\\d+)\\b");
 
     private final int port;
@@ -83,6 +86,12 @@ public final class ReverseProxy implements AutoCloseable {
         int port = Ports.free();
         return new ReverseProxy(
                 Kind.HAPROXY, ProxyConfiguration.haproxyForStoringInstances(port, Ports.free(), instances), port);
+    }
+
+    /** Starts HAProxy with the documented configuration that routes to the leader's application. */
+    public static ReverseProxy forApplication(List<Replica> replicas) throws IOException {
+        int port = Ports.free();
+        return new ReverseProxy(Kind.HAPROXY, ProxyConfiguration.haproxyForApplication(port, replicas), port);
     }
 
     public int port() {

@@ -10,12 +10,11 @@ import java.util.Optional;
 public interface ShutdownConfig {
 
     /**
-     * How long a leader that is shutting down keeps its leadership while no standby is available. During a rollout, a
-     * longer wait gives the replacement pod time to pull its image. The termination grace period must be at least the
-     * sum of this value, {@code incumbent.election.drain-timeout}, and {@code incumbent.dispatch.drain-timeout}. With
-     * 0, the leader steps down without looking for a standby. If this key is unset, the leader waits only if another
-     * instance is alive. That wait lasts at most {@code renew-interval + 2 * call-timeout} (5 s by default). The Helm
-     * chart sets 60 s.
+     * How long a leader that is shutting down keeps its leadership while no standby is available. The termination grace
+     * period must be at least the sum of this value, {@code incumbent.election.drain-timeout}, and
+     * {@code incumbent.dispatch.drain-timeout}. With 0, the leader steps down without looking for a standby. If this
+     * key is unset, the leader waits only if another instance is alive. That wait lasts at most
+     * {@code renew-interval + 2 * call-timeout} (5 s by default). The Helm chart sets 60 s.
      */
     Optional<Duration> awaitSuccessor();
 

@@ -41,7 +41,7 @@ class RoutingCheck implements Check {
                     "The settings are complete. Access to the Kubernetes API and its permissions are not tested."));
         } catch (ConfigurationException e) {
             results.accept(Result.of(
-                    name(), Status.FAILED, String.valueOf(e.getMessage()), "See docs/kubernetes-routing.md."));
+                    name(), Status.FAILED, String.valueOf(e.getMessage()), "See docs/kubernetes.md#routing-modes."));
         }
     }
 }

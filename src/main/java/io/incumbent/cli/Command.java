@@ -165,7 +165,7 @@ enum Command {
         }
     }
 
-    private static final String DATABASE_FALLBACK = """
+    static final String DATABASE_FALLBACK = """
             If you do not specify --url and no local instance of the group serves HTTP, as with 'incumbent run' \
             without --http, this command uses PostgreSQL instead. Use the same settings as that process.""";
 

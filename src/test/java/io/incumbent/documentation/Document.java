@@ -27,11 +27,14 @@ public record Document(Path path, String text) {
      */
     public record Block(String language, String text) {}
 
-    /** Returns the README, the contributing guide and all pages in {@code docs}. */
+    /** Returns the README, the guides for contributors and all pages in {@code docs}. */
     public static List<Document> all() {
         try (var files = Files.list(Path.of("docs"))) {
             var docs = files.filter(file -> file.toString().endsWith(".md")).sorted();
-            return Stream.concat(Stream.of(Path.of("README.md"), Path.of("CONTRIBUTING.md")), docs)
+            return Stream.concat(
+                            Stream.of("README.md", "CONTRIBUTING.md", "ARCHITECTURE.md")
+                                    .map(Path::of),
+                            docs)
                     .map(Document::read)
                     .toList();
         } catch (IOException e) {

@@ -46,7 +46,7 @@ final class DocumentCheck {
                 .filter(link -> !resolves(document, link));
     }
 
-    private static boolean resolves(Document from, String link) {
+    static boolean resolves(Document from, String link) {
         var parts = link.split("#", 2);
         var target = from.path().resolveSibling(parts[0]).normalize();
         if (!parts[0].isEmpty() && !Files.exists(target)) {

@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the documentation contains no broken links, unknown names or invalid commands. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -31,7 +33,20 @@ class DocumentationTest {
     @Test
     void linksResolve() {
         assertNoViolations(document -> check.brokenLinks(document));
-        assertThat(check.brokenLinks(Document.read(Path.of("CHANGELOG.md")))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CHANGELOG.md",
+                "SECURITY.md",
+                "helm/incumbent/README.md",
+                "clients/go/README.md",
+                "clients/java/README.md",
+                "clients/python/README.md"
+            })
+    void linksOutsideManualResolve(Path file) {
+        assertThat(check.brokenLinks(Document.read(file))).isEmpty();
     }
 
     @Test
@@ -67,7 +82,7 @@ class DocumentationTest {
 
     @Test
     void sourceFilesInArchitectureGuideExist() {
-        var sourceFiles = Document.read(Path.of("docs/architecture.md")).inlineCode().stream()
+        var sourceFiles = Document.read(Path.of("ARCHITECTURE.md")).inlineCode().stream()
                 .filter(code -> SOURCE_FILE_PATH.matcher(code).matches())
                 .toList();
 
@@ -95,8 +110,10 @@ class DocumentationTest {
 
     @Test
     void pythonExampleMatchesItsSourceFile() {
-        assertThat(Document.read(Path.of("docs/checking-leadership.md")).blocks("python"))
-                .containsExactly(Project.read(Path.of("examples/leader.py")));
+        assertThat(Document.read(Path.of("docs/sessions.md")).blocks("python"))
+                .singleElement()
+                .satisfies(excerpt ->
+                        assertThat(Project.read(Path.of("examples/session.py"))).contains(excerpt.indent(4)));
     }
 
     private static void assertNoViolations(Function<Document, Stream<String>> check) {

@@ -85,7 +85,7 @@ final class Project {
         }
     }
 
-    private static Stream<Path> filesIn(Path directory) {
+    static Stream<Path> filesIn(Path directory) {
         try (var paths = Files.walk(directory)) {
             return paths.filter(Files::isRegularFile).toList().stream();
         } catch (IOException e) {

@@ -38,7 +38,7 @@ class MetricsDocumentTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final Pattern METRIC_ROW =
-            Pattern.compile("\\| `(incumbent_[a-z_]+)` \\| ([a-z]+) \\|([^|]*)\\| .+ \\|.*\\|");
+            Pattern.compile("\\| `(incumbent_[a-z_]+)` \\| ([a-z]+) \\|([^|]*)\\| .+ \\|");
     private static final Pattern PREFIX_ROW = Pattern.compile("\\| `([a-z_]+_)` \\| .+ \\|");
     private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
     private static final Pattern SAMPLE = Pattern.compile("(\\w+)(?:\\{(.*)})? (\\S+)");

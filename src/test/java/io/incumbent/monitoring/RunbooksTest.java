@@ -23,8 +23,7 @@ class RunbooksTest {
 
     private static final Pattern SECTION = Pattern.compile("^## (Incumbent\\w+)$", Pattern.MULTILINE);
 
-    private static final Pattern SEVERITY_ROW =
-            Pattern.compile("^\\| \\[(\\w+)]\\(#\\w+\\) \\| (\\w+) \\|", Pattern.MULTILINE);
+    private static final Pattern SEVERITY = Pattern.compile("## (\\w+)\n\n\\*\\*Meaning \\((\\w+)\\):");
 
     private static final Pattern METRIC = Pattern.compile("\\bincumbent_[a-z_]+");
 
@@ -41,9 +40,8 @@ class RunbooksTest {
     }
 
     @Test
-    void runbookTableListsSeverityOfEachAlert() {
-        assertThat(SEVERITY_ROW
-                        .matcher(read(Path.of(RUNBOOKS)))
+    void everyRunbookStatesSeverityOfItsAlert() {
+        assertThat(SEVERITY.matcher(read(Path.of(RUNBOOKS)))
                         .results()
                         .map(match -> match.group(1) + " " + match.group(2)))
                 .containsExactlyElementsOf(alerts.stream()

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the examples in docs/quickstart.md against instances that are configured as described there. */
+/** Runs the examples from the manual against instances that are configured as described there. */
 @Tag("programs")
 @NeedsProcesses
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -116,6 +116,30 @@ class ExamplesTest {
         await("the bot exits").atMost(TIMEOUT).until(() -> !bot.isAlive());
         assertThat(pullCluster.log(bot))
                 .containsPattern("(?s)running as leader \\(term (\\d+)\\).*stopped gracefully \\(term \\1\\)");
+    }
+
+    @Test
+    void sessionExampleWorksOnLeaderAndStopsGracefully() throws IOException {
+        var socket = Map.of(
+                "INCUMBENT_APPLICATION_SOCKET",
+                processes.directory().resolve("s").toString());
+        var output = processes.directory().resolve("output");
+        var database = postgres.newDatabase();
+        try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
+            cluster.start(socket);
+            var environment = Map.of(
+                    "PYTHONPATH",
+                    Path.of("clients/python").toAbsolutePath().toString(),
+                    "PYTHONDONTWRITEBYTECODE",
+                    "1");
+            var application = processes.start(
+                    command(Language.PYTHON, "Session"), InstanceCluster.withOverrides(socket, environment), output);
+            LogTail.awaitMatch(output, 1, "(?m)^working \\(term \\d+\\)$");
+
+            application.destroy();
+
+            LogTail.awaitMatch(output, 1, "(?m)^stopped \\(term \\d+\\)$");
+        }
     }
 
     @ParameterizedTest

@@ -145,7 +145,7 @@ class FailoverTest {
         var installed = Pattern.compile("Installed features: \\[(.*)]").matcher(cluster.log(cluster.awaitLeader()));
         assertThat(installed.find()).isTrue();
         var documented = Pattern.compile("^\\| (`[^|]*`) \\|", Pattern.MULTILINE)
-                .matcher(Files.readString(Path.of("docs/architecture.md"))
+                .matcher(Files.readString(Path.of("ARCHITECTURE.md"))
                         .split("## Quarkus extensions", 2)[1]
                         .split("\\n## ", 2)[0])
                 .results()

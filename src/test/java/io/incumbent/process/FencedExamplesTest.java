@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs the examples that make fenced writes to their own tables, on a database that is prepared as described in
- * docs/quickstart.md.
+ * docs/fencing.md.
  */
 @Tag("programs")
 @NeedsProcesses

@@ -54,11 +54,11 @@ class RedisTopologiesTest {
         }
     }
 
-    /** Creates a user with exactly the permissions that docs/redis.md lists. */
+    /** Creates a user with exactly the permissions that docs/lease-store.md lists. */
     private static String createUser(Jedis redis) {
         try {
             var permissions = Pattern.compile("ACL SETUSER <user> (resetkeys .*)")
-                    .matcher(Files.readString(Path.of("docs/redis.md")))
+                    .matcher(Files.readString(Path.of("docs/lease-store.md")))
                     .results()
                     .findFirst()
                     .orElseThrow()

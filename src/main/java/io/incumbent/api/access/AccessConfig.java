@@ -9,52 +9,41 @@ import java.util.Optional;
 @ConfigMapping(prefix = "incumbent.access")
 public interface AccessConfig {
 
-    /** A file that lists the tokens for the viewer role, one per line. Viewers can list instances and read signals. */
+    /** A file that lists the tokens for the viewer role, one per line. */
     Optional<Path> viewersFile();
 
-    /**
-     * A file that lists the tokens for the worker role, one per line. Workers have the viewer's permissions and can
-     * also claim signals, report results, and retry signals.
-     */
+    /** A file that lists the tokens for the worker role, one per line. */
     Optional<Path> workersFile();
 
     /**
-     * A file that lists the tokens for the operator role, one per line. Operators have the worker's permissions and can
-     * also run operator commands, such as step-down and pause. Operator commands are disabled unless this key or
-     * {@code incumbent.access.operators} is set.
+     * A file that lists the tokens for the operator role, one per line. Operator commands are disabled unless this key
+     * or {@code incumbent.access.operators} is set.
      */
     Optional<Path> operatorsFile();
 
     /**
      * The URL or file path of a JSON Web Key Set (JWKS) from an OpenID Connect (OIDC) provider or from Kubernetes
      * ({@code kubectl get --raw /openid/v1/jwks}). In addition to static tokens, Incumbent accepts JSON Web Tokens
-     * (JWTs) that are signed with a key from this set. Incumbent reloads the key set when the {@code max-age} in the
-     * provider's response expires. It reloads at least every five minutes. A request whose token matches no known key
-     * also triggers a reload, and waits up to 5 s for it. The supported algorithms are RS256, RS384, RS512, PS256,
-     * PS384, PS512, ES256, ES384, ES512, and EdDSA.
+     * (JWTs) that are signed with a key from this set.
      */
     Optional<String> keys();
 
     /**
      * A PEM file with the CA certificates for verifying an HTTPS URL in {@code incumbent.access.keys}. These
-     * certificates replace the system's CAs. The file is reloaded when it changes.
+     * certificates replace the system's CAs.
      */
     Optional<Path> ca();
 
     /** The issuer ({@code iss} claim) that a JWT must have. Set it together with {@code incumbent.access.keys}. */
     Optional<String> issuer();
 
-    /**
-     * The audience ({@code aud} claim) that a JWT must have. Checking the audience prevents clients from using tokens
-     * that were issued for another service. Set it together with {@code incumbent.access.keys}.
-     */
+    /** The audience ({@code aud} claim) that a JWT must have. Set it together with {@code incumbent.access.keys}. */
     Optional<String> audience();
 
     /**
      * The JWT claim that holds the groups, as a list or a single string. Specify the name of the claim, such as
-     * {@code roles}, or the path of a nested claim, such as {@code realm_access.roles}. With
-     * {@code kubernetes.io}, the groups of a Kubernetes service account are derived from its namespace. If unset, the
-     * groups are the list in the {@code groups} claim.
+     * {@code roles}, or the path of a nested claim, such as {@code realm_access.roles}. If unset, the groups are the
+     * list in the {@code groups} claim.
      */
     Optional<String> groupsClaim();
 
@@ -66,7 +55,7 @@ public interface AccessConfig {
 
     /**
      * The JWT subjects ({@code user:NAME}) and groups ({@code group:NAME}) that have the operator role, for example
-     * {@code group:sre,user:alice}. A name without a prefix matches both a subject and a group.
+     * {@code group:sre,user:alice}.
      */
     Optional<List<String>> operators();
 }

@@ -17,7 +17,7 @@ public interface HttpConfig {
 
     /**
      * The time limit for a client to send its request headers. A separate time limit of the same length applies when
-     * the client reads a response. A longer timeout tolerates slower clients.
+     * the client reads a response.
      */
     @WithDefault("10s")
     Duration headerTimeout();

@@ -13,17 +13,15 @@ public interface ApplicationConfig {
 
     /**
      * The URL of your application's health check, such as {@code http://localhost:8081/health}. Set it when Incumbent
-     * runs as a sidecar. The instance requests the URL once per {@code incumbent.election.renew-interval}. An instance
-     * is not elected while its application is unhealthy. If the leader's application is unhealthy, the leader hands
-     * over to a standby whose application is healthy. If unset, no health check is performed.
+     * runs as a sidecar. An instance is not elected while its application is unhealthy. If unset, no health check is
+     * performed.
      */
     Optional<URI> healthUrl();
 
     /**
      * The path of a Unix domain socket on which the instance accepts application sessions, such as
      * {@code /run/incumbent/session.sock}. If it is set, the instance is elected only while its application is
-     * attached, and a handover waits until the application has stopped its work. The directory must exist. The
-     * instance's user and the socket's group may attach.
+     * attached, and a handover waits until the application has stopped its work.
      */
     Optional<Path> socket();
 

@@ -44,20 +44,17 @@ public interface RedisConfig {
 
     /**
      * A PEM file with the CA certificates for verifying a {@code rediss://} server. These certificates replace the
-     * system's CAs. The file is reloaded when it changes.
+     * system's CAs.
      */
     Optional<Path> ca();
 
     /**
      * A PEM file with the client certificate and its chain, for a Redis server that requires mutual TLS (mTLS). Set it
-     * together with {@code incumbent.redis.key}. The file is reloaded when it changes.
+     * together with {@code incumbent.redis.key}.
      */
     Optional<Path> certificate();
 
-    /**
-     * A PEM file with the private key for {@code incumbent.redis.certificate}, without a passphrase. The file is
-     * reloaded when it changes.
-     */
+    /** A PEM file with the private key for {@code incumbent.redis.certificate}, without a passphrase. */
     Optional<Path> key();
 
     /**

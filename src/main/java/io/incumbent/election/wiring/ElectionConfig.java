@@ -40,9 +40,7 @@ public interface ElectionConfig {
     LeaseStoreType leaseStore();
 
     /**
-     * The time to live (TTL) of the lease and the term. Both expire if the leader does not renew them
-     * within this time. A shorter TTL gives faster failover. A longer TTL lets the leader survive longer Redis or
-     * PostgreSQL outages.
+     * The time to live (TTL) of the lease and the term. Both expire if the leader does not renew them within this time.
      */
     @WithDefault("9s")
     Duration ttl();
@@ -87,8 +85,7 @@ public interface ElectionConfig {
 
     /**
      * How long an instance with a higher {@code incumbent.instance.priority} must be eligible before the leader hands
-     * over to it. The delay starts again with each new leader, and there is no failback in maintenance mode. If unset,
-     * the leader remains the leader regardless of priorities.
+     * over to it. If unset, the leader remains the leader regardless of priorities.
      */
     Optional<Duration> failbackDelay();
 }

@@ -31,8 +31,7 @@ public interface InstanceConfig {
     /**
      * A local directory that only this instance uses. The directory must survive a process restart, but it does not
      * need to survive a reboot. If the leader crashes and restarts with the same directory, failover happens
-     * immediately. If this key is unset, failover after a crash waits until {@code incumbent.election.ttl} has elapsed.
-     * The Helm chart and the systemd unit set this key.
+     * immediately. The Helm chart and the systemd unit set this key.
      */
     Optional<String> runtimeDirectory();
 }

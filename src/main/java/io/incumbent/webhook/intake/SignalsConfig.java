@@ -20,14 +20,13 @@ public interface SignalsConfig {
 
     /**
      * The signing secrets that verify incoming webhooks when {@code incumbent.signals.authentication} is
-     * {@code standard-webhooks}. Each secret is {@code whsec_} followed by 24 to 64 bytes in Base64. To rotate a
-     * secret, list both the old and the new one.
+     * {@code standard-webhooks}. Each secret is {@code whsec_} followed by 24 to 64 bytes in Base64.
      */
     Optional<List<String>> secrets();
 
     /**
      * The tokens that webhook senders can use when {@code incumbent.signals.authentication} is {@code bearer}. Each
-     * token must be at least 16 characters long. To rotate a token, list both the old and the new one.
+     * token must be at least 16 characters long.
      */
     Optional<List<String>> bearerTokens();
 

@@ -42,7 +42,7 @@ class ReleasedInterfacesTest {
     private static final Path HELM_SCHEMA = Path.of("helm/incumbent/values.schema.json");
 
     private static final Pattern METRIC_ROW =
-            Pattern.compile("\\| `(incumbent_[a-z_]+)` \\| ([a-z]+) \\|([^|]*)\\| .+ \\|.*\\|");
+            Pattern.compile("\\| `(incumbent_[a-z_]+)` \\| ([a-z]+) \\|([^|]*)\\| .+ \\|");
     private static final Pattern LABEL = Pattern.compile("`([a-z_]+)`");
 
     /**

@@ -94,7 +94,7 @@ class StateObserverTest {
 
     @Test
     void documentedWaitCodesMatchEnum() throws IOException {
-        var documented = Files.readString(Path.of("docs/http.md"))
+        var documented = Files.readString(Path.of("docs/runbooks.md"))
                 .split("### waitingFor codes", 2)[1]
                 .split("\n##", 2)[0]
                 .lines()

@@ -26,8 +26,7 @@ class FailureKindTest {
 
     @Test
     void troubleshootingGuideListsExactlyTheKnownCodes() {
-        var table =
-                Document.read(Path.of("docs/troubleshooting.md")).text().split("\n\\| Code \\| Meaning \\|\n", 2)[1];
+        var table = Document.read(Path.of("docs/runbooks.md")).text().split("\n\\| Code \\| Meaning \\|\n", 2)[1];
         var documented = table.lines()
                 .takeWhile(line -> line.startsWith("|"))
                 .flatMap(row -> CODE.matcher(row.split("\\|", 3)[1]).results())

@@ -15,9 +15,8 @@ import org.eclipse.microprofile.config.spi.Converter;
 public interface PoolConfig {
 
     /**
-     * The maximum number of PostgreSQL connections in the pool that serves signals and queries. By default, PostgreSQL
-     * allows 97 connections from ordinary users. With the default pool size, that is enough for four instances under
-     * full load: three regular ones and one that a rollout adds. An idle instance keeps at most one pool connection.
+     * The maximum number of PostgreSQL connections in the pool that serves signals and queries. An idle instance keeps
+     * at most one pool connection.
      */
     @WithDefault("17")
     @WithConverter(SizeConverter.class)
@@ -31,7 +30,7 @@ public interface PoolConfig {
     @WithConverter(InitialSizeConverter.class)
     int initialSize();
 
-    /** The maximum time to wait for a free pool connection. A longer timeout tolerates larger bursts of requests. */
+    /** The maximum time to wait for a free pool connection. */
     @WithDefault("10s")
     @WithConverter(TimeoutConverter.class)
     Duration acquisitionTimeout();

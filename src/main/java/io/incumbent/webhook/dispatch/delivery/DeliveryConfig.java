@@ -19,30 +19,23 @@ public interface DeliveryConfig {
     @WithDefault("2s")
     Duration connectTimeout();
 
-    /**
-     * The timeout for a delivery, from sending the request to receiving the complete response. With a longer timeout,
-     * requests to a slow target stay open longer. The instance is then more likely to reach the
-     * {@code incumbent.dispatch.max-in-flight} limit.
-     */
+    /** The timeout for a delivery, from sending the request to receiving the complete response. */
     @WithDefault("15s")
     Duration timeout();
 
     /**
      * A PEM file with the CA certificates for verifying an HTTPS delivery target. These certificates replace the
-     * system's trust store. The file is reloaded when it changes.
+     * system's trust store.
      */
     Optional<Path> ca();
 
     /**
      * A PEM file with the client certificate and its chain, for a delivery target that requires mutual TLS (mTLS). Set
-     * it together with {@code incumbent.delivery.key}. The file is reloaded when it changes.
+     * it together with {@code incumbent.delivery.key}.
      */
     Optional<Path> certificate();
 
-    /**
-     * A PEM file with the private key for {@code incumbent.delivery.certificate}, without a passphrase. The
-     * file is reloaded when it changes.
-     */
+    /** A PEM file with the private key for {@code incumbent.delivery.certificate}, without a passphrase. */
     Optional<Path> key();
 
     /**
@@ -68,10 +61,7 @@ public interface DeliveryConfig {
     @WithDefault("10h")
     Duration maxBackoff();
 
-    /**
-     * The age at which a signal is dead-lettered if its delivery still fails. A manual retry resets the age. A longer
-     * value tolerates longer outages of the delivery target.
-     */
+    /** The age at which a signal is dead-lettered if its delivery still fails. A manual retry resets the age. */
     @WithDefault("76h")
     Duration maxAge();
 
@@ -109,9 +99,8 @@ public interface DeliveryConfig {
     Optional<String> tenantPointer();
 
     /**
-     * The number of consecutive signals that must fail on their first attempt before the circuit breaker opens. An open
-     * breaker pauses deliveries. After each pause, Incumbent tests the target with probe deliveries. This key also sets
-     * the number of probes.
+     * The number of consecutive signals that must fail on their first attempt before the circuit breaker opens. This
+     * key also sets the number of probes.
      */
     @WithDefault("5")
     int breakerFailures();

@@ -67,7 +67,7 @@ public interface DispatchConfig {
 
     /**
      * The tokens that grant the worker role when {@code incumbent.dispatch.authentication} is {@code bearer}. Each
-     * token must be at least 16 characters long. To rotate a token, list both the old and the new one.
+     * token must be at least 16 characters long.
      */
     Optional<List<String>> bearerTokens();
 

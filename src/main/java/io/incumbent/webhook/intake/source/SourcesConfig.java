@@ -35,10 +35,7 @@ public interface SourcesConfig {
         /** The secret that authenticates requests from this source. Enter it exactly as the provider displays it. */
         Optional<String> secret();
 
-        /**
-         * A comma-separated list of secrets that authenticate requests from this source. To rotate a secret, list both
-         * the old and the new one.
-         */
+        /** A comma-separated list of secrets that authenticate requests from this source. */
         Optional<List<String>> secrets();
 
         /**

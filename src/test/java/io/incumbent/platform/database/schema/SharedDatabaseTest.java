@@ -103,9 +103,8 @@ class SharedDatabaseTest {
 
         assertThat(setUp(Map.of(NAME, "incumbent"))).contains("already installed", "existing=public");
 
-        var manual = Files.readString(Path.of("docs/database.md"));
-        int start = manual.indexOf("BEGIN;\nCREATE SCHEMA incumbent");
-        PostgresServer.execute(url, manual.substring(start, manual.indexOf("```", start)));
+        var script = Files.readString(Path.of("deploy/postgresql/move-schema.sql"));
+        PostgresServer.execute(url, script.replace("\\set ON_ERROR_STOP on", ""));
 
         assertThat(setUp(Map.of(NAME, "incumbent"))).isEqualTo(READY);
         assertThat(relations()).allMatch(name -> name.startsWith("incumbent."));
