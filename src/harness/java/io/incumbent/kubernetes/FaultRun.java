@@ -27,7 +27,9 @@ public record FaultRun(Disruption fault, CallLog calls, List<List<String>> endpo
      * count is restored.
      */
     public static FaultRun of(Disruption fault, Namespace namespace, Release release, CallerPod caller) {
-        int podCount = release.pods().size();
+        // A pod that an earlier fault has evicted can still be terminating next to its replacement.
+        int podCount =
+                (int) release.pods().stream().filter(pod -> !pod.terminating()).count();
         var leader = release.awaitLeader();
 
         try (var watch = EndpointWatch.of(namespace, release.service())) {
