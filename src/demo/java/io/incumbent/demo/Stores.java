@@ -46,7 +46,8 @@ final class Stores {
                     PostgreSQL and Redis are running on localhost on their default ports. Press Ctrl-C to stop them.
                     Before you start an instance, run this in its terminal:
 
-                      export INCUMBENT_DATABASE_PASSWORD=secret
+                      export INCUMBENT_DATABASE_URL=postgresql://incumbent:secret@localhost/incumbent
+                      export INCUMBENT_REDIS_HOSTS=redis://localhost
 
                     The PostgreSQL superuser is "%s", and its password is "%s".
                     """, postgres.user(), postgres.password());
