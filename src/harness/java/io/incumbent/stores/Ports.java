@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -85,10 +86,15 @@ public final class Ports {
         }
     }
 
-    /** Returns whether the port is already bound on the loopback address or the wildcard address. */
+    /**
+     * Returns whether a server listens on the port, on the loopback address or the wildcard address. The probe binds
+     * without listening. A child process that is starting can hold a copy of the probe's socket, and a listening copy
+     * would keep the port in use.
+     */
     public static boolean isInUse(int port) {
-        try {
-            listen(port).close();
+        try (var probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return false;
         } catch (IOException e) {
             return true;

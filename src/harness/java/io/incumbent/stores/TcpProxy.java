@@ -17,7 +17,7 @@ import java.util.function.IntSupplier;
 /** A TCP proxy that injects network faults: it can drop traffic silently, delay responses and close connections. */
 public final class TcpProxy implements AutoCloseable {
 
-    private final ServerSocket serverSocket;
+    private final Acceptor acceptor;
     private final IntSupplier target;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final AtomicInteger blackholedConnections = new AtomicInteger();
@@ -49,17 +49,17 @@ public final class TcpProxy implements AutoCloseable {
     private TcpProxy(InetSocketAddress address, IntSupplier target) {
         this.target = target;
         try {
-            this.serverSocket = new ServerSocket();
+            var serverSocket = new ServerSocket();
             serverSocket.setReuseAddress(true);
             serverSocket.bind(address, 50);
+            this.acceptor = new Acceptor(serverSocket, this::accept);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Thread.ofPlatform().daemon().start(this::acceptConnections);
     }
 
     public int port() {
-        return serverSocket.getLocalPort();
+        return acceptor.port();
     }
 
     /** Starts or stops discarding traffic. A connection that has dropped data stays blackholed permanently. */
@@ -84,27 +84,25 @@ public final class TcpProxy implements AutoCloseable {
 
     @Override
     public void close() {
-        close(serverSocket);
+        acceptor.close();
         dropConnections();
     }
 
-    private void acceptConnections() {
+    private void accept(Socket client) {
+        var upstream = new Socket();
+        sockets.addAll(List.of(client, upstream));
+        Thread.ofVirtual().start(() -> connect(client, upstream));
+    }
+
+    private void connect(Socket client, Socket upstream) {
         try {
-            while (true) {
-                var client = serverSocket.accept();
-                sockets.add(client);
-                try {
-                    var upstream = new Socket(InetAddress.getLoopbackAddress(), target.getAsInt());
-                    sockets.add(upstream);
-                    Thread.ofVirtual().start(() -> forward(client, upstream, false));
-                    Thread.ofVirtual().start(() -> forward(upstream, client, true));
-                } catch (IOException connectFailure) {
-                    close(client);
-                }
-            }
-        } catch (IOException closed) {
-            // The proxy was closed.
+            upstream.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target.getAsInt()));
+        } catch (IOException connectFailure) {
+            close(client);
+            return;
         }
+        Thread.ofVirtual().start(() -> forward(upstream, client, true));
+        forward(client, upstream, false);
     }
 
     private void forward(Socket from, Socket to, boolean isResponse) {

@@ -86,8 +86,8 @@ class ConnectionsTest {
     @Test
     void followsDnsChangeWithoutFailingRequest() throws IOException {
         var address = new AtomicReference<>("127.0.0.1");
-        try (var newServer =
-                new RawServer(new ServerSocket(0, 10, InetAddress.ofLiteral("127.0.0.78")), _ -> ECHO_ONCE)) {
+        try (var newServer = new RawServer(
+                new ServerSocket(Ports.free(), 10, InetAddress.ofLiteral("127.0.0.78")), _ -> ECHO_ONCE)) {
             var url = URI.create("http://target.example:" + newServer.port() + "/");
             var client = client(url, _ -> new InetAddress[] {InetAddress.ofLiteral(address.get())});
             try (var _ = new RawServer(

@@ -2,6 +2,7 @@ package io.incumbent.webhook.dispatch.delivery.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.incumbent.stores.Acceptor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +27,7 @@ final class RawServer implements AutoCloseable {
         void run(Peer peer) throws IOException, InterruptedException;
     }
 
-    private final ServerSocket listener;
+    private final Acceptor acceptor;
     private final Function<Integer, Script> scripts;
     private final List<Socket> openSockets = new CopyOnWriteArrayList<>();
     private final List<String> requestBodies = new CopyOnWriteArrayList<>();
@@ -50,13 +51,12 @@ final class RawServer implements AutoCloseable {
     }
 
     RawServer(ServerSocket listener, Function<Integer, Script> scripts) {
-        this.listener = listener;
         this.scripts = scripts;
-        Thread.startVirtualThread(this::accept);
+        this.acceptor = new Acceptor(listener, this::accept);
     }
 
     int port() {
-        return listener.getLocalPort();
+        return acceptor.port();
     }
 
     int connectionCount() {
@@ -68,22 +68,15 @@ final class RawServer implements AutoCloseable {
         return requestBodies;
     }
 
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                var socket = listener.accept();
-                socket.setTcpNoDelay(true); // otherwise a second write is delayed until the client sends something
-                openSockets.add(socket);
-                int connectionNumber = connectionCount.incrementAndGet();
-                Thread.startVirtualThread(() -> serve(socket, scripts.apply(connectionNumber)));
-            } catch (IOException _) {
-                return;
-            }
-        }
+    private void accept(Socket socket) {
+        openSockets.add(socket);
+        int connectionNumber = connectionCount.incrementAndGet();
+        Thread.startVirtualThread(() -> serve(socket, scripts.apply(connectionNumber)));
     }
 
     private void serve(Socket socket, Script script) {
         try (socket) {
+            socket.setTcpNoDelay(true); // otherwise a second write is delayed until the client sends something
             script.run(new Peer(socket, requestBodies));
         } catch (IOException | InterruptedException _) {
             // The client closed the connection.
@@ -92,8 +85,8 @@ final class RawServer implements AutoCloseable {
 
     @Override
     public void close() {
+        acceptor.close();
         try {
-            listener.close();
             for (var socket : openSockets) {
                 socket.close();
             }
