@@ -38,25 +38,27 @@ class UpgradeTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String FIRST_RELEASE = "a50987a";
     private static final String SECOND_RELEASE = "f42a9e5";
-    private static final String LATEST_RELEASE = "123238c0";
     private static final String CURRENT_BUILD = "today";
+
+    /** The released commits, oldest first. The latest may have the same schema version as the current build. */
+    private static final List<String> RELEASES =
+            List.of(FIRST_RELEASE, SECOND_RELEASE, "ea962784", "efdb89f3", "123238c0", "2d37b251");
 
     private record Scenario(String release, boolean rolling, int roles) {}
 
     static List<Scenario> scenarios() {
-        var all = new ArrayList<Scenario>();
-        for (int i = 0; i < 16; i++) {
-            all.add(new Scenario(
-                    List.of(FIRST_RELEASE, SECOND_RELEASE, "ea962784", "efdb89f3")
-                            .get(i % 4),
-                    i / 4 % 2 == 0,
-                    1 + i / 8));
+        var latest = new ArrayList<Scenario>();
+        var others = new ArrayList<Scenario>();
+        for (int roles = 1; roles <= 2; roles++) {
+            for (boolean rolling : List.of(true, false)) {
+                for (var release : RELEASES) {
+                    // Most installations upgrade from the latest release, so every run tests a rolling upgrade from it.
+                    var group = rolling && release.equals(RELEASES.getLast()) ? latest : others;
+                    group.add(new Scenario(release, rolling, roles));
+                }
+            }
         }
-        // Most installations upgrade from the latest release, so every run tests a rolling upgrade from it.
-        var latest = List.of(new Scenario(LATEST_RELEASE, true, 1), new Scenario(LATEST_RELEASE, true, 2));
-        all.add(new Scenario(LATEST_RELEASE, false, 1));
-        all.add(new Scenario(LATEST_RELEASE, false, 2));
-        return Stream.concat(Slice.of(latest, latest.size()).stream(), Slice.of(all, all.size()).stream())
+        return Stream.concat(Slice.of(latest, latest.size()).stream(), Slice.of(others, others.size()).stream())
                 .toList();
     }
 
