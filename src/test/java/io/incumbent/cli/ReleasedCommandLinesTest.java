@@ -91,7 +91,7 @@ class ReleasedCommandLinesTest {
         assertThat(result.out()).contains("incumbent");
     }
 
-    /** The images and the chart use these. ReleasedInterfacesTest checks their exit codes. */
+    /** The images and the chart use these. ReleasedExitCodesTest checks their exit codes. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** Reads the OpenAPI document and inlines its references to responses, parameters and examples. */
-final class OpenApiDocument {
+public final class OpenApiDocument {
 
     private static final Pattern INLINED_REFERENCE =
             Pattern.compile("#/components/(responses|parameters|examples)/(.*)");
@@ -20,7 +20,7 @@ final class OpenApiDocument {
         this.source = source;
     }
 
-    static JsonObject read() {
+    public static JsonObject read() {
         try {
             var yaml = new YAMLMapper()
                     .readTree(
