@@ -90,6 +90,7 @@ public final class KubeBench {
         System.out.printf(
                 "%s, %s: %.1f s%n",
                 routing, disruption.description(), run.calls().longestGapMillis() / 1000.0);
+        run.calls().describeFailures().forEach(failures -> System.out.println("  failed: " + failures));
         runs.computeIfAbsent(new ResultKey(routing, disruption.description()), _ -> new ArrayList<>())
                 .add(run);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The parsed output of {@code SignalCaller}. All times are in milliseconds on the caller's clock. */
 public record CallLog(List<Signal> signals, List<LeaderReport> leaderReports) {
@@ -76,6 +77,29 @@ public record CallLog(List<Signal> signals, List<LeaderReport> leaderReports) {
     /** Counts the signals that got no response or were not accepted. */
     public long failedCount() {
         return signals.size() - acceptedCount();
+    }
+
+    /** Describes the failed signals by HTTP status, with the times at which they were sent since the start of the log. */
+    public List<String> describeFailures() {
+        return signals.stream()
+                .filter(signal -> !signal.accepted())
+                .sorted(Comparator.comparingLong(Signal::sentAt))
+                .collect(Collectors.groupingBy(Signal::status))
+                .values()
+                .stream()
+                .map(failed -> "%d with %s, sent from %.1f s to %.1f s"
+                        .formatted(
+                                failed.size(),
+                                failed.getFirst().status() == 0
+                                        ? "no response"
+                                        : "HTTP " + failed.getFirst().status(),
+                                secondsSinceStart(failed.getFirst()),
+                                secondsSinceStart(failed.getLast())))
+                .toList();
+    }
+
+    private double secondsSinceStart(Signal signal) {
+        return (signal.sentAt() - signals.getFirst().receivedAt()) / 1000.0;
     }
 
     /** Returns the highest term in which a signal was accepted, or 0 if none was. */

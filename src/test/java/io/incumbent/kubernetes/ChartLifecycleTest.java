@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Verifies that the API server accepts the chart with each bundled values file, and that the quickstart setup works.
+ * Verifies that the API server accepts the chart with each bundled values file, and that the evaluation setup works.
  */
 @NeedsCluster
 class ChartLifecycleTest {
