@@ -6,13 +6,16 @@ import io.incumbent.webhook.dispatch.delivery.http.SendResult;
 import io.incumbent.webhook.dispatch.delivery.http.SendResult.Response;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.Outcome;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.HttpStatusClass;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeFormatter;
+import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Interprets a target's response: determines the signal's outcome, and whether the target counts as failing. */
@@ -125,10 +128,20 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
         try {
             return value.matches("\\d+")
                     ? Duration.ofSeconds(Long.parseLong(value))
-                    : Duration.between(
-                            clock.instant(), DateTimeFormatter.RFC_1123_DATE_TIME.parse(value, Instant::from));
-        } catch (NumberFormatException | DateTimeException _) {
+                    : parseDate(value)
+                            .map(date -> Duration.between(clock.instant(), date))
+                            .orElse(Duration.ZERO);
+        } catch (NumberFormatException _) {
             return Duration.ZERO;
+        }
+    }
+
+    /** Netty parses all three formats of RFC 9110, but would ignore the numeric offset that some servers send. */
+    private static Optional<Instant> parseDate(String value) {
+        try {
+            return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(value, Instant::from));
+        } catch (DateTimeException _) {
+            return Optional.ofNullable(DateFormatter.parseHttpDate(value)).map(Date::toInstant);
         }
     }
 

@@ -28,6 +28,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -242,10 +243,13 @@ class HttpDeliveryTest {
         }
     }
 
-    @Test
-    void acceptsHttpDateInRetryAfter() {
-        var date = DateTimeFormatter.RFC_1123_DATE_TIME.format(
-                ZonedDateTime.now(ZoneOffset.UTC).plusMinutes(30));
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"EEE, dd MMM yyyy HH:mm:ss 'GMT'", "EEEE, dd-MMM-yy HH:mm:ss 'GMT'", "EEE MMM ppd HH:mm:ss yyyy"
+            })
+    void acceptsHttpDateInRetryAfter(String format) {
+        var date = DateTimeFormatter.ofPattern(format, Locale.US)
+                .format(ZonedDateTime.now(ZoneOffset.UTC).plusMinutes(30));
         receiver.respondWith(_ -> new Reply.Status(503, Map.of("Retry-After", date), ""));
 
         assertThat(retryDelay(deliver(newDelivery(Map.of()), signal(1, "k"))))
