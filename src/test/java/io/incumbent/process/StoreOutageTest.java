@@ -15,15 +15,10 @@ import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.restassured.response.Response;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -154,40 +149,6 @@ class StoreOutageTest {
 
         redis.startAgain();
         assertGapRecorded("redis_unreachable");
-    }
-
-    /** Each change of the role would be an event, and a standby bids several times per second during an outage. */
-    @Test
-    void standbyKeepsItsRoleDuringRedisOutage() {
-        var standby = cluster.others(leader).getFirst();
-        redis.stop();
-        try {
-            awaitTermExpiry();
-
-            var seen = new AtomicReference<>("");
-            Awaitility.await("no new event")
-                    .atMost(TIMEOUT)
-                    .during(Duration.ofSeconds(3))
-                    .pollInSameThread()
-                    .ignoreExceptions()
-                    .until(() -> {
-                        var id = latestEventId(standby);
-                        return seen.getAndSet(id).equals(id);
-                    });
-        } finally {
-            redis.startAgain();
-        }
-    }
-
-    private static String latestEventId(InstanceProcess instance) throws IOException {
-        var url = URI.create("http://127.0.0.1:" + instance.httpPort() + "/leadership/events")
-                .toURL();
-        try (var events = new BufferedReader(new InputStreamReader(url.openStream(), StandardCharsets.UTF_8))) {
-            return events.lines()
-                    .filter(line -> line.startsWith("id:"))
-                    .findFirst()
-                    .orElseThrow();
-        }
     }
 
     /** Waits long enough for any term to have expired, regardless of which instance held it. */

@@ -16,7 +16,6 @@ import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
-import java.util.stream.Stream;
 
 /** Describes this instance's view of the election, from memory. This class is thread-safe. */
 public final class LeadershipStateReader {
@@ -60,9 +59,7 @@ public final class LeadershipStateReader {
         boolean eligible = eligibility.forElection().isEmpty();
         var pause = diagnosis.pause().map(current -> new Pause(current.since(), current.reason()));
         var stores = new Stores(calls.status(Store.REDIS), calls.status(Store.POSTGRES));
-        boolean storesReachable = Stream.concat(stores.redis().stream(), stores.postgresql().stream())
-                .allMatch(store -> store.reachable());
-        var publicRole = publicRole(role, eligible && storesReachable, now);
+        var publicRole = publicRole(role, now);
         var wait = diagnosis.waitingFor(role, now);
         var snapshot = new StateObserver.Snapshot(
                 publicRole, leader, wait.map(Wait::code), stores.withoutLastErrors(), eligible, pause);
@@ -86,14 +83,13 @@ public final class LeadershipStateReader {
                 timing.worstCaseFailover());
     }
 
-    private static PublicRole publicRole(Role role, boolean canWin, long now) {
+    private static PublicRole publicRole(Role role, long now) {
         return switch (role) {
             case Role.Leader _ -> role.verifiedRecord(now).isPresent() ? PublicRole.LEADER : PublicRole.UNVERIFIED;
-            case Role.Standby _ -> PublicRole.FOLLOWER;
-            // A standby bids once per renew interval just to check that the leader is still alive. Keep reporting it as
-            // a follower during those bids, and during the rapid retries of a store outage.
-            case Role.Candidate _ ->
-                canWin && role.knownLeader(now).isEmpty() ? PublicRole.CANDIDATE : PublicRole.FOLLOWER;
+            // A standby bids all the time, and retries rapidly during a store outage or in maintenance mode. Its role
+            // changes only once a bid has been granted a term.
+            case Role.Standby _, Role.Bidding _, Role.Claiming _ -> PublicRole.FOLLOWER;
+            case Role.Verifying _ -> PublicRole.CANDIDATE;
             case Role.SteppingDown steppingDown -> steppingDown.stopping() ? PublicRole.STOPPED : PublicRole.FOLLOWER;
             case Role.Stopped _ -> PublicRole.STOPPED;
         };
