@@ -2,9 +2,6 @@
 -- Marks all of the instances' bids as released, so that a late claim is rejected, and then releases the term. The
 -- instance row is locked first, which serializes the release with any concurrent claim. In maintenance mode, the term
 -- is left to expire, because a crashed leader must not be replaced.
-SELECT CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
-            THEN set_config('synchronous_commit', 'on', true) END
-   FOR KEY SHARE;
 UPDATE instance_metadata SET released_bid = 9223372036854775807, candidacy = 'draining'
  WHERE group_name = :group_name AND instance = ANY (:instances::text[]);
 WITH released AS (

@@ -5,11 +5,9 @@
 -- expiry as 100 years.
 
 -- name: begin_claim
--- Sets the timeouts, uses generic plans so that the statements are planned only once, and makes the commit durable.
+-- Sets the timeouts, and uses generic plans so that the statements are planned only once.
 SELECT set_config('lock_timeout', :timeout, true), set_config('statement_timeout', :timeout, true),
-       set_config('plan_cache_mode', 'force_generic_plan', true),
-       CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
-            THEN set_config('synchronous_commit', 'on', true) END
+       set_config('plan_cache_mode', 'force_generic_plan', true)
    FOR KEY SHARE;
 -- Takes the fence lock, which waits for fenced work in progress. This happens only if the term is free, because later
 -- fenced work queues behind the lock.
@@ -110,14 +108,10 @@ SELECT granted, left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostna
 -- name: renew
 -- Extends the term if the bid still holds it, and otherwise returns the current row. Records a gap if the term had
 -- already expired.
-WITH durable AS MATERIALIZED (
-    SELECT CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
-                THEN set_config('synchronous_commit', 'on', true) END),
-renewed AS (
+WITH renewed AS (
     UPDATE leadership l
        SET renewed_at = clock_timestamp(), expires_at = clock_timestamp() + :ttl_ms * interval '1 ms',
            ttl = :ttl_ms * interval '1 ms', stamp = :stamp
-      FROM durable
      WHERE l.group_name = :group_name AND l.bid = :bid AND l.term = :term AND l.released_at IS NULL
     RETURNING l.*),
 gap AS (
@@ -160,17 +154,8 @@ confirmed AS (
               FOR UPDATE OF i SKIP LOCKED))
 SELECT EXISTS (SELECT FROM leader) AS held;
 
--- name: durable_commit
--- With synchronous_commit = off, the server responds before the commit is on disk, so a crash could undo a term under
--- which its holder is already acting. With local, a synchronous replica may not have the commit. Stricter settings such
--- as remote_apply are left unchanged. The setting is read at commit and lasts only until the end of the transaction, so
--- this expression works behind a connection pooler and anywhere in the transaction.
-SELECT CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
-            THEN set_config('synchronous_commit', 'on', true) END
-   FOR KEY SHARE;
-
 -- name: release
--- Releases the term that the bid holds. It follows durable_commit and the upsert that marks the bid as released.
+-- Releases the term that the bid holds. It follows the upsert that marks the bid as released.
 WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
 released AS (
     UPDATE leadership l

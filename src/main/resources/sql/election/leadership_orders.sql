@@ -12,8 +12,7 @@ SELECT CASE WHEN v.may_take_over THEN '' WHEN v.stale THEN 'silent' ELSE v.candi
 -- name: insert_handover
 INSERT INTO leadership_orders (group_name, action, instance, reason, ordered_by, term, stand_back)
 VALUES (:group_name, :action, :instance, :reason, :issued_by, :term, :cooldown_seconds * interval '1 second')
-RETURNING id, CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
-                   THEN set_config('synchronous_commit', 'on', true) END;
+RETURNING id;
 
 -- name: set_paused
 -- Pauses or resumes failover, and does nothing if it is already in the requested state. A concurrent term claim waits
@@ -24,9 +23,7 @@ WITH o AS (
      WHERE group_name = :group_name AND (paused_by IS NULL) = (:action = 'pause')
     RETURNING id, group_name, action)
 UPDATE leadership l SET paused_by = CASE WHEN o.action = 'pause' THEN o.id END
-  FROM o WHERE l.group_name = o.group_name
-RETURNING o.id, CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
-                     THEN set_config('synchronous_commit', 'on', true) END;
+  FROM o WHERE l.group_name = o.group_name;
 
 -- name: set_cordoned
 -- Cordons or uncordons an instance. A concurrent term claim waits for the row lock, so it sees the new state.
@@ -37,6 +34,4 @@ WITH o AS (
     RETURNING id, group_name, instance, action)
 UPDATE instance_metadata m SET candidacy = CASE WHEN o.action = 'cordon' THEN 'cordoned' ELSE 'standing' END
   FROM o WHERE m.instance = o.instance AND m.group_name = o.group_name
-   AND (m.candidacy = 'cordoned' OR (o.action = 'cordon' AND m.candidacy <> 'draining'))
-RETURNING o.id, CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
-                     THEN set_config('synchronous_commit', 'on', true) END;
+   AND (m.candidacy = 'cordoned' OR (o.action = 'cordon' AND m.candidacy <> 'draining'));

@@ -1,7 +1,5 @@
 -- name: claim
--- Claims retries up to their reserved share, then fresh signals, and then more retries if capacity remains. The claim
--- commits synchronously even if the database default is asynchronous, because an attempt number must never be issued
--- twice.
+-- Claims retries up to their reserved share, then fresh signals, and then more retries if capacity remains.
 --
 -- This is the only statement that is a template. ClaimVariant keeps the marked lines that apply, and fills in the words
 -- in braces. Planning a claim takes longer than running it. If the limits and the optional conditions depended on
@@ -9,9 +7,7 @@
 --
 -- The clock is read in a separate query so that its result can be used in the index scan. now() would return the start
 -- time of the transaction, which is stale if the transaction had to wait.
-WITH RECURSIVE clock AS MATERIALIZED (
-    SELECT clock_timestamp() AS at, CASE WHEN current_setting('synchronous_commit') = 'off'
-                                         THEN set_config('synchronous_commit', 'on', true) END AS durable),
+WITH RECURSIVE clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
 -- The caller has already excluded the sources that it believes are paused. If the pauses have changed, nothing is
 -- claimed, and the caller tries again. A pause therefore applies to every claim that starts after it is committed.
 pauses AS MATERIALIZED (

@@ -1,11 +1,5 @@
 -- The statements of IdempotentInsert and BodyKeyUses. An empty array stands for a column of nulls.
 
--- name: force_durable_commit
--- Enables synchronous commit for the transaction if the database has it turned off. A signal must not be acknowledged
--- before its commit is durable.
-SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'
-   FOR KEY SHARE;
-
 -- name: force_generic_plan
 -- PostgreSQL would otherwise plan the insert again for every small batch, which takes longer than executing it. Without
 -- ordering keys and body keys, the insert scans no table, so one plan suits all batches.

@@ -1,15 +1,13 @@
 -- The statements behind the operator commands for the queue.
 
 -- name: insert_command
--- Adds a command to the audit trail. It belongs to the current term, and is deleted with that term's history. The
--- transaction commits synchronously even if the database default is asynchronous.
+-- Adds a command to the audit trail. It belongs to the current term, and is deleted with that term's history.
 INSERT INTO leadership_orders
        (group_name, action, term, reason, ordered_by, signal_source, signal_filter, signal_count, finished_at)
 VALUES (:group_name, :action, (SELECT term FROM leadership WHERE group_name = :group_name), :reason, :issued_by,
         :source, :filter::text, CASE WHEN :filter::text IS NOT NULL THEN 0 END,
         CASE WHEN :filter::text IS NULL THEN clock_timestamp() END)
-RETURNING id, CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
-                   THEN set_config('synchronous_commit', 'on', true) END;
+RETURNING id;
 
 -- name: select_command
 SELECT id, ordered_at, lower(replay_range) AS received_after, upper(replay_range) AS received_before
@@ -34,9 +32,7 @@ UPDATE leadership_orders
 UPDATE leadership_orders
    SET signal_count = signal_count + :count,
        finished_at = CASE WHEN :finished THEN clock_timestamp() END
- WHERE id = :id
-RETURNING CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')
-               THEN set_config('synchronous_commit', 'on', true) END;
+ WHERE id = :id;
 
 -- name: insert_pause
 INSERT INTO delivery_pauses (group_name, source, reason) VALUES (:group_name, :source, :reason) ON CONFLICT DO NOTHING;

@@ -163,6 +163,15 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
+    /** Only {@code SqlStatement} makes a commit durable, and it has no positional parameters. */
+    @Test
+    void positionalSqlChangesNoRows() {
+        assertThat(MAIN_SOURCES.stream()
+                        .flatMap(file -> SQL_LITERAL.matcher(file.code()).results()))
+                .map(MatchResult::group)
+                .noneMatch(sql -> sql.matches("(?s).*(INSERT INTO|DELETE FROM|UPDATE.*SET).*\\?.*"));
+    }
+
     /** Except in the claim of signals, only identifiers are spliced in, because they cannot be parameters. */
     @Test
     void sqlIsWrittenInOnePiece() {

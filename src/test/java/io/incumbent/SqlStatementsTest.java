@@ -145,8 +145,6 @@ class SqlStatementsTest {
             hashtextextended       | pg_(try_)?advisory_xact_lock(_shared)?\\(hashtextextended\\([:\\w.]+, 'leadership'
             pg_current_xact_id     | \\(SELECT CASE WHEN pg_is_in_recovery\\(\\) THEN pg_current_xact_id\\(\\) IS NULL \
             ELSE true END\\)
-            'synchronous_commit', 'on' | CASE WHEN current_setting\\('synchronous_commit'\\) IN \\('off', 'local'\\) \
-            THEN set_config\\('synchronous_commit', 'on', true\\) END
             BETWEEN l.released_at  | l.reservation < interval '1 minute' \
             AND clock_timestamp\\(\\) BETWEEN l.released_at AND l.released_at \\+ l.reservation
             l.ttl >                | l.ttl > interval '0' AND l.ttl <= interval '1 hour'

@@ -79,7 +79,7 @@ public record CallLog(List<Signal> signals, List<LeaderReport> leaderReports) {
         return signals.size() - acceptedCount();
     }
 
-    /** Describes the failed signals by HTTP status, with the times at which they were sent since the start of the log. */
+    /** Describes the failed signals by HTTP status, with their send times since the start of the log. */
     public List<String> describeFailures() {
         return signals.stream()
                 .filter(signal -> !signal.accepted())

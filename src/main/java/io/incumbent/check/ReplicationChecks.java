@@ -13,9 +13,8 @@ final class ReplicationChecks {
 
     private static final String NAME = "postgresql.replication";
 
-    private static final String SELECT_SETTINGS = """
-            SELECT current_setting('synchronous_standby_names'), current_setting('synchronous_commit') FOR KEY SHARE
-            """;
+    private static final String SELECT_STANDBY_NAMES =
+            "SELECT current_setting('synchronous_standby_names') FOR KEY SHARE";
 
     /** Only a logical replication client is connected to a database. The state requires pg_read_all_stats. */
     private static final String SELECT_CLIENTS = """
@@ -30,18 +29,16 @@ final class ReplicationChecks {
 
     private static final Pattern STANDBY_NAME = Pattern.compile("\"((?:[^\"]|\"\")*)\"|[^\\s,\"]+");
 
-    private record Settings(String standbyNames, String commitMode) {}
-
     /** A replication client, which can also be a backup or a logical subscriber. */
     private record Client(String name, Optional<String> state, boolean isStandby) {}
 
     private ReplicationChecks() {}
 
     static Result replication(Connection connection) throws SQLException {
-        var settings = settings(connection);
+        var standbyNames = standbyNames(connection);
         var clients = clients(connection);
-        if (!settings.standbyNames().isBlank()) {
-            return synchronous(settings, clients);
+        if (!standbyNames.isBlank()) {
+            return synchronous(standbyNames, clients);
         }
         return clients.stream().anyMatch(Client::isStandby)
                 ? Result.warning(
@@ -52,11 +49,11 @@ final class ReplicationChecks {
                 : Result.ok(NAME, "No standby is connected.");
     }
 
-    private static Result synchronous(Settings settings, List<Client> clients) {
-        var longForm = COUNT_AND_LIST.matcher(settings.standbyNames());
+    private static Result synchronous(String standbyNames, List<Client> clients) {
+        var longForm = COUNT_AND_LIST.matcher(standbyNames);
         int required = longForm.matches() ? Integer.parseInt(longForm.group(1)) : 1;
         var names = STANDBY_NAME
-                .matcher(longForm.matches() ? longForm.group(2) : settings.standbyNames())
+                .matcher(longForm.matches() ? longForm.group(2) : standbyNames)
                 .results()
                 .map(name ->
                         name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
@@ -67,19 +64,12 @@ final class ReplicationChecks {
                 .toList();
         var counts = "(required: %d, available: %d)".formatted(required, available.size());
         if (available.size() < required) {
-            // Terms are committed synchronously, whatever synchronous_commit says.
+            // Incumbent commits synchronously, whatever synchronous_commit says.
             return Result.failed(
                     NAME,
                     "Commits block, because too few of the standbys in synchronous_standby_names are streaming "
                             + counts + ".",
-                    "Start the missing standbys, and check that their application_name is listed in: "
-                            + settings.standbyNames());
-        }
-        if (settings.commitMode().equals("local")) {
-            return Result.warning(
-                    NAME,
-                    "synchronous_commit is local, so signals are accepted before a standby has them.",
-                    "Run `ALTER ROLE <user> SET synchronous_commit = on`.");
+                    "Start the missing standbys, and check that their application_name is listed in: " + standbyNames);
         }
         return available.stream().allMatch(client -> client.state().isPresent())
                 ? Result.ok(NAME, "Replication is synchronous " + counts + ".")
@@ -91,7 +81,7 @@ final class ReplicationChecks {
 
     /** Reports whether PostgreSQL is durable enough to be the only store that prevents a second leader. */
     static Result lease(Connection connection, SchemaInspection schema) throws SQLException {
-        boolean replicatesAsynchronously = settings(connection).standbyNames().isBlank()
+        boolean replicatesAsynchronously = standbyNames(connection).isBlank()
                 && clients(connection).stream().anyMatch(Client::isStandby);
         return lease(schema.findDurabilityProblems(connection).isEmpty(), replicatesAsynchronously);
     }
@@ -116,8 +106,8 @@ final class ReplicationChecks {
                         mode + ". At most one leader depends on PostgreSQL keeping its commits across a failover.");
     }
 
-    private static Settings settings(Connection connection) throws SQLException {
-        return Sql.queryOne(connection, SELECT_SETTINGS, row -> new Settings(row.getString(1), row.getString(2)));
+    private static String standbyNames(Connection connection) throws SQLException {
+        return Sql.queryOne(connection, SELECT_STANDBY_NAMES, row -> row.getString(1));
     }
 
     private static List<Client> clients(Connection connection) throws SQLException {

@@ -109,7 +109,7 @@ final class ServerChecks {
                     .toList();
         }
         var commit = Sql.queryOne(connection, "SELECT current_setting('synchronous_commit')", row -> row.getString(1));
-        var note = commit.equals("off") ? ", which Incumbent raises to on for terms and signals" : "";
+        var note = List.of("off", "local").contains(commit) ? ", which Incumbent raises to on for its writes" : "";
         return List.of(
                 Result.ok(name, "fsync and full_page_writes are on. synchronous_commit is " + commit + note + "."));
     }

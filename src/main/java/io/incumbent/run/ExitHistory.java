@@ -4,7 +4,6 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.FencedWork;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
-import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import java.util.Optional;
@@ -18,9 +17,10 @@ record ExitHistory(Leadership leadership, String group) {
 
     private static final Log LOG = Log.of(ExitHistory.class);
 
-    private static final String RECORD_EXIT = """
-            UPDATE leadership_history SET lost_detail = ? WHERE group_name = ? AND term = ? AND lost_at IS NULL
-            """;
+    private static final SqlStatement RECORD_EXIT = SqlStatement.of("""
+            UPDATE leadership_history SET lost_detail = :detail
+             WHERE group_name = :group_name AND term = :term AND lost_at IS NULL
+            """);
 
     /**
      * Counts consecutive recent terms in which the program failed within two minutes. That threshold is the maximum
@@ -50,8 +50,11 @@ record ExitHistory(Leadership leadership, String group) {
 
     /** Records the exit code on the term, which is about to end because the program exited. */
     void recordExit(Term term, int status) {
-        var _ = runFenced(
-                (connection, _) -> Sql.execute(connection, RECORD_EXIT, exitDetail(status), group, term.number()));
+        var update = RECORD_EXIT
+                .with("detail", exitDetail(status))
+                .with("group_name", group)
+                .with("term", term.number());
+        var _ = runFenced((connection, _) -> update.execute(connection));
     }
 
     private static String exitDetail(int status) {

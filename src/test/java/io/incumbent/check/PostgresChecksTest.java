@@ -310,7 +310,7 @@ class PostgresChecksTest {
                     assertResult(check(url, user, Map.of()), name, SKIPPED, "pg_read_all_stats");
                 }
                 var local = url + "?options=-c%20synchronous_commit=local";
-                assertResult(check(local), name, WARNING, "synchronous_commit is local");
+                assertResult(check(local), name, OK, "is synchronous");
             }
         }
     }

@@ -12,8 +12,10 @@ import io.incumbent.run.lifecycle.RunDecision;
 import io.incumbent.run.lifecycle.RunDecision.SkipReason;
 import io.incumbent.run.lifecycle.RunResult;
 import io.incumbent.stores.NeedsServers;
+import io.incumbent.stores.PostgresServer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -146,6 +148,25 @@ class RunLogTest {
 
         assertThat(log.recordRun()).isInstanceOf(ProgramEvent.CheckFailed.class);
         assertThat(decision(log.recordRun())).isEqualTo(new RunDecision.Recorded(term, Optional.empty()));
+    }
+
+    @Test
+    void runSurvivesCrashOfServerThatCommitsAsynchronously() {
+        try (var server = PostgresServer.start(Map.of("synchronous_commit", "off", "wal_writer_delay", "10s"))) {
+            var database = LeadershipStoreFixture.on(server).url;
+            try (var starter = FencedTestLeadership.at(database, "a", FENCE_LIMIT)) {
+                starter.acquireLeadership();
+                assertThat(decision(invocation(starter, 0, "backup").recordRun()))
+                        .isInstanceOf(RunDecision.Recorded.class);
+                server.crash();
+            }
+            server.startAgain();
+
+            try (var other = FencedTestLeadership.at(database, "b", FENCE_LIMIT)) {
+                other.acquireLeadership();
+                assertThat(decision(invocation(other, 0, "backup").recordRun())).isInstanceOf(RunDecision.Skip.class);
+            }
+        }
     }
 
     @Test

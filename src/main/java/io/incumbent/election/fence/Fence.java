@@ -48,7 +48,6 @@ public class Fence {
     private static final SqlStatement LOCK = SqlStatement.load(FILE, "lock");
     private static final SqlStatement CHECK_TERM = SqlStatement.load(FILE, "check_term");
     private static final SqlStatement ASSERT_TERM = SqlStatement.load(FILE, "assert_term");
-    private static final SqlStatement COMMIT = SqlStatement.of("COMMIT");
 
     private final ConnectionPool connections;
     private final String group;
@@ -168,7 +167,7 @@ public class Fence {
             var rows = lock(connection)
                     .then(withTerm(ASSERT_TERM, bid, term))
                     .then(work.statement().apply(Optional.of(term)))
-                    .then(COMMIT)
+                    .thenCommit()
                     .query(connection, work.rowMapper().apply(Optional.of(term)));
             return new FencedResult.Committed<>((T) rows, term);
         } catch (SQLException e) {

@@ -35,12 +35,12 @@ record LeadershipTable(
 
     private static final String FILE = "election/leadership.sql";
     private static final SqlStatement BEGIN_CLAIM = SqlStatement.load(FILE, "begin_claim");
-    private static final SqlStatement CAP_EXPIRY = SqlStatement.load(FILE, "cap_expiry");
+    private static final SqlStatement CAP_EXPIRY =
+            SqlStatement.load(FILE, "cap_expiry").expendable();
     private static final SqlStatement CLAIM = SqlStatement.load(FILE, "claim");
     private static final SqlStatement RENEW = SqlStatement.load(FILE, "renew");
     private static final SqlStatement READ_BACK = SqlStatement.load(FILE, "read_back");
-    private static final SqlStatement READ = SqlStatement.load(FILE, "read");
-    private static final SqlStatement DURABLE_COMMIT = SqlStatement.load(FILE, "durable_commit");
+    private static final SqlStatement READ = SqlStatement.load(FILE, "read").expendable();
     private static final SqlStatement RELEASE = SqlStatement.load(FILE, "release");
 
     /** How long to wait before retrying a claim that was rejected because of maintenance mode. */
@@ -122,8 +122,8 @@ record LeadershipTable(
     }
 
     void release(Connection connection, Bid bid, EndReason reason, Optional<String> successor) throws SQLException {
-        DURABLE_COMMIT
-                .then(instanceTable.markReleased(bid))
+        instanceTable
+                .markReleased(bid)
                 .then(RELEASE.with("group_name", identity.group())
                         .with("bid", bid.toString())
                         .with("reason", reason.key())

@@ -28,12 +28,17 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
     static final int KEPT_NOTIFICATIONS = 12;
 
     private static final String FILE = "election/leadership_lease.sql";
-    private static final SqlStatement PREPARE_ROW = SqlStatement.load(FILE, "prepare_row");
-    private static final SqlStatement CAP_EXPIRY = SqlStatement.load(FILE, "cap_expiry");
-    private static final SqlStatement ACQUIRE = SqlStatement.load(FILE, "acquire");
+    private static final SqlStatement PREPARE_ROW =
+            SqlStatement.load(FILE, "prepare_row").expendable();
+    private static final SqlStatement CAP_EXPIRY =
+            SqlStatement.load(FILE, "cap_expiry").expendable();
+    private static final SqlStatement ACQUIRE =
+            SqlStatement.load(FILE, "acquire").expendable();
     private static final SqlStatement READ = SqlStatement.load(FILE, "read");
-    private static final SqlStatement RELEASE = SqlStatement.load(FILE, "release");
-    private static final SqlStatement PUBLISH = SqlStatement.load(FILE, "publish");
+    private static final SqlStatement RELEASE =
+            SqlStatement.load(FILE, "release").expendable();
+    private static final SqlStatement PUBLISH =
+            SqlStatement.load(FILE, "publish").expendable();
     private static final SqlStatement NOTIFY = SqlStatement.load(FILE, "notify");
     private static final SqlStatement READ_NOTIFICATIONS = SqlStatement.load(FILE, "read_notifications");
 

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 record PollQuery(InstanceIdentity identity, int priority) {
 
     private static final String FILE = "election/poll.sql";
-    private static final SqlStatement POLL = SqlStatement.load(FILE, "poll");
+    private static final SqlStatement POLL = SqlStatement.load(FILE, "poll").expendable();
     private static final SqlStatement REJECT_COMMAND = SqlStatement.load(FILE, "reject_command");
 
     Poll poll(Connection connection, Set<Long> rejectedCommands, Optional<String> nominee) throws SQLException {

@@ -55,7 +55,6 @@ class IdempotentInsert {
     }
 
     private static final String FILE = "webhook/intake.sql";
-    private static final SqlStatement FORCE_DURABLE_COMMIT = SqlStatement.load(FILE, "force_durable_commit");
     private static final SqlStatement FORCE_GENERIC_PLAN = SqlStatement.load(FILE, "force_generic_plan");
     private static final SqlStatement INSERT_UNORDERED = SqlStatement.load(FILE, "insert_unordered");
     private static final SqlStatement INSERT_ORDERED = SqlStatement.load(FILE, "insert_ordered");
@@ -165,8 +164,6 @@ class IdempotentInsert {
     private FencedStatement<UUID> buildInsert(List<SignalRow> rows, Map<UUID, Use> uses, boolean preferGenericPlan) {
         boolean ordered =
                 rows.stream().anyMatch(row -> row.signal().orderingKey().isPresent());
-        var settings =
-                preferGenericPlan && !ordered ? FORCE_GENERIC_PLAN.then(FORCE_DURABLE_COMMIT) : FORCE_DURABLE_COMMIT;
         // If the batch has no body keys, the uses are sent as empty arrays and default to 0.
         List<SignalRow> rowsWithUses = uses.isEmpty() ? List.of() : rows;
         var insert = (ordered ? INSERT_ORDERED : INSERT_UNORDERED)
@@ -188,7 +185,10 @@ class IdempotentInsert {
                 .with("key_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)
                         .number()));
         return new FencedStatement<>(
-                term -> settings.then(insert.with("term", term.map(Term::number))),
+                term -> {
+                    var bound = insert.with("term", term.map(Term::number));
+                    return preferGenericPlan && !ordered ? FORCE_GENERIC_PLAN.then(bound) : bound;
+                },
                 _ -> result -> result.getObject(1, UUID.class));
     }
 

@@ -196,7 +196,8 @@ class IntakeFaultTest {
                 "CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS"
                         + " 'BEGIN INSERT INTO seen VALUES (current_setting(''synchronous_commit''));"
                         + " RETURN NULL; END'",
-                "CREATE TRIGGER see AFTER INSERT ON signals FOR EACH ROW EXECUTE FUNCTION see()");
+                "CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON signals INITIALLY DEFERRED"
+                        + " FOR EACH ROW EXECUTE FUNCTION see()");
         try (var asyncCommitInstance = FencedTestLeadership.at(url, "c")) {
             var fixture = IntakeFixture.of(asyncCommitInstance, Map.of("standby-policy", "store"));
             fixture.sendAndWait("without leading", "{}");

@@ -37,6 +37,12 @@ final class LoginSettings {
     /** The driver property that is present if {@code incumbent.database.ignore-url-credentials} is set. */
     static final String IGNORE_URL_CREDENTIALS = "incumbent.ignoreUrlCredentials";
 
+    /**
+     * The driver's defaults, which override a URL that was written for another application. With other values, the
+     * statements of one round trip would be neither one transaction nor durable.
+     */
+    private static final String SINGLE_ROUND_TRIPS = "stringtype=varchar&preferQueryMode=extended";
+
     private final String jdbcUrl;
     private final Properties defaults;
     private final Properties properties;
@@ -110,7 +116,8 @@ final class LoginSettings {
     /**
      * Returns the URL for the driver. It has no credentials, because libraries may log it. It has the TLS settings that
      * are in effect, because the driver prefers the URL to the properties, and reports only the URL in its metadata.
-     * Named prepared statements are off until {@link PoolerCheck} has found that the connection is direct.
+     * Named prepared statements are off until {@link PoolerCheck} has found that the connection is direct. A threshold
+     * of -1 counts as 1, because it would split round trips.
      */
     String address() throws SQLException {
         var parts = jdbcUrl.split("\\?", 2);
@@ -122,8 +129,7 @@ final class LoginSettings {
                 .filter(this::isSet)
                 .map(property -> property.getName() + "=" + URLEncoder.encode(value(property), UTF_8));
         var query = String.join("&", Stream.concat(kept, tls).toList());
-        return "%s?%s&prepareThreshold=0&%s=%d"
-                .formatted(parts[0], query, PoolerCheck.DIRECT_THRESHOLD, PREPARE_THRESHOLD.getInt(properties));
+        return "%s?%s&%s&prepareThreshold=0&%s=%d".formatted(parts[0], query, SINGLE_ROUND_TRIPS, PoolerCheck.DIRECT_THRESHOLD, Math.abs(PREPARE_THRESHOLD.getInt(properties)));
     }
 
     /** Any other name may be the rest of a password that contains an ampersand. */

@@ -18,8 +18,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs short SQL with at most three positional parameters. Everything else is a {@link SqlStatement}. Statements that
- * are separated by semicolons are sent in a single round trip.
+ * Runs short SQL with at most three positional parameters. Everything else, including every change to rows, is a
+ * {@link SqlStatement}. Statements that are separated by semicolons are sent in a single round trip.
  *
  * <p>An empty {@code Optional} is bound as null, a {@code Duration} as milliseconds, and an array as an SQL array.
  */
@@ -56,21 +56,26 @@ public final class Sql {
     /** Executes the SQL and returns the rows of its last query. */
     public static <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... values)
             throws SQLException {
-        return query(connection.prepareStatement(sql), mapper, values);
+        return query(connection.prepareStatement(sql), mapper, values, 0);
     }
 
-    static <T> List<T> query(PreparedStatement statement, RowMapper<T> mapper, @Nullable Object[] values)
+    /** @param ignoredQueries the number of queries at the end of the statement whose rows are not wanted */
+    static <T> List<T> query(
+            PreparedStatement statement, RowMapper<T> mapper, @Nullable Object[] values, int ignoredQueries)
             throws SQLException {
         try (statement) {
-            ResultSet lastResult = null;
+            var results = new ArrayList<ResultSet>();
             boolean isQuery = bind(statement, values).execute();
             while (isQuery || statement.getUpdateCount() >= 0) {
-                lastResult = isQuery ? statement.getResultSet() : lastResult;
+                if (isQuery) {
+                    results.add(statement.getResultSet());
+                }
                 isQuery = statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
             }
             var rows = new ArrayList<T>();
-            while (lastResult != null && lastResult.next()) {
-                rows.add(mapper.read(lastResult));
+            int wanted = results.size() - 1 - ignoredQueries;
+            while (wanted >= 0 && results.get(wanted).next()) {
+                rows.add(mapper.read(results.get(wanted)));
             }
             return rows;
         }

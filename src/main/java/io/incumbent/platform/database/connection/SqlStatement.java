@@ -6,16 +6,24 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGStatement;
+import org.postgresql.util.PGobject;
 
 /**
  * Immutable SQL with named parameters, such as {@code :group_name}. Keep it in a private constant, so that it is parsed
  * only once and {@code SqlStatementsTest} can check how it is bound. Values are converted as described in {@link Sql}.
+ *
+ * <p>A statement that inserts, updates or deletes rows makes its transaction commit durably, whatever the server's
+ * default is, unless it is marked {@link #expendable}.
  */
 public final class SqlStatement {
 
@@ -29,6 +37,24 @@ public final class SqlStatement {
             | [?'"] | /\\* | (?<!\\w)\\$
             """, Pattern.COMMENTS | Pattern.DOTALL | Pattern.MULTILINE);
 
+    private static final Pattern WRITE =
+            Pattern.compile("(?i)\\b(?:INSERT\\s+INTO|DELETE\\s+FROM|MERGE\\s+INTO|UPDATE(?:\\s+\\S+){1,3}\\s+SET)\\b");
+
+    /**
+     * With {@code synchronous_commit = off}, the server responds before the commit is on disk. With {@code local}, a
+     * synchronous replica may not have it. Stricter settings are left unchanged. The setting is read at commit and ends
+     * with the transaction, so this also works behind a pooler. The locking clause routes it to the primary.
+     */
+    private static final String REQUIRE_DURABLE_COMMIT = """
+            SELECT set_config('synchronous_commit', 'on', true)
+             WHERE current_setting('synchronous_commit') IN ('off', 'local') FOR KEY SHARE""";
+
+    private enum Option {
+        UNCACHED,
+        DURABLE,
+        COMMITS
+    }
+
     private final String text;
 
     /** The name of each placeholder in the text. A name appears once for every use. */
@@ -37,13 +63,13 @@ public final class SqlStatement {
     /** The value of each placeholder, or null if it is not bound yet. */
     private final @Nullable Object[] values;
 
-    private final boolean cached;
+    private final Set<Option> options;
 
-    private SqlStatement(String text, List<String> names, @Nullable Object[] values, boolean cached) {
+    private SqlStatement(String text, List<String> names, @Nullable Object[] values, Set<Option> options) {
         this.text = text;
         this.names = names;
         this.values = values;
-        this.cached = cached;
+        this.options = options;
     }
 
     /** Parses one statement, or several that are separated by semicolons. Comments are not sent to the server. */
@@ -66,7 +92,10 @@ public final class SqlStatement {
                             + sql.substring(token.start()));
         });
         return new SqlStatement(
-                text.strip().replaceFirst(";$", ""), List.copyOf(names), new Object[names.size()], true);
+                text.strip().replaceFirst(";$", ""),
+                List.copyOf(names),
+                new Object[names.size()],
+                WRITE.matcher(text).find() ? Set.of(Option.DURABLE) : Set.of());
     }
 
     /** Parses the statement that follows the line {@code -- name: <name>} in a file of the resource directory sql. */
@@ -90,7 +119,26 @@ public final class SqlStatement {
      * can drop a filter such as {@code :source IS NULL OR source = :source} and use a partial index.
      */
     public SqlStatement uncached() {
-        return new SqlStatement(text, names, values, false);
+        return new SqlStatement(text, names, values, optionsPlus(Set.of(Option.UNCACHED)));
+    }
+
+    /** Returns a copy that does not require a durable commit. No guarantee may depend on what it writes. */
+    public SqlStatement expendable() {
+        var remaining = new HashSet<>(options);
+        remaining.remove(Option.DURABLE);
+        return new SqlStatement(text, names, values, remaining);
+    }
+
+    /** Returns a copy that commits the connection's open transaction at the end of the same round trip. */
+    public SqlStatement thenCommit() {
+        return new SqlStatement(text, names, values, optionsPlus(Set.of(Option.COMMITS)));
+    }
+
+    private Set<Option> optionsPlus(Set<Option> additional) {
+        var all = EnumSet.noneOf(Option.class);
+        all.addAll(options);
+        all.addAll(additional);
+        return all;
     }
 
     /** Returns a copy in which every use of the parameter is bound to the value. */
@@ -105,29 +153,29 @@ public final class SqlStatement {
                 bound[i] = value;
             }
         }
-        return new SqlStatement(text, names, bound, cached);
+        return new SqlStatement(text, names, bound, options);
     }
 
     /**
      * Appends a statement that is sent in the same round trip. Both must be completely bound.
      *
-     * <p>In autocommit mode, they form one transaction, but only if no value is an empty {@code Optional}. A null has
-     * no type, which can make the driver split the round trip into two transactions.
+     * <p>In autocommit mode, they form one transaction if they include a durable write or have no null value. See
+     * {@link #valuesFor}.
      */
     public SqlStatement then(SqlStatement next) {
         var allValues = Arrays.copyOf(boundValues(), values.length + next.values.length);
         System.arraycopy(next.boundValues(), 0, allValues, values.length, next.values.length);
-        return new SqlStatement(text + ";\n" + next.text, List.of(), allValues, cached && next.cached);
+        return new SqlStatement(text + ";\n" + next.text, List.of(), allValues, optionsPlus(next.options));
     }
 
     /** Returns the update count of the first statement, or -1 if that statement is a query. */
     public int execute(Connection connection) throws SQLException {
-        return Sql.execute(prepare(connection), values);
+        return Sql.execute(prepare(connection), valuesFor(connection));
     }
 
     /** Returns the rows of the last query. */
     public <T> List<T> query(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
-        return Sql.query(prepare(connection), mapper, values);
+        return Sql.query(prepare(connection), mapper, valuesFor(connection), options.contains(Option.DURABLE) ? 1 : 0);
     }
 
     public <T> Optional<T> queryFirst(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
@@ -141,11 +189,34 @@ public final class SqlStatement {
 
     private PreparedStatement prepare(Connection connection) throws SQLException {
         var _ = boundValues();
-        var statement = connection.prepareStatement(text);
-        if (!cached) {
+        var sql = new StringJoiner(";\n").add(text);
+        if (options.contains(Option.DURABLE)) {
+            sql.add(REQUIRE_DURABLE_COMMIT);
+        }
+        if (options.contains(Option.COMMITS)) {
+            sql.add("COMMIT");
+        }
+        var statement = connection.prepareStatement(sql.toString());
+        if (options.contains(Option.UNCACHED)) {
             statement.unwrap(PGStatement.class).setPrepareThreshold(0);
         }
         return statement;
+    }
+
+    /**
+     * If a null has no type, the driver describes the statement, and from then on sends it in a round trip of its own.
+     * In autocommit mode, a write would commit before {@link #REQUIRE_DURABLE_COMMIT}. The type {@code unknown}
+     * prevents that, and still lets the server infer the real type.
+     */
+    private @Nullable Object[] valuesFor(Connection connection) throws SQLException {
+        if (!options.contains(Option.DURABLE) || !connection.getAutoCommit()) {
+            return values;
+        }
+        var typedNull = new PGobject();
+        typedNull.setType("unknown");
+        return Arrays.stream(values)
+                .map(value -> Optional.empty().equals(value) ? typedNull : value)
+                .toArray();
     }
 
     private @Nullable Object[] boundValues() {
@@ -161,7 +232,7 @@ public final class SqlStatement {
         return names;
     }
 
-    /** Returns the text that is passed to the driver. It contains no values. */
+    /** Returns the SQL with placeholders instead of values. */
     @Override
     public String toString() {
         return text;

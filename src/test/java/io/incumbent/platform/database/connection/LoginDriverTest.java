@@ -80,6 +80,21 @@ class LoginDriverTest {
         assertThat(query(url, credentials.getCredentials(""), "user")).isEqualTo("second");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"stringtype=unspecified", "preferQueryMode=simple", "prepareThreshold=-1"})
+    void keepsRoundTripInOneTransactionDespiteUrl(String parameter) throws SQLException {
+        var server = PostgresServer.shared();
+        var both = SqlStatement.of("""
+                SELECT set_config('incumbent.test', :value, true); SELECT current_setting('incumbent.test')
+                """).with("value", "set");
+        try (var connection = new LoginDriver().connect(server.url() + "?user=" + server.user() + "&" + parameter, null)) {
+            PoolerCheck.enableNamedStatements(connection);
+            for (int i = 0; i < 10; i++) {
+                assertThat(both.query(connection, row -> row.getString(1))).containsExactly("set");
+            }
+        }
+    }
+
     @Test
     void ignoresCertificateInUrlOnlyIfAnotherIsConfigured() throws SQLException {
         var url = VERIFIED + "sslcert=DIR/rsa.crt&sslkey=DIR/rsa.key";

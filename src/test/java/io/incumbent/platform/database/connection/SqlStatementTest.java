@@ -7,6 +7,7 @@ import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,6 +97,37 @@ class SqlStatementTest {
 
             assertThat(Sql.query(connection, "SELECT statement FROM pg_prepared_statements", row -> row.getString(1)))
                     .containsExactly("SELECT $1 AS cached");
+        }
+    }
+
+    /** The driver sends a statement differently once it is prepared, especially if a parameter is null. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO written VALUES (:value) RETURNING 'result'",
+                "WITH w AS (UPDATE written w SET value = :value) SELECT 'result'",
+                "DELETE FROM written WHERE value IS NOT DISTINCT FROM :value RETURNING 'result'"
+            })
+    void commitsEveryWriteDurably(String sql) throws SQLException {
+        try (var connection = PostgresServer.connect(PostgresServer.shared().newDatabase())) {
+            Sql.execute(connection, """
+                    SET synchronous_commit = off;
+                    CREATE TABLE written (value text);
+                    CREATE TABLE commits (mode text);
+                    CREATE FUNCTION record() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                        INSERT INTO commits VALUES (current_setting('synchronous_commit')); RETURN NULL; END $$;
+                    CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT OR UPDATE OR DELETE ON written
+                        DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION record()
+                    """);
+            var write = SqlStatement.of(sql).with("value", Optional.empty());
+
+            for (int i = 0; i < 10; i++) {
+                SqlStatement.of("INSERT INTO written VALUES (NULL)").execute(connection);
+                assertThat(write.query(connection, row -> row.getString(1))).containsExactly("result");
+            }
+
+            assertThat(Sql.query(connection, "TABLE commits", row -> row.getString(1)))
+                    .containsOnly("on");
         }
     }
 }
