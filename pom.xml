@@ -319,6 +319,7 @@
                     <file>src/main/resources/db/migration/V11__priority.sql</file>
                     <file>src/main/resources/db/migration/V12__runs.sql</file>
                     <file>src/main/resources/db/migration/V13__queue_operations.sql</file>
+                    <file>src/main/resources/db/migration/V14__repeatable_bulk_operations.sql</file>
                     <file>src/main/resources/senders.properties</file>
                     <file>src/main/resources/sql</file>
                     <file>src/main/version/incumbent-version</file>

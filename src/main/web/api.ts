@@ -159,6 +159,7 @@ const preserveLongNumbers = (_key: string, value: unknown, context?: {source?: s
 
 /** Sends a GET request, or a POST request if there is a body. Errors have a message that can be shown to the user. */
 export async function request<T>(path: string, body?: object, token = getToken()): Promise<T> {
+  const caution = body && !("dryRun" in body) ? " The request may still have taken effect." : "";
   const response = await fetch(BASE_PATH + path, {
     headers: {
       Accept: "application/json",
@@ -167,14 +168,15 @@ export async function request<T>(path: string, body?: object, token = getToken()
     },
     signal: AbortSignal.timeout(body ? POST_TIMEOUT_MILLIS : GET_TIMEOUT_MILLIS),
     ...(body && {method: "POST", body: JSON.stringify(body)}),
-  }).catch(() => Promise.reject(new Error("This instance is not responding.", {cause: OUTAGE})));
+  }).catch(() => Promise.reject(new Error(`This instance is not responding.${caution}`, {cause: OUTAGE})));
   const json = await response
     .text()
     .then(text => JSON.parse(text, path.startsWith("signals/") ? preserveLongNumbers : undefined))
     .catch(() => undefined);
   if (!response.ok || !json)
     throw new Error(
-      json?.detail ?? `Unexpected response (HTTP ${response.status}). It did not come from an Incumbent instance.`,
+      json?.detail ??
+        `Unexpected response (HTTP ${response.status}). It did not come from an Incumbent instance.${caution}`,
       {cause: json?.type?.endsWith("/ledger-unavailable") && OUTAGE},
     );
   return json;

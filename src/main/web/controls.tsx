@@ -10,6 +10,11 @@ export interface Action {
   run: (input: string) => Promise<unknown>;
 }
 
+/** An action whose consequences must be looked up before the user can confirm it. */
+export interface PendingAction extends Omit<Action, "run"> {
+  prepare: () => Promise<Action>;
+}
+
 export const operatorCommand = (title: string, description: string, path: string, body = {}): Action => ({
   title,
   description,
@@ -23,7 +28,7 @@ export const ActionButton = ({
   primary,
   children,
 }: {
-  action: Action;
+  action: Action | PendingAction;
   primary?: boolean;
   children: ComponentChildren;
 }) => (
@@ -40,9 +45,19 @@ export const ActionButton = ({
 /** The page has a single dialog, so that it stays open even if the button that opened it disappears. */
 export function ConfirmDialog() {
   const dialog = useRef<HTMLDialogElement>(null);
-  const [{action, busy, error}, setState] = useState<{action?: Action; busy?: boolean; error?: string}>({});
+  const [{action, busy, error}, setState] = useState<{action?: Action | PendingAction; busy?: boolean; error?: string}>(
+    {},
+  );
   useEffect(() => addEventListener("action", event => setState({action: (event as CustomEvent).detail})), []);
   useEffect(() => dialog.current?.showModal(), [action]);
+  useEffect(() => {
+    if (!action || !("prepare" in action)) return;
+    // By the time of the response, the dialog may be closed or may show another action.
+    action.prepare().then(
+      prepared => setState(state => (state.action === action ? {action: prepared} : state)),
+      failure => setState(state => (state.action === action ? {action, error: failure.message} : state)),
+    );
+  }, [action]);
   const close = () => dialog.current?.close();
   return (
     action && (
@@ -50,6 +65,7 @@ export function ConfirmDialog() {
         <form
           onSubmit={event => {
             event.preventDefault();
+            if (!("run" in action)) return;
             setState({action, busy: true});
             const input = String(new FormData(event.currentTarget).get("input") ?? "").trim();
             action
@@ -72,7 +88,7 @@ export function ConfirmDialog() {
             </p>
           )}
           <p class="row">
-            <button type="submit" class="primary" disabled={busy}>
+            <button type="submit" class="primary" disabled={busy || !("run" in action)}>
               {busy ? "Please wait…" : action.title}
             </button>
             <button type="button" onClick={close}>

@@ -1,5 +1,6 @@
 import {type DeliveryPause, request, type Signal} from "./api";
-import {type Action, ActionButton, operatorCommand} from "./controls";
+import {ActionButton, operatorCommand, type PendingAction} from "./controls";
+import {pluralize} from "./text";
 
 const DELETE_DESCRIPTION = "cannot be delivered or replayed afterward. Only the key is kept, to recognize duplicates.";
 
@@ -24,17 +25,37 @@ const resumeDelivery = (source: string | null) =>
 export const deleteSignal = (id: string) =>
   operatorCommand("Delete signal", `This signal ${DELETE_DESCRIPTION}`, `signals/${id}/delete`);
 
-/** Returns an action that deletes all signals with the same status, source and error as the given one. */
-export const deleteAll = ({status, source, detail}: Signal, selectionText: string, now: number): Action => ({
+interface Batch {
+  count: number;
+  next: string | null;
+  changedBefore?: string;
+}
+
+/** Sends all batches of a deletion or of its dry run. */
+async function sendBatches(body: object) {
+  let total = 0;
+  let batch: Batch = {count: 0, next: null};
+  do {
+    batch = await request("queue/delete", {changedBefore: batch.changedBefore, ...body, cursor: batch.next});
+    total += batch.count;
+  } while (batch.next);
+  return {total, changedBefore: batch.changedBefore};
+}
+
+/** Returns the filter for all signals with the same status, source and error as the given one. */
+export const sameCause = ({status, source, detail}: Signal) => ({status, source, exactError: detail ?? ""});
+
+/** Returns an action that counts the signals with the same cause as the given one, and deletes only those. */
+export const deleteAll = (signal: Signal, selectionText: string): PendingAction => ({
   title: "Delete all",
-  description: `${selectionText} will be erased, and ${DELETE_DESCRIPTION}`,
-  run: async () => {
-    const selection = {status, source, receivedBefore: new Date(now).toISOString(), ...(detail && {error: detail})};
-    let cursor: string | null = null;
-    do {
-      const batch: {next: string | null} = await request("queue/delete", {...selection, cursor});
-      cursor = batch.next;
-    } while (cursor);
+  description: "Counting the signals…",
+  prepare: async () => {
+    const {total, changedBefore} = await sendBatches({...sameCause(signal), dryRun: true});
+    return {
+      title: `Delete ${pluralize(total, "signal")}`,
+      description: `${selectionText} will be erased, and ${DELETE_DESCRIPTION}`,
+      run: () => sendBatches({...sameCause(signal), changedBefore, maxCount: total}),
+    };
   },
 });
 

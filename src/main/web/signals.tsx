@@ -2,7 +2,7 @@
 import {useEffect, useRef, useState} from "preact/hooks";
 import {type DeliveryPause, type Queue, request, type Signal, type SignalDetails, usePolled} from "./api";
 import {type Action, ActionButton, Tabs} from "./controls";
-import {deleteAll, deleteSignal, isPaused, Pauses, pauseDelivery} from "./queue-actions";
+import {deleteAll, deleteSignal, isPaused, Pauses, pauseDelivery, sameCause} from "./queue-actions";
 import {formatDeliveryResult, formatSeconds, formatTime, pluralize} from "./text";
 import {Traffic} from "./traffic";
 
@@ -57,17 +57,16 @@ const useSignals = (limit: number, filter: string, enabled = true) =>
 
 /** Describes all signals with the same status, source and error as the given one. */
 function describeSimilar({status, source, detail}: Signal) {
-  const errorClause = detail ? ` whose error contains “${detail}”` : "";
+  const errorClause = detail ? ` with the error “${detail}”` : " without error details";
   return `All ${STATUS_LABELS[status]?.toLowerCase()} signals from ${source}${errorClause}`;
 }
 
 function retryAll(signal: Signal, now: number): Action {
-  const {status, source, detail} = signal;
   return {
     title: "Retry all",
     description: `${describeSimilar(signal)} ${RETRY_DESCRIPTION}`,
     run: async () => {
-      const selection = {status, source, attemptedBefore: new Date(now).toISOString(), ...(detail && {error: detail})};
+      const selection = {...sameCause(signal), attemptedBefore: new Date(now).toISOString()};
       let more: boolean;
       do {
         more = (await request<{more: boolean}>("signals/retry", selection)).more;
@@ -197,7 +196,7 @@ export function Signals(props: SignalsProps) {
   );
 
   const renderFailuresByCause = () =>
-    [...Map.groupBy(failures, signal => `${signal.status} ${signal.source} ${signal.detail}`)]
+    [...Map.groupBy(failures, signal => JSON.stringify(sameCause(signal)))]
       .slice(0, PAGE_SIZE)
       .map(([cause, signals]) => (
         <div key={cause} class="cause">
@@ -213,9 +212,7 @@ export function Signals(props: SignalsProps) {
               <span class="row">
                 {mayRetry && <ActionButton action={retryAll(signals[0], now)}>Retry all</ActionButton>}
                 {canManage && (
-                  <ActionButton action={deleteAll(signals[0], describeSimilar(signals[0]), now)}>
-                    Delete all
-                  </ActionButton>
+                  <ActionButton action={deleteAll(signals[0], describeSimilar(signals[0]))}>Delete all</ActionButton>
                 )}
               </span>
             )}

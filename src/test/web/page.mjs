@@ -397,6 +397,19 @@ try {
   await confirm(button(page, "Resume delivery"));
   await button(page, "Pause delivery").waitFor();
 
+  // "Delete all" erases only the group that it has counted, although other errors contain the same text.
+  await post(web3, "queue/delete", '{"status": "QUEUED"}');
+  await createFailedSignal(web3, "order-30", {dead: true, detail: "500"});
+  await createFailedSignal(web3, "order-31", {dead: true, detail: "422: amount exceeds 5000"});
+  await page.getByRole("button", {name: /^Failures/}).click();
+  await button(page.locator(".cause", {hasText: "1 × HTTP 500"}), "Delete all").click();
+  await button(page, "Delete 1 signal").waitFor();
+  await checkLayoutAndAccessibility(page, "dialog-delete-all");
+  await createFailedSignal(web3, "order-32", {dead: true, detail: "500"});
+  await button(page, "Delete 1 signal").click();
+  await page.getByRole("button", {name: "order-30"}).waitFor({state: "detached"});
+  for (const kept of ["order-31", "order-32"]) await page.getByRole("button", {name: kept}).waitFor();
+
   // The last standby crashes.
   process.kill(web1.pid, "SIGKILL");
   await expectHeading(page, "Leader: web-3 (no standby available)");

@@ -41,7 +41,9 @@ UPDATE deliveries d
          WHERE d.group_name = :group_name AND d.status = :status
            AND (:source::text IS NULL OR d.source = :source)
            AND (:error::text IS NULL OR strpos(d.detail, :error) > 0)
-           AND (:attempted_before::timestamptz IS NULL OR d.claimed_at < :attempted_before)
+           AND (:exact_error::text IS NULL OR coalesce(d.detail, '') = :exact_error)
+           AND (:attempted_before::timestamptz IS NULL
+                OR coalesce(d.claimed_at, d.retried_at, '-infinity') < :attempted_before)
            AND (coalesce(:received_after::timestamptz, :received_before::timestamptz) IS NULL OR EXISTS (
                    SELECT FROM signals s
                     WHERE s.id = d.signal AND s.received_at >= coalesce(:received_after::timestamptz, '-infinity')
@@ -55,7 +57,9 @@ SELECT EXISTS (
      WHERE d.group_name = :group_name AND d.status = :status
        AND (:source::text IS NULL OR d.source = :source)
        AND (:error::text IS NULL OR strpos(d.detail, :error) > 0)
-       AND (:attempted_before::timestamptz IS NULL OR d.claimed_at < :attempted_before)
+       AND (:exact_error::text IS NULL OR coalesce(d.detail, '') = :exact_error)
+       AND (:attempted_before::timestamptz IS NULL
+            OR coalesce(d.claimed_at, d.retried_at, '-infinity') < :attempted_before)
        AND (coalesce(:received_after::timestamptz, :received_before::timestamptz) IS NULL OR EXISTS (
                SELECT FROM signals s
                 WHERE s.id = d.signal AND s.received_at >= coalesce(:received_after::timestamptz, '-infinity')

@@ -146,3 +146,12 @@ SELECT coalesce(greatest(0, 1000 * extract(epoch FROM clock_timestamp() - min(gr
           WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held
             AND attempt > 0 AND due_at <= statement_timestamp() ORDER BY due_at, arrival LIMIT 1)) AS d
   JOIN signals s ON s.id = d.signal;
+
+-- name: select_sources
+-- Lists the sources of the stored signals, with one index lookup for each.
+WITH RECURSIVE found (source) AS (
+    SELECT min(source) FROM signals WHERE group_name = :group_name
+     UNION ALL
+    SELECT (SELECT min(source) FROM signals s WHERE s.group_name = :group_name AND s.source > found.source)
+      FROM found WHERE found.source IS NOT NULL)
+SELECT source FROM found WHERE source IS NOT NULL LIMIT :limit;

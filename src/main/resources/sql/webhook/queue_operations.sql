@@ -9,9 +9,24 @@ VALUES (:group_name, :action, (SELECT term FROM leadership WHERE group_name = :g
         CASE WHEN :filter::text IS NULL THEN clock_timestamp() END)
 RETURNING id;
 
--- name: select_command
-SELECT id, ordered_at, lower(replay_range) AS received_after, upper(replay_range) AS received_before
-  FROM leadership_orders WHERE id = :id AND group_name = :group_name AND action = :action;
+-- name: lock_beginnings
+-- Makes the first requests of bulk operations take turns, so that a repeated request sees the original one.
+SELECT pg_advisory_xact_lock(hashtextextended(:group_name, 'leadership_orders'::regclass::oid::bigint)) FOR KEY SHARE;
+
+-- name: select_by_key
+SELECT id FROM leadership_orders
+ WHERE group_name = :group_name AND action = :action AND :key::text = ANY (idempotency_keys);
+
+-- name: add_key
+UPDATE leadership_orders SET idempotency_keys = idempotency_keys || :key::text WHERE id = :id;
+
+-- name: lock_command
+-- The lock makes a repeated batch wait for the original one, which may still be running.
+SELECT id, ordered_at, signal_count, finished_at IS NOT NULL AS finished,
+       lower(replay_range) AS received_after, upper(replay_range) AS received_before,
+       lower(replay_completed_range) AS completed_after, upper(replay_completed_range) AS completed_before
+  FROM leadership_orders WHERE id = :id AND group_name = :group_name AND action = :action
+   FOR UPDATE;
 
 -- name: select_interrupted_replay
 SELECT id FROM leadership_orders
@@ -22,10 +37,9 @@ SELECT id FROM leadership_orders
 -- name: mark_replay
 UPDATE leadership_orders
    SET replay_name = :name,
-       -- An empty range would lose its bounds, and then match everything.
-       replay_range = tstzrange(CASE WHEN :received_after::timestamptz > :received_before::timestamptz
-                                     THEN :received_before::timestamptz ELSE :received_after::timestamptz END,
-                                :received_before::timestamptz, '[]')
+       -- The bounds are inclusive here, because an empty range would lose them, and then match everything.
+       replay_range = tstzrange(:received_after::timestamptz, :received_before::timestamptz, '[]'),
+       replay_completed_range = tstzrange(:completed_after::timestamptz, :completed_before::timestamptz, '[]')
  WHERE id = :id;
 
 -- name: record_progress
@@ -59,10 +73,14 @@ SELECT d.signal, d.arrival FROM deliveries d
  WHERE d.signal > :after AND d.signal <= :until AND d.group_name = :group_name AND d.status = :status
    AND (:source::text IS NULL OR d.source = :source)
    AND (:error::text IS NULL OR strpos(d.detail, :error) > 0)
+   AND (:exact_error::text IS NULL OR coalesce(d.detail, '') = :exact_error)
    AND (:not_retried_since::timestamptz IS NULL OR d.retried_at IS NULL OR d.retried_at < :not_retried_since)
    AND (:arrived_before::bigint IS NULL OR d.ordering_key IS NOT NULL AND d.arrival < :arrived_before)
    AND (SELECT s.received_at >= coalesce(:received_after::timestamptz, '-infinity')
                AND s.received_at < coalesce(:received_before::timestamptz, 'infinity')
+               AND tstzrange(:changed_after::timestamptz, :changed_before::timestamptz) @> coalesce(
+                       d.finished_at,
+                       greatest(s.received_at, d.retried_at, d.claimed_at, (d.past -> -1 ->> 'to')::timestamptz))
           FROM signals s WHERE s.id = d.signal)
  ORDER BY d.signal LIMIT :limit;
 

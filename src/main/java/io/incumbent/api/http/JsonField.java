@@ -56,6 +56,12 @@ public final class JsonField {
         return convert(expected, node -> text(node).filter(line -> LogText.isStorable(line, 1, maxLength)));
     }
 
+    /** Like {@link #asSingleLine}, but also accepts an empty string. */
+    public Optional<String> asSingleLineOrEmpty(int maxLength) {
+        var expected = "a single-line string of at most " + maxLength + " characters";
+        return convert(expected, node -> text(node).filter(line -> LogText.isStorable(line, 0, maxLength)));
+    }
+
     /** Accepts a timestamp in the years 1 to 9999, which the database can store. */
     public Optional<Instant> asTimestamp() {
         var expected = "a timestamp such as 2026-01-02T03:04:05Z";

@@ -20,6 +20,7 @@ record BulkRetryRequest(Selection selection) {
             @JsonProperty("status") JsonField status,
             @JsonProperty("source") JsonField source,
             @JsonProperty("error") JsonField error,
+            @JsonProperty("exactError") JsonField exactError,
             @JsonProperty("receivedAfter") JsonField receivedAfter,
             @JsonProperty("receivedBefore") JsonField receivedBefore,
             @JsonProperty("attemptedBefore") JsonField attemptedBefore) {
@@ -29,6 +30,7 @@ record BulkRetryRequest(Selection selection) {
                         .orElseThrow(() -> status.invalid("DEAD or FAILED")),
                 source.asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
                 error.asSingleLine(LogText.MAX_DETAIL_LENGTH),
+                exactError.asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
                 receivedAfter.asTimestamp(),
                 receivedBefore.asTimestamp(),
                 attemptedBefore.asTimestamp()));

@@ -7,6 +7,7 @@ import io.incumbent.api.http.QueryParams;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.operations.BatchCursor;
 import io.incumbent.webhook.operations.SignalFilter;
+import io.incumbent.webhook.operations.TimeRange;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.Optional;
@@ -39,19 +40,24 @@ final class QueueCommandRequests {
         static ReplayRequest of(
                 @JsonProperty("source") JsonField source,
                 @JsonProperty("error") JsonField error,
+                @JsonProperty("exactError") JsonField exactError,
                 @JsonProperty("receivedAfter") JsonField receivedAfter,
                 @JsonProperty("receivedBefore") JsonField receivedBefore,
+                @JsonProperty("completedAfter") JsonField completedAfter,
+                @JsonProperty("completedBefore") JsonField completedBefore,
                 @JsonProperty("name") JsonField name,
                 @JsonProperty("cursor") JsonField cursor,
                 @JsonProperty("reason") JsonField reason) {
-            if (receivedAfter.asTimestamp().isEmpty()) {
-                throw receivedAfter.invalid("the start of the time range to replay");
+            var received = parseRange(receivedAfter, receivedBefore);
+            var completed = parseRange(completedAfter, completedBefore);
+            if (completed.after().isEmpty() && received.after().isEmpty()) {
+                throw receivedAfter.invalid("the start of the time range to replay, unless 'completedAfter' is set");
             }
-            if (receivedBefore.asTimestamp().isEmpty()) {
+            if (completed.after().isEmpty() && received.before().isEmpty()) {
                 throw receivedBefore.invalid("the end of the time range to replay");
             }
             return new ReplayRequest(
-                    parseFilter(DeliveryStatus.COMPLETED, source, error, receivedAfter, receivedBefore),
+                    parseFilter(DeliveryStatus.COMPLETED, source, error, exactError, received, completed),
                     name.asSingleLine(MAX_NAME_LENGTH),
                     parseCursor(cursor),
                     reason.asSingleLine(MAX_REASON_LENGTH));
@@ -61,15 +67,18 @@ final class QueueCommandRequests {
     /** A request to delete one batch of signals, or only to count it. */
     @RegisterForReflection
     record BulkDeleteRequest(
-            SignalFilter filter, boolean dryRun, Optional<BatchCursor> cursor, Optional<String> reason) {
+            SignalFilter filter, long maxCount, boolean dryRun, Optional<BatchCursor> cursor, Optional<String> reason) {
 
         @JsonCreator
         static BulkDeleteRequest of(
                 @JsonProperty("status") JsonField status,
                 @JsonProperty("source") JsonField source,
                 @JsonProperty("error") JsonField error,
+                @JsonProperty("exactError") JsonField exactError,
                 @JsonProperty("receivedAfter") JsonField receivedAfter,
                 @JsonProperty("receivedBefore") JsonField receivedBefore,
+                @JsonProperty("changedBefore") JsonField changedBefore,
+                @JsonProperty("maxCount") JsonField maxCount,
                 @JsonProperty("dryRun") JsonField dryRun,
                 @JsonProperty("cursor") JsonField cursor,
                 @JsonProperty("reason") JsonField reason) {
@@ -77,8 +86,13 @@ final class QueueCommandRequests {
                     .flatMap(DeliveryStatus::of)
                     .filter(value -> value != DeliveryStatus.PROCESSING && value != DeliveryStatus.DELETED)
                     .orElseThrow(() -> status.invalid("QUEUED, FAILED, DEAD or COMPLETED"));
+            var received = parseRange(receivedAfter, receivedBefore);
+            var changed = new TimeRange(Optional.empty(), changedBefore.asTimestamp());
             return new BulkDeleteRequest(
-                    parseFilter(selected, source, error, receivedAfter, receivedBefore),
+                    parseFilter(selected, source, error, exactError, received, changed),
+                    maxCount.asInteger(0, Integer.MAX_VALUE)
+                            .map(Integer::longValue)
+                            .orElse(Long.MAX_VALUE),
                     dryRun.asBoolean().orElse(false),
                     parseCursor(cursor),
                     reason.asSingleLine(MAX_REASON_LENGTH));
@@ -99,14 +113,20 @@ final class QueueCommandRequests {
             DeliveryStatus status,
             JsonField source,
             JsonField error,
-            JsonField receivedAfter,
-            JsonField receivedBefore) {
+            JsonField exactError,
+            TimeRange received,
+            TimeRange changed) {
         return new SignalFilter(
                 status,
                 source.asSingleLine(QueryParams.MAX_SOURCE_LENGTH),
                 error.asSingleLine(LogText.MAX_DETAIL_LENGTH),
-                receivedAfter.asTimestamp(),
-                receivedBefore.asTimestamp());
+                exactError.asSingleLineOrEmpty(LogText.MAX_DETAIL_LENGTH),
+                received,
+                changed);
+    }
+
+    private static TimeRange parseRange(JsonField after, JsonField before) {
+        return new TimeRange(after.asTimestamp(), before.asTimestamp());
     }
 
     private static Optional<BatchCursor> parseCursor(JsonField cursor) {

@@ -1,5 +1,7 @@
 package io.incumbent.api.queue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.incumbent.api.access.CallerDescriber;
 import io.incumbent.api.body.RequestBodies;
 import io.incumbent.api.http.Problem;
@@ -7,10 +9,12 @@ import io.incumbent.api.http.ProblemException;
 import io.incumbent.api.queue.QueueCommandRequests.BulkDeleteRequest;
 import io.incumbent.api.queue.QueueCommandRequests.PauseRequest;
 import io.incumbent.api.queue.QueueCommandRequests.ReplayRequest;
+import io.incumbent.platform.auth.Sha256;
 import io.incumbent.webhook.operations.Batch;
 import io.incumbent.webhook.operations.BatchCursor;
 import io.incumbent.webhook.operations.QueueCommand;
 import io.incumbent.webhook.operations.QueueOperations;
+import io.incumbent.webhook.operations.TooManySignalsException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
@@ -21,6 +25,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /** Accepts the operator commands for the queue. Any instance can serve them. */
@@ -64,17 +69,34 @@ class QueueCommandResource {
     @Path("queue/replay")
     public String replay(@Context HttpServerRequest request) throws SQLException, InterruptedException {
         var body = bodies.read(request, ReplayRequest.class);
-        return toJson(operations.replay(body.filter(), body.name(), body.cursor(), command(request, body.reason())));
+        return toJson(
+                operations.replay(body.filter(), body.name(), body.cursor(), bulkCommand(request, body.reason())));
     }
 
     @POST
     @Path("queue/delete")
     public String delete(@Context HttpServerRequest request) throws SQLException, InterruptedException {
         var body = bodies.read(request, BulkDeleteRequest.class);
-        return toJson(
-                body.dryRun()
-                        ? Optional.of(operations.count(body.filter(), body.cursor()))
-                        : operations.delete(body.filter(), body.cursor(), command(request, body.reason())));
+        if (body.dryRun()) {
+            var count = operations.count(body.filter(), body.cursor());
+            return toJson(count.count(), count.next(), Optional.empty())
+                    .put("changedBefore", count.changedBefore().toString())
+                    .encode();
+        }
+        try {
+            return toJson(operations.delete(
+                    body.filter(), body.maxCount(), body.cursor(), bulkCommand(request, body.reason())));
+        } catch (TooManySignalsException e) {
+            throw new ProblemException(Problem.of(409, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Stores only a digest of the idempotency key, so the key can have any length and content. */
+    private QueueCommand bulkCommand(HttpServerRequest request, Optional<String> reason) {
+        var key = Optional.ofNullable(request.getHeader("Idempotency-Key"))
+                .filter(text -> !text.isBlank())
+                .map(text -> HexFormat.of().formatHex(Sha256.of(text.getBytes(UTF_8))));
+        return new QueueCommand(callerDescriber.describe(request), reason, key);
     }
 
     private QueueCommand command(HttpServerRequest request, Optional<String> reason) {
@@ -84,12 +106,15 @@ class QueueCommandResource {
     private static String toJson(Optional<Batch> result) {
         var batch = result.orElseThrow(() -> new ProblemException(
                 Problem.of(400, "The cursor does not belong to this operation. Start again without a cursor.")));
-        return new JsonObject()
-                .put("count", batch.count())
-                .put("next", batch.next().map(BatchCursor::format).orElse(null))
-                .put(
-                        "continuedFrom",
-                        batch.continuedFrom().map(Instant::toString).orElse(null))
+        return toJson(batch.count(), batch.next(), batch.continuedFrom())
+                .put("total", batch.total())
                 .encode();
+    }
+
+    private static JsonObject toJson(int count, Optional<BatchCursor> next, Optional<Instant> continuedFrom) {
+        return new JsonObject()
+                .put("count", count)
+                .put("next", next.map(BatchCursor::format).orElse(null))
+                .put("continuedFrom", continuedFrom.map(Instant::toString).orElse(null));
     }
 }

@@ -12,7 +12,6 @@ import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.dispatch.queue.SourceSelection;
-import io.incumbent.webhook.intake.schedule.SchedulesConfig;
 import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.query.SignalQueries;
 import io.incumbent.webhook.signal.DeliveryStatus;
@@ -55,7 +54,7 @@ class WorkerResource {
     private final RequestBodies bodies;
     private final DispatchConfig dispatchConfig;
     private final SourcesConfig sourcesConfig;
-    private final SchedulesConfig schedulesConfig;
+    private final KnownSources knownSources;
 
     WorkerResource(
             ClaimStore claims,
@@ -64,14 +63,14 @@ class WorkerResource {
             RequestBodies bodies,
             DispatchConfig dispatchConfig,
             SourcesConfig sourcesConfig,
-            SchedulesConfig schedulesConfig) {
+            KnownSources knownSources) {
         this.claims = claims;
         this.signals = signals;
         this.retrySchedule = retrySchedule;
         this.bodies = bodies;
         this.dispatchConfig = dispatchConfig;
         this.sourcesConfig = sourcesConfig;
-        this.schedulesConfig = schedulesConfig;
+        this.knownSources = knownSources;
     }
 
     @POST
@@ -79,7 +78,7 @@ class WorkerResource {
     public Response claim(@Context RoutingContext context) throws SQLException, InterruptedException {
         var responseEnded = whenResponseEnds(context);
         var body = bodies.read(context.request(), ClaimRequest.class);
-        body.requireKnownSources(this::isKnownSource);
+        body.requireKnownSources(knownSources::canReceiveSignals);
         if (isDeliveredByPush(body.sources())) {
             return Problem.of(
                             409,
@@ -100,16 +99,6 @@ class WorkerResource {
             case ClaimStore.ClaimResult.Busy _ -> Problem.overloaded().toResponse();
             case ClaimStore.ClaimResult.NotLeader() -> notLeader();
         };
-    }
-
-    private boolean isKnownSource(String source) {
-        var configured = sourcesConfig.all().keySet();
-        var scheduled = schedulesConfig.all().entrySet().stream()
-                .map(schedule -> schedule.getValue().source().orElse(schedule.getKey()));
-        return configured.isEmpty()
-                || configured.contains(source)
-                || source.equals("default")
-                || scheduled.anyMatch(source::equals);
     }
 
     /** Returns whether there is a default delivery target, or one of the requested sources has its own. */

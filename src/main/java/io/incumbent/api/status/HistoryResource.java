@@ -11,7 +11,6 @@ import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.webhook.intake.SignalsConfig;
-import io.incumbent.webhook.query.QueueCounts;
 import io.incumbent.webhook.query.SignalQueries;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
@@ -24,7 +23,7 @@ import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
 import java.util.Optional;
 
-/** Serves the group status, the leadership history, the instances, and the queue statistics from the database. */
+/** Serves the group status, the leadership history, and the instances from the database. */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @RunOnVirtualThread
@@ -86,17 +85,5 @@ class HistoryResource {
     @Path("instances")
     public List<InstanceStatus> instances(@Context UriInfo uri) {
         return reader.instances(new QueryParams(uri).staleAfter());
-    }
-
-    @GET
-    @Path("queue")
-    public QueueCounts queue() {
-        return signalQueries.counts();
-    }
-
-    @GET
-    @Path("queue/traffic")
-    public String traffic() {
-        return signalQueries.recentTrafficJson();
     }
 }

@@ -18,13 +18,17 @@ final class AuditTrail {
 
     private static final String FILE = "webhook/queue_operations.sql";
     private static final SqlStatement INSERT_COMMAND = SqlStatement.load(FILE, "insert_command");
-    private static final SqlStatement SELECT_COMMAND = SqlStatement.load(FILE, "select_command");
+    private static final SqlStatement LOCK_BEGINNINGS = SqlStatement.load(FILE, "lock_beginnings");
+    private static final SqlStatement SELECT_BY_KEY = SqlStatement.load(FILE, "select_by_key");
+    private static final SqlStatement ADD_KEY = SqlStatement.load(FILE, "add_key");
+    private static final SqlStatement LOCK_COMMAND = SqlStatement.load(FILE, "lock_command");
     private static final SqlStatement SELECT_INTERRUPTED_REPLAY = SqlStatement.load(FILE, "select_interrupted_replay");
     private static final SqlStatement MARK_REPLAY = SqlStatement.load(FILE, "mark_replay");
     private static final SqlStatement RECORD_PROGRESS = SqlStatement.load(FILE, "record_progress");
 
-    /** A recorded command. Only a replay has a time range. */
-    record Entry(long id, Instant startedAt, Optional<Instant> receivedAfter, Optional<Instant> receivedBefore) {}
+    /** A recorded command. Only a replay has time ranges. */
+    record Entry(
+            long id, Instant startedAt, long signalCount, boolean finished, TimeRange received, TimeRange completed) {}
 
     private final String group;
 
@@ -55,8 +59,24 @@ final class AuditTrail {
         return id;
     }
 
-    Optional<Entry> find(Connection connection, String action, long id) throws SQLException {
-        return SELECT_COMMAND
+    /** Makes other bulk operations wait before they begin, and finds the one that has the command's key. */
+    Optional<Long> lockAndFindByKey(Connection connection, String action, QueueCommand command) throws SQLException {
+        LOCK_BEGINNINGS.with("group_name", group).execute(connection);
+        return SELECT_BY_KEY
+                .with("group_name", group)
+                .with("action", action)
+                .with("key", command.idempotencyKey())
+                .queryFirst(connection, row -> row.getLong("id"));
+    }
+
+    void addKey(Connection connection, long id, QueueCommand command) throws SQLException {
+        if (command.idempotencyKey().isPresent()) {
+            ADD_KEY.with("id", id).with("key", command.idempotencyKey()).execute(connection);
+        }
+    }
+
+    Optional<Entry> lock(Connection connection, String action, long id) throws SQLException {
+        return LOCK_COMMAND
                 .with("group_name", group)
                 .with("action", action)
                 .with("id", id)
@@ -69,8 +89,10 @@ final class AuditTrail {
         MARK_REPLAY
                 .with("id", id)
                 .with("name", name)
-                .with("received_after", filter.receivedAfter())
-                .with("received_before", filter.receivedBefore())
+                .with("received_after", filter.received().after())
+                .with("received_before", filter.received().before())
+                .with("completed_after", filter.changed().after())
+                .with("completed_before", filter.changed().before())
                 .execute(connection);
         return id;
     }
@@ -98,7 +120,10 @@ final class AuditTrail {
         return new Entry(
                 row.getLong("id"),
                 Sql.optionalInstant(row, "ordered_at").orElseThrow(),
-                Sql.optionalInstant(row, "received_after"),
-                Sql.optionalInstant(row, "received_before"));
+                row.getLong("signal_count"),
+                row.getBoolean("finished"),
+                new TimeRange(Sql.optionalInstant(row, "received_after"), Sql.optionalInstant(row, "received_before")),
+                new TimeRange(
+                        Sql.optionalInstant(row, "completed_after"), Sql.optionalInstant(row, "completed_before")));
     }
 }

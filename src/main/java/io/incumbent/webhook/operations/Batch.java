@@ -6,8 +6,15 @@ import java.util.Optional;
 /**
  * The result of one step of a bulk operation.
  *
- * @param count the number of signals that this step replayed, deleted or counted
+ * @param count the number of signals that this step replayed or deleted
+ * @param total the number of signals in all steps so far, including the steps whose responses were lost
  * @param next where the next step continues, or empty if the operation has finished
  * @param continuedFrom when the interrupted replay began that this first step continues, if there is one
  */
-public record Batch(int count, Optional<BatchCursor> next, Optional<Instant> continuedFrom) {}
+public record Batch(int count, long total, Optional<BatchCursor> next, Optional<Instant> continuedFrom) {
+
+    /** Returns the result of a step that arrives after its operation has finished. */
+    static Batch alreadyFinished(long total) {
+        return new Batch(0, total, Optional.empty(), Optional.empty());
+    }
+}

@@ -48,23 +48,33 @@ final class BulkReplay {
 
     private Optional<Batch> begin(Connection connection, SignalFilter filter, String name, QueueCommand command)
             throws SQLException {
+        var repeated = audit.lockAndFindByKey(connection, ACTION, command);
+        if (repeated.isPresent()) {
+            return requeue(connection, filter, new BatchCursor(repeated.get(), SignalScan.START), false, command);
+        }
         var interrupted = audit.findInterruptedReplay(connection, name, filter.source());
         long id = interrupted.isPresent()
                 ? interrupted.get()
                 : audit.addReplay(connection, ACTION, name, filter, command);
+        audit.addKey(connection, id, command);
         return requeue(connection, filter, new BatchCursor(id, SignalScan.START), interrupted.isPresent(), command);
     }
 
     private Optional<Batch> requeue(
             Connection connection, SignalFilter filter, BatchCursor cursor, boolean continued, QueueCommand command)
             throws SQLException {
-        var found = audit.find(connection, ACTION, cursor.command());
+        var found = audit.lock(connection, ACTION, cursor.command());
         if (found.isEmpty()) {
             return Optional.empty();
         }
         var entry = found.get();
-        var original = new SignalFilter(
-                filter.status(), filter.source(), filter.error(), entry.receivedAfter(), entry.receivedBefore());
+        if (entry.finished()) {
+            return Optional.of(Batch.alreadyFinished(entry.signalCount()));
+        }
+        var completed = entry.completed().after().isPresent()
+                ? entry.completed().endingBy(entry.startedAt())
+                : entry.completed();
+        var original = filter.withRanges(entry.received(), completed);
         var scan = new SignalScan(identity, original, Optional.of(entry.startedAt()));
         var page = scan.withEarlierArrivals(connection, scan.pageAfter(connection, cursor.after()));
         int count = RETRY_LISTED
@@ -80,6 +90,7 @@ final class BulkReplay {
         audit.recordProgress(connection, entry.id(), count, finished);
         return Optional.of(new Batch(
                 count,
+                entry.signalCount() + count,
                 finished
                         ? Optional.empty()
                         : Optional.of(new BatchCursor(entry.id(), page.next().orElse(SignalScan.END))),

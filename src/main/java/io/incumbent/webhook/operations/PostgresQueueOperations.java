@@ -45,13 +45,14 @@ class PostgresQueueOperations implements QueueOperations {
     }
 
     @Override
-    public Optional<Batch> delete(SignalFilter filter, Optional<BatchCursor> cursor, QueueCommand command)
+    public Optional<Batch> delete(
+            SignalFilter filter, long maxCount, Optional<BatchCursor> cursor, QueueCommand command)
             throws SQLException {
-        return deletion.delete(filter, cursor, command);
+        return deletion.delete(filter, maxCount, cursor, command);
     }
 
     @Override
-    public Batch count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
+    public Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
         return deletion.count(filter, cursor);
     }
 }

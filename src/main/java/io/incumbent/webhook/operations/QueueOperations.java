@@ -3,6 +3,7 @@ package io.incumbent.webhook.operations;
 import io.incumbent.webhook.query.DeliveryPause;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,11 +36,16 @@ public interface QueueOperations {
     /** Deletes one signal. Deleting it again succeeds and changes nothing. */
     DeleteResult delete(UUID signal, QueueCommand command) throws SQLException;
 
-    /** Deletes the first batch, or the one at the cursor. Returns empty if the cursor does not belong to a deletion. */
-    Optional<Batch> delete(SignalFilter filter, Optional<BatchCursor> cursor, QueueCommand command) throws SQLException;
+    /**
+     * Deletes the first batch, or the one at the cursor. Returns empty if the cursor does not belong to a deletion.
+     *
+     * @throws TooManySignalsException if all batches together would exceed {@code maxCount}
+     */
+    Optional<Batch> delete(SignalFilter filter, long maxCount, Optional<BatchCursor> cursor, QueueCommand command)
+            throws SQLException;
 
     /** Counts the signals that the same step of a bulk deletion would delete. */
-    Batch count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException;
+    Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException;
 
     /**
      * The pauses after a command. This record is serialized directly in HTTP responses.
@@ -48,6 +54,13 @@ public interface QueueOperations {
      */
     @RegisterForReflection
     record PauseState(List<DeliveryPause> pauses, List<String> olderInstances) {}
+
+    /**
+     * One step of counting.
+     *
+     * @param changedBefore the bound that makes later steps and the deletion ignore signals that only match later
+     */
+    record Count(int count, Optional<BatchCursor> next, Instant changedBefore) {}
 
     enum DeleteResult {
         DELETED,

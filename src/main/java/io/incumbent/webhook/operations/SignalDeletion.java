@@ -24,6 +24,7 @@ final class SignalDeletion {
 
     private static final String SELECT_STATUS = "SELECT status FROM deliveries WHERE signal = ? AND group_name = ?";
 
+    private static final String SELECT_CLOCK = "SELECT clock_timestamp() AS at FOR KEY SHARE";
     private static final List<String> DELETABLE = List.of("QUEUED", "PROCESSING", "COMPLETED", "FAILED", "DEAD");
 
     private record Erased(String source, Optional<String> orderingKey) {}
@@ -59,31 +60,57 @@ final class SignalDeletion {
         return result;
     }
 
-    Optional<Batch> delete(SignalFilter filter, Optional<BatchCursor> cursor, QueueCommand command)
+    Optional<Batch> delete(SignalFilter filter, long maxCount, Optional<BatchCursor> cursor, QueueCommand command)
             throws SQLException {
         Optional<Batch> result = connections.withConnection(connection -> {
             connection.setAutoCommit(false);
-            var entry = cursor.isPresent()
-                    ? audit.find(connection, ACTION, cursor.get().command()).map(AuditTrail.Entry::id)
-                    : Optional.of(
-                            audit.add(connection, ACTION, filter.source(), Optional.of(filter.describe()), command));
+            long id = cursor.isPresent() ? cursor.get().command() : begin(connection, filter, command);
+            var entry = audit.lock(connection, ACTION, id);
             if (entry.isEmpty()) {
                 return Optional.empty();
             }
+            long deletedBefore = entry.get().signalCount();
+            if (entry.get().finished()) {
+                return Optional.of(Batch.alreadyFinished(deletedBefore));
+            }
             var page = page(connection, filter, cursor);
+            if (deletedBefore + page.matches().size() > maxCount) {
+                throw new TooManySignalsException(maxCount, deletedBefore);
+            }
             int count = erase(connection, page.ids(), List.of(filter.status().name()));
-            audit.recordProgress(connection, entry.get(), count, page.next().isEmpty());
+            audit.recordProgress(connection, id, count, page.next().isEmpty());
             connection.commit();
-            return Optional.of(
-                    new Batch(count, page.next().map(id -> new BatchCursor(entry.get(), id)), Optional.empty()));
+            return Optional.of(new Batch(
+                    count,
+                    deletedBefore + count,
+                    page.next().map(after -> new BatchCursor(id, after)),
+                    Optional.empty()));
         });
         wakeup.notifySignalsDue();
         return result;
     }
 
-    Batch count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
-        var page = connections.withConnection(connection -> page(connection, filter, cursor));
-        return new Batch(page.matches().size(), page.next().map(id -> new BatchCursor(0, id)), Optional.empty());
+    private long begin(Connection connection, SignalFilter filter, QueueCommand command) throws SQLException {
+        var repeated = audit.lockAndFindByKey(connection, ACTION, command);
+        if (repeated.isPresent()) {
+            return repeated.get();
+        }
+        long id = audit.add(connection, ACTION, filter.source(), Optional.of(filter.describe()), command);
+        audit.addKey(connection, id, command);
+        return id;
+    }
+
+    QueueOperations.Count count(SignalFilter filter, Optional<BatchCursor> cursor) throws SQLException {
+        return connections.withConnection(connection -> {
+            var now = Sql.queryOne(connection, SELECT_CLOCK, row -> Sql.optionalInstant(row, "at")
+                    .orElseThrow());
+            var changed = filter.changed().endingBy(now);
+            var page = page(connection, filter.withRanges(filter.received(), changed), cursor);
+            return new QueueOperations.Count(
+                    page.matches().size(),
+                    page.next().map(id -> new BatchCursor(0, id)),
+                    changed.before().orElseThrow());
+        });
     }
 
     private SignalScan.Page page(Connection connection, SignalFilter filter, Optional<BatchCursor> cursor)

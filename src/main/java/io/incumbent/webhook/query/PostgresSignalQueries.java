@@ -30,6 +30,7 @@ class PostgresSignalQueries implements SignalQueries {
             SqlStatement.load(FILE, "select_entries").uncached();
     private static final SqlStatement SELECT_DETAILS = SqlStatement.load(FILE, "select_details");
     private static final SqlStatement SELECT_TIME_SINCE_QUEUED = SqlStatement.load(FILE, "select_time_since_queued");
+    private static final SqlStatement SELECT_SOURCES = SqlStatement.load(FILE, "select_sources");
     private static final SqlStatement SELECT_TRAFFIC = SqlStatement.load(FILE, "select_traffic");
     private static final SqlStatement SELECT_RECENT_FAILURES = SqlStatement.load(FILE, "select_recent_failures");
     private static final SqlStatement SELECT_OLDEST_WAITING = SqlStatement.load(FILE, "select_oldest_waiting");
@@ -64,6 +65,12 @@ class PostgresSignalQueries implements SignalQueries {
     public QueueCounts counts() {
         return runner.query(QueueCounts.statement(runner.group()), QueueCounts::fromRow)
                 .getFirst();
+    }
+
+    @Override
+    public List<String> sources(int limit) {
+        return runner.query(
+                SELECT_SOURCES.with("group_name", runner.group()).with("limit", limit), row -> row.getString(1));
     }
 
     @Override

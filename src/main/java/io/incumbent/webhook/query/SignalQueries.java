@@ -27,6 +27,9 @@ public interface SignalQueries {
 
     QueueCounts counts();
 
+    /** Returns the sources of the stored signals. */
+    List<String> sources(int limit);
+
     DeliveryHealth health();
 
     /** Returns the signal counts for the last hour by source and minute, as JSON. */

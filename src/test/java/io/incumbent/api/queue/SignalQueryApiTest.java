@@ -196,6 +196,7 @@ class SignalQueryApiTest {
                                 Retryable.FAILED,
                                 Optional.of("shop"),
                                 Optional.of("503: no route"),
+                                Optional.empty(),
                                 Optional.of(Instant.parse("2026-01-02T03:04:05Z")),
                                 Optional.of(Instant.parse("2026-01-02T04:04:05Z")),
                                 Optional.of(Instant.parse("2026-01-03T00:00:00.5Z"))));

@@ -231,6 +231,11 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
     }
 
     @Override
+    public List<String> sources(int limit) {
+        return List.of("shop");
+    }
+
+    @Override
     public DeliveryHealth health() {
         return new DeliveryHealth(0, 0.4, false, List.of());
     }

@@ -18,7 +18,7 @@ import java.util.UUID;
 @Singleton
 public class TestQueueOperations implements QueueOperations {
 
-    private static final Batch LAST_BATCH = new Batch(17, Optional.empty(), Optional.empty());
+    private static final Batch LAST_BATCH = new Batch(17, 17, Optional.empty(), Optional.empty());
 
     @Override
     public PauseState pause(Optional<String> source, QueueCommand command) {
@@ -42,12 +42,13 @@ public class TestQueueOperations implements QueueOperations {
     }
 
     @Override
-    public Optional<Batch> delete(SignalFilter filter, Optional<BatchCursor> cursor, QueueCommand command) {
+    public Optional<Batch> delete(
+            SignalFilter filter, long maxCount, Optional<BatchCursor> cursor, QueueCommand command) {
         return Optional.of(LAST_BATCH);
     }
 
     @Override
-    public Batch count(SignalFilter filter, Optional<BatchCursor> cursor) {
-        return LAST_BATCH;
+    public Count count(SignalFilter filter, Optional<BatchCursor> cursor) {
+        return new Count(17, Optional.empty(), Instant.EPOCH);
     }
 }

@@ -1,6 +1,8 @@
 package io.incumbent.webhook.operations;
 
+import static io.incumbent.webhook.operations.TimeRange.ALWAYS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
@@ -18,14 +20,19 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
@@ -130,12 +137,7 @@ class QueueOperationsTest {
         completeAll();
 
         // A relative time has moved on in the meantime, past all the signals.
-        var later = new SignalFilter(
-                DeliveryStatus.COMPLETED,
-                ALL_SOURCES,
-                Optional.empty(),
-                Optional.of(Instant.now().plusSeconds(3600)),
-                Optional.empty());
+        var later = COMPLETED.withRanges(after(Instant.now().plusSeconds(3600)), ALWAYS);
         var repeated = operations.replay(later, NAME, START, COMMAND).orElseThrow();
 
         assertThat(repeated.count()).isEqualTo(5);
@@ -167,12 +169,8 @@ class QueueOperationsTest {
         queue.insertSignals(1);
         completeAll();
         var end = Instant.now();
-        var empty = new SignalFilter(
-                DeliveryStatus.COMPLETED,
-                ALL_SOURCES,
-                Optional.empty(),
-                Optional.of(end.plusSeconds(secondsTooLate)),
-                Optional.of(end));
+        var empty = COMPLETED.withRanges(
+                new TimeRange(Optional.of(end.plusSeconds(secondsTooLate)), Optional.of(end)), ALWAYS);
 
         assertThat(operations.replay(empty, NAME, START, COMMAND).orElseThrow().count())
                 .isZero();
@@ -189,18 +187,20 @@ class QueueOperationsTest {
         var status = DeliveryStatus.COMPLETED;
         Optional<Instant> anyTime = Optional.empty();
 
-        assertThat(count(new SignalFilter(status, SHOP, Optional.empty(), anyTime, anyTime)))
+        assertThat(count(new SignalFilter(status, SHOP, Optional.empty(), Optional.empty(), ALWAYS, ALWAYS)))
                 .isEqualTo(2);
-        assertThat(count(new SignalFilter(status, ALL_SOURCES, Optional.of("202"), anyTime, anyTime)))
+        assertThat(count(new SignalFilter(status, ALL_SOURCES, Optional.of("202"), Optional.empty(), ALWAYS, ALWAYS)))
                 .isOne();
-        assertThat(count(new SignalFilter(status, ALL_SOURCES, Optional.empty(), time, anyTime)))
+        assertThat(count(new SignalFilter(
+                        status, ALL_SOURCES, Optional.empty(), Optional.empty(), new TimeRange(time, anyTime), ALWAYS)))
                 .isEqualTo(2);
-        assertThat(count(new SignalFilter(status, ALL_SOURCES, Optional.empty(), anyTime, time)))
+        assertThat(count(new SignalFilter(
+                        status, ALL_SOURCES, Optional.empty(), Optional.empty(), new TimeRange(anyTime, time), ALWAYS)))
                 .isOne();
         assertThat(count(withStatus(DeliveryStatus.DEAD))).isZero();
         var foreign = Optional.of(new BatchCursor(99, SignalScan.START));
         assertThat(operations.replay(COMPLETED, NAME, foreign, COMMAND)).isEmpty();
-        assertThat(operations.delete(COMPLETED, foreign, COMMAND)).isEmpty();
+        assertThat(operations.delete(COMPLETED, 3, foreign, COMMAND)).isEmpty();
         assertThat(queue.statusCounts()).isEqualTo("COMPLETED=3");
     }
 
@@ -241,7 +241,7 @@ class QueueOperationsTest {
         var cursor = START;
         do {
             var batch = operations
-                    .delete(withStatus(DeliveryStatus.QUEUED), cursor, COMMAND)
+                    .delete(withStatus(DeliveryStatus.QUEUED), 2_500, cursor, COMMAND)
                     .orElseThrow();
             deleted += batch.count();
             cursor = batch.next();
@@ -252,8 +252,89 @@ class QueueOperationsTest {
                 .isEqualTo(String.valueOf(others));
     }
 
+    @ParameterizedTest
+    @CsvSource({"500, 0", "'', 2"})
+    void exactErrorDeletesOnlyItsOwnGroup(String error, int expected) throws SQLException {
+        var ids = queue.insertSignals(3);
+        queue.execute(
+                "UPDATE deliveries SET status = 'DEAD', finished_at = now()",
+                "UPDATE deliveries SET detail = '500' WHERE signal = '" + ids.get(0) + "'",
+                "UPDATE deliveries SET detail = '422: amount exceeds 5000' WHERE signal = '" + ids.get(1) + "'");
+        var filter = new SignalFilter(DeliveryStatus.DEAD, SHOP, Optional.empty(), Optional.of(error), ALWAYS, ALWAYS);
+
+        operations.delete(filter, Long.MAX_VALUE, START, COMMAND);
+
+        assertThat(queue.queryColumn("SELECT id FROM signals WHERE body = ''"))
+                .containsExactly(ids.get(expected).toString());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FAILED", "DEAD"})
+    void deletionKeepsSignalThatFailsAfterTheCount(DeliveryStatus status) throws SQLException {
+        queue.insertSignals(2);
+        var claimed = claim();
+        Outcome outcome = status == DeliveryStatus.DEAD
+                ? new Outcome.Dead("410", "410")
+                : new Outcome.Failed(Duration.ofHours(1), "500");
+        worker.claims().settle(Map.of(claimed.getLast().handle(), outcome));
+        var counted = operations.count(withStatus(status), START);
+        worker.claims().settle(Map.of(claimed.getFirst().handle(), outcome));
+
+        assertThatThrownBy(() -> operations.delete(withStatus(status), counted.count(), START, COMMAND))
+                .isInstanceOf(TooManySignalsException.class);
+        var unchanged = withStatus(status).withRanges(ALWAYS, ALWAYS.endingBy(counted.changedBefore()));
+        operations.delete(unchanged, counted.count(), START, COMMAND);
+
+        assertThat(queue.queryColumn("SELECT id FROM signals WHERE body = ''"))
+                .containsExactly(ids(claimed).getLast().toString());
+    }
+
+    @Test
+    void replayByCompletionIncludesOldBacklogAndKeepsItsRangeWhenContinued() throws SQLException {
+        var early = queue.insertSignals(SignalScan.PAGE_SIZE + 2).getLast();
+        completeAll();
+        queue.execute(
+                "UPDATE signals SET received_at = '2019-01-01Z'",
+                "UPDATE deliveries SET finished_at = '2019-01-02Z' WHERE signal = '" + early + "'");
+        var waiting = queue.insertSignals(1).getFirst();
+
+        operations.replay(
+                COMPLETED.withRanges(ALWAYS, after(Instant.parse("2020-01-01T00:00:00Z"))), NAME, START, COMMAND);
+        queue.execute("UPDATE deliveries SET status = 'COMPLETED', finished_at = now() WHERE status = 'QUEUED'");
+        operations.replay(COMPLETED.withRanges(ALWAYS, after(Instant.now())), NAME, START, COMMAND);
+
+        assertThat(queue.queryColumn("SELECT signal FROM deliveries WHERE replay <> 1"))
+                .containsExactlyInAnyOrder(early.toString(), waiting.toString());
+    }
+
+    @Test
+    void concurrentAndLateCopiesOfARequestRepeatNothing() throws Exception {
+        queue.insertSignals(3);
+        completeAll();
+        var command = new QueueCommand("tester", Optional.empty(), Optional.of("key"));
+        Callable<Batch> first =
+                () -> operations.replay(COMPLETED, NAME, START, command).orElseThrow();
+
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var copy : threads.invokeAll(Collections.nCopies(4, first))) {
+                assertThat(copy.get().total()).isEqualTo(3);
+                completeAll();
+                operations.replay(COMPLETED, NAME, copy.get().next(), command);
+            }
+        }
+
+        assertThat(first.call()).isEqualTo(Batch.alreadyFinished(3));
+        assertThat(queue.queryColumn("SELECT DISTINCT replay FROM deliveries")).containsExactly("1");
+        assertThat(queue.queryColumn("SELECT signal_count FROM leadership_orders"))
+                .containsExactly("3");
+    }
+
+    private static TimeRange after(Instant start) {
+        return new TimeRange(Optional.of(start), Optional.empty());
+    }
+
     private static SignalFilter withStatus(DeliveryStatus status) {
-        return new SignalFilter(status, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        return new SignalFilter(status, Optional.empty(), Optional.empty(), Optional.empty(), ALWAYS, ALWAYS);
     }
 
     private int count(SignalFilter filter) throws SQLException {

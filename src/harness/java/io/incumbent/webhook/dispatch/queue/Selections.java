@@ -18,6 +18,13 @@ public final class Selections {
     }
 
     private static Selection of(Retryable status, Optional<String> source) {
-        return new Selection(status, source, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        return new Selection(
+                status,
+                source,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 }

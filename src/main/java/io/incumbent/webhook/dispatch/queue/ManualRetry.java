@@ -39,6 +39,7 @@ public interface ManualRetry {
      * A filter for signals. An empty criterion matches every signal.
      *
      * @param error text that the detail of the last attempt must contain
+     * @param exactError the whole detail of the last attempt, or an empty string for signals that have none
      * @param receivedAfter the inclusive lower bound of the time at which the signal was stored
      * @param receivedBefore the exclusive upper bound of the time at which the signal was stored
      * @param attemptedBefore the exclusive upper bound of the start of the last attempt. A caller that retries in
@@ -48,6 +49,7 @@ public interface ManualRetry {
             Retryable status,
             Optional<String> source,
             Optional<String> error,
+            Optional<String> exactError,
             Optional<Instant> receivedAfter,
             Optional<Instant> receivedBefore,
             Optional<Instant> attemptedBefore) {}

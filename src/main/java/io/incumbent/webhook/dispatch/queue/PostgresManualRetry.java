@@ -65,8 +65,10 @@ class PostgresManualRetry implements ManualRetry {
         var update =
                 withSelection(RETRY_SELECTED, selection).with("limit", limit).with("requested_by", requestedBy);
         var result = connections.withConnection(connection -> {
+            connection.setAutoCommit(false);
             int retried = update.execute(connection);
             boolean hasMore = withSelection(ANY_SELECTED, selection).queryOne(connection, row -> row.getBoolean(1));
+            connection.commit();
             return new BulkResult(retried, hasMore);
         });
 
@@ -86,6 +88,7 @@ class PostgresManualRetry implements ManualRetry {
                 .with("status", selection.status().name())
                 .with("source", selection.source())
                 .with("error", selection.error())
+                .with("exact_error", selection.exactError())
                 .with("received_after", selection.receivedAfter())
                 .with("received_before", selection.receivedBefore())
                 .with("attempted_before", selection.attemptedBefore());

@@ -123,6 +123,24 @@ class ManualRetryTest {
     }
 
     @Test
+    void selectsExactErrorEvenIfTheLastClaimWasGivenBack() throws SQLException {
+        queue.execute(
+                "UPDATE deliveries SET detail = '422: amount exceeds 5000', claimed_at = NULL",
+                "UPDATE deliveries SET detail = '500' WHERE signal = '" + ids.getFirst() + "'");
+
+        assertSelects(
+                new Selection(
+                        Retryable.FAILED,
+                        ANY_TEXT,
+                        ANY_TEXT,
+                        Optional.of("500"),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of(Instant.now())),
+                0);
+    }
+
+    @Test
     void ignoresSignalsOfOtherGroups() throws SQLException {
         queue.execute("UPDATE deliveries SET group_name = 'another'");
 
@@ -168,7 +186,7 @@ class ManualRetryTest {
             Optional<Instant> after,
             Optional<Instant> before,
             Optional<Instant> attemptedBefore) {
-        return new Selection(Retryable.FAILED, ANY_TEXT, error, after, before, attemptedBefore);
+        return new Selection(Retryable.FAILED, ANY_TEXT, error, ANY_TEXT, after, before, attemptedBefore);
     }
 
     private List<UUID> dueSignalIds() {

@@ -1,0 +1,24 @@
+package io.incumbent.webhook.operations;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A range of time. An empty bound is unlimited.
+ *
+ * @param after the inclusive start. If it is later than the end, the range is empty.
+ * @param before the exclusive end
+ */
+public record TimeRange(Optional<Instant> after, Optional<Instant> before) {
+
+    public static final TimeRange ALWAYS = new TimeRange(Optional.empty(), Optional.empty());
+
+    public TimeRange {
+        after = after.map(start -> before.filter(start::isAfter).orElse(start)); // PostgreSQL rejects reversed bounds.
+    }
+
+    /** Returns the part of this range before the given time. */
+    TimeRange endingBy(Instant end) {
+        return new TimeRange(after, Optional.of(before.filter(end::isAfter).orElse(end)));
+    }
+}
