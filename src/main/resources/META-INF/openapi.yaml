@@ -517,7 +517,7 @@ paths:
                 works:
                   summary: Three new signals are queued
                   value: {asOf: "2026-01-02T03:05:09Z", queued: 3, failed: 1, processing: 2, expiredClaims: 0, held: 0, dead: 0,
-                          oldestDueSeconds: 0.4}
+                          oldestDueSeconds: 0.4, sources: [default, shop]}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Closed"}
@@ -1176,6 +1176,7 @@ paths:
         `next` until `next` is null. A request without a cursor continues an unfinished replay of the last 24 hours that
         had the same `name` and `source`. It keeps the original time range, and skips the signals already queued.
       operationId: replaySignals
+      parameters: [{$ref: "#/components/parameters/BulkOperationKey"}]
       security: [{token: []}]
       requestBody:
         content:
@@ -1189,7 +1190,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Batch"}
-              examples: {one: {value: {count: 17, next: null, continuedFrom: null}}}
+              examples: {one: {value: {count: 17, next: null, continuedFrom: null, total: 17}}}
         "400": {$ref: "#/components/responses/InvalidBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/NoOperator"}
@@ -1210,6 +1211,7 @@ paths:
         Erases one batch of the matching signals, and keeps their keys. Repeat the request with `cursor` set to `next`
         until `next` is null.
       operationId: deleteSignals
+      parameters: [{$ref: "#/components/parameters/BulkOperationKey"}]
       security: [{token: []}]
       requestBody:
         content:
@@ -1223,13 +1225,16 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Batch"}
-              examples: {one: {value: {count: 17, next: null, continuedFrom: null}}}
+              examples: {one: {value: {count: 17, next: null, continuedFrom: null, total: 17}}}
         "400": {$ref: "#/components/responses/InvalidBody"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/NoOperator"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
         "406": {$ref: "#/components/responses/NotAcceptable"}
         "408": {$ref: "#/components/responses/BodyTooSlow"}
+        "409":
+          description: This batch would exceed `maxCount`, so it was not deleted.
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedBody"}
         "431": {$ref: "#/components/responses/HeadersTooLong"}
@@ -1838,7 +1843,7 @@ components:
       description: The leadership status as seen by this instance at the time of the request.
       type: object
       required: [group, instance, role, term, trustedForMillis, leader, revision, waitingFor, stores, application, paused, pause, asOf,
-                worstCaseFailoverMillis, signalsGivenUp]
+                worstCaseFailoverMillis, signalsGivenUp, databaseFingerprint]
       properties:
         group: {type: string, examples: [default], description: The name of the election group.}
         instance: {type: string, examples: [web-0-1c9e04ab],
@@ -1875,6 +1880,8 @@ components:
           description: The maximum time without a leader after a crash.}
         signalsGivenUp: {anyOf: [{$ref: "#/components/schemas/SignalsGivenUp"}, {type: "null"}],
           description: The signals that this instance has dead-lettered since startup. Null if there are none.}
+        databaseFingerprint: {type: string, examples: [5d41402a-7c211433-0b9c2625],
+          description: An opaque digest with which the CLI checks that it has the database settings of this instance.}
     LeadershipEvent:
       description: The leadership status as seen by an instance, as of this event.
       type: object
@@ -2015,8 +2022,8 @@ components:
         expected: {type: [string, "null"],
           description: "For an invalid parameter, a description of the expected value."}
         reason: {type: [string, "null"], examples: [not_leader],
-          description: "Set if the request failed because this instance is not the leader. Either `not_leader`, or
-            `lost_leadership` if the instance lost leadership while it was handling the request."}
+          description: "`not_leader` if this instance is not the leader, `lost_leadership` if it lost leadership while
+            it was handling the request, or `outcome_unknown` if the database may have committed the change."}
         id: {type: [string, "null"], description: "For an unexpected error, the ID under which the cause is logged."}
     QueueMetrics:
       description: Signal counts by state. Each count is capped at 10,000.
@@ -2039,6 +2046,9 @@ components:
           description: The number of dead-lettered signals that are still stored.}
         oldestDueSeconds: {type: number, format: double, examples: [0.04],
           description: How long the oldest claimable signal has been due.}
+        sources: {type: [array, "null"], items: {type: string}, examples: [[default, shop]],
+          description: "Only in `GET /queue`: the sources that are configured or have stored signals. Null if there are
+            more than 1,000."}
     Ordered:
       description: The leader after an operator command.
       type: object
@@ -2106,6 +2116,8 @@ components:
           description: "Select only signals from this source. By default, all sources are included."}
         error: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: Select only signals whose last attempt has a `detail` that contains this text.}
+        exactError: {type: [string, "null"], maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: Select only signals with exactly this `detail`. An empty string selects those without one.}
         receivedAfter: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
           pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
           description: Select only signals that were stored at or after this time.}
@@ -2156,7 +2168,9 @@ components:
       description: A filter that selects the completed signals to replay.
       type: object
       additionalProperties: false
-      required: [receivedAfter, receivedBefore]
+      anyOf:
+        - required: [receivedAfter, receivedBefore]
+        - required: [completedAfter]
       properties:
         name: {type: [string, "null"], minLength: 1, maxLength: 1000, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: "Identifies the replay, so that it can be continued. By default, the filter identifies it."}
@@ -2164,12 +2178,20 @@ components:
           description: "Select only signals from this source. By default, all sources are included."}
         error: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: Select only signals whose last attempt has a `detail` that contains this text.}
+        exactError: {type: [string, "null"], maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: Select only signals with exactly this `detail`. An empty string selects those without one.}
         receivedAfter: {type: string, $ref: "#/components/schemas/Instant",
           pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
           description: Select only signals that were stored at or after this time.}
         receivedBefore: {type: string, $ref: "#/components/schemas/Instant",
           pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
           description: Select only signals that were stored before this time.}
+        completedAfter: {type: string, $ref: "#/components/schemas/Instant",
+          pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
+          description: "Select only signals that were completed at or after this time, and before the replay began."}
+        completedBefore: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
+          pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
+          description: "Select only signals that were completed before this time."}
         cursor: {type: [string, "null"], pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
           description: The value of `next` in the previous response.}
         reason: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
@@ -2185,12 +2207,19 @@ components:
           description: "Select only signals from this source. By default, all sources are included."}
         error: {type: [string, "null"], minLength: 1, maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
           description: Select only signals whose last attempt has a `detail` that contains this text.}
+        exactError: {type: [string, "null"], maxLength: 500, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: Select only signals with exactly this `detail`. An empty string selects those without one.}
         receivedAfter: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
           pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
           description: Select only signals that were stored at or after this time.}
         receivedBefore: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
           pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
           description: Select only signals that were stored before this time.}
+        changedBefore: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
+          pattern: "(Z|[+-](0[0-9]|1[0-7]):[0-5][0-9]|[+-]18:00)$",
+          description: "Select only signals that got their status before this time. Use the value from the dry run."}
+        maxCount: {type: [integer, "null"], format: int32, minimum: 0, maximum: 2147483647,
+          description: The most signals that all batches together may delete. Use the count from the dry run.}
         dryRun: {type: [boolean, "null"], description: Count the signals instead of deleting them.}
         cursor: {type: [string, "null"], pattern: "^[0-9]{1,18}[.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$",
           description: The value of `next` in the previous response.}
@@ -2205,6 +2234,10 @@ components:
           description: The number of signals in this batch. It can be 0 even if later batches are not empty.}
         next: {type: [string, "null"], examples: [42.019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70],
           description: The `cursor` for the next request. Null if the operation has finished.}
+        total: {type: integer, format: int64, examples: [3000],
+          description: "The number of signals in all batches so far, even if a response was lost. Missing in a dry run."}
+        changedBefore: {type: string, $ref: "#/components/schemas/Instant",
+          description: "In a dry run, the filter to send with the following batches and with the deletion."}
         continuedFrom: {anyOf: [{$ref: "#/components/schemas/Instant"}, {type: "null"}],
           description: When the unfinished replay began that this first request continues. Null otherwise.}
     Signal:
@@ -2345,6 +2378,13 @@ components:
           description: "When the instance will automatically continue or retry. Null if that depends on an external
             event."}
   parameters:
+    BulkOperationKey:
+      name: Idempotency-Key
+      in: header
+      description: >-
+        A value that is unique to this operation. It makes the first request safe to repeat after a lost response. A
+        request with a `cursor` is always safe to repeat.
+      schema: {type: string}
     Instance:
       name: instance
       in: query
@@ -2517,7 +2557,7 @@ components:
           schema: {$ref: "#/components/schemas/Ordered"}
           examples: {done: {value: {leader: web-1-77aa01fe, term: 8}}}
     OrderUnderWay:
-      description: The command is in progress. The leader will step down when it has finished its remaining work.
+      description: The command is stored and may still be carried out, but no successor was seen within 30 seconds.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Ordered"}
@@ -2533,7 +2573,8 @@ components:
               revision: 4, waitingFor: null,
               stores: {redis: {reachable: true, since: "2026-01-02T03:04:05.123Z", code: null, lastError: null},
                        postgresql: {reachable: true, since: "2026-01-02T03:04:05.101Z", code: null, lastError: null}},
-              application: null, paused: false, pause: null, asOf: "2026-01-02T03:05:10.123Z", worstCaseFailoverMillis: 9500, signalsGivenUp: null}
+              application: null, paused: false, pause: null, asOf: "2026-01-02T03:05:10.123Z", worstCaseFailoverMillis: 9500, signalsGivenUp: null,
+              databaseFingerprint: 5d41402a-7c211433-0b9c2625}
     follower:
       summary: Response from a standby
       value: {group: default, instance: web-1-77aa01fe, role: follower, term: null, trustedForMillis: 0,
@@ -2541,4 +2582,5 @@ components:
               revision: 2, waitingFor: null,
               stores: {redis: {reachable: true, since: "2026-01-02T03:04:05.123Z", code: null, lastError: null},
                        postgresql: {reachable: true, since: "2026-01-02T03:04:05.101Z", code: null, lastError: null}},
-              application: null, paused: false, pause: null, asOf: "2026-01-02T03:05:10.123Z", worstCaseFailoverMillis: 9500, signalsGivenUp: null}
+              application: null, paused: false, pause: null, asOf: "2026-01-02T03:05:10.123Z", worstCaseFailoverMillis: 9500, signalsGivenUp: null,
+              databaseFingerprint: 5d41402a-7c211433-0b9c2625}

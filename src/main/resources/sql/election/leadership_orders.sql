@@ -1,13 +1,30 @@
--- The statements with which PostgresOperatorService writes operator commands. They are read in poll.sql.
+-- The statements with which CommandTable writes operator commands. They are read in poll.sql.
 
--- name: select_candidate
--- Selects the reason why an instance cannot take over, or an empty string if it can. If no instance is specified, it
--- selects any instance that can take over.
+-- name: select_candidates
+-- Selects one instance or all of them, with the reason why it cannot take over, or an empty string if it can.
+--
+-- An instance learns at its next poll that it has been uncordoned or that its cooldown has ended. Until it has written
+-- its row again, it is catching up: the row does not show whether it would accept a nomination.
 SELECT CASE WHEN v.may_take_over THEN '' WHEN v.stale THEN 'silent' ELSE v.candidacy END AS ineligibility_reason,
-       i.takes_orders
+       i.takes_orders,
+       EXISTS (SELECT FROM (SELECT ordered_at FROM leadership_orders
+                             WHERE group_name = v.group_name AND instance = i.instance AND action = 'uncordon'
+                             UNION ALL
+                            SELECT h.lost_at + o.stand_back
+                              FROM leadership_orders o JOIN leadership_history h USING (group_name, term)
+                             WHERE o.group_name = v.group_name AND h.instance = i.instance AND NOT v.may_take_over
+                               AND o.action IN ('step-down', 'transfer') AND o.refused IS NULL) AS allowed (at)
+                WHERE clock_timestamp() BETWEEN allowed.at AND allowed.at + 2 * i.heartbeat + interval '1 second'
+                  AND (v.candidacy IN ('ineligible', 'backoff') OR v.may_take_over AND i.last_heartbeat_at < allowed.at)
+       ) AS catching_up
   FROM instances v JOIN instance_metadata i USING (instance)
- WHERE v.group_name = :group_name AND (v.instance = :instance OR :instance::text IS NULL AND v.may_take_over)
- LIMIT 1;
+ WHERE v.group_name = :group_name AND (v.instance = :instance OR :instance::text IS NULL AND NOT v.stale);
+
+-- name: select_pending_handover
+SELECT id FROM leadership_orders
+ WHERE group_name = :group_name AND term = :term AND action = :action AND instance IS NOT DISTINCT FROM :instance::text
+   AND refused IS NULL
+ ORDER BY id DESC LIMIT 1;
 
 -- name: insert_handover
 INSERT INTO leadership_orders (group_name, action, instance, reason, ordered_by, term, stand_back)

@@ -34,8 +34,6 @@ import java.util.stream.Stream;
 @QuarkusMain
 public final class Main {
 
-    private static final String NO_DIRECTORY = "/dev/null";
-
     private Main() {}
 
     public static void main(String... args) throws IOException, InterruptedException {
@@ -74,17 +72,22 @@ public final class Main {
                 CheckCommand.launch(json, allSettings, Main::disableHttp);
             case Action.QueryDatabase(var arguments) -> {
                 prepareToStart();
+                useRunSettings();
                 queryDatabase(StatusCommand.class, arguments);
+            }
+            case Action.VerifyInstance(var arguments) -> {
+                useRunProfile();
+                queryDatabase(VerifyInstanceCommand.class, arguments);
             }
             case Action.QueryHealth() -> {
                 discardOutput();
+                useRunSettings();
                 queryDatabase(HealthCommand.class, List.of());
             }
         }
     }
 
     private static void queryDatabase(Class<? extends QuarkusApplication> command, List<String> arguments) {
-        useRunProfile();
         RenamedKeys.override("incumbent.query.timeout", "10s"); // The first query of a new process is slow.
         disableHttp();
         Quarkus.run(command, Main::exit, RunMode.STATUS.toArguments(arguments));
@@ -145,22 +148,24 @@ public final class Main {
             System.setProperty("incumbent.election.failback-delay", ""); // A failback would interrupt the job.
         }
         ProgramSignals.ignoreForwardedSignals();
-        useRunProfile();
+        useRunSettings();
         Quarkus.run(null, Main::exit, RunMode.RUN.toArguments(options.encode()));
     }
 
-    /**
-     * Activates the {@code run} profile of application.properties, and ignores configuration files in the working
-     * directory, which belongs to the supervised program.
-     */
+    /** Activates the {@code run} profile of application.properties, which keeps the log out of standard output. */
     private static void useRunProfile() {
+        System.setProperty("quarkus.config.profile.parent", "run");
+    }
+
+    /** Uses the settings of {@code incumbent run}, whose working directory belongs to the supervised program. */
+    private static void useRunSettings() {
         // A native binary resolves the working directory lazily. Resolve it now, before user.dir is changed.
         var workingDirectory = Path.of("").toAbsolutePath();
-        System.setProperty("quarkus.config.profile.parent", "run");
+        useRunProfile();
         // Quarkus looks for .env and config/application.properties in this directory.
-        System.setProperty("user.dir", NO_DIRECTORY);
+        System.setProperty("user.dir", ConfigFiles.NO_DIRECTORY);
         checkConfigFiles(() -> {
-            var files = new ConfigFiles(Path.of(NO_DIRECTORY), System.getenv());
+            var files = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());
             return Stream.concat(files.check().stream(), files.checkIgnoredDirectory(workingDirectory).stream())
                     .toList();
         });

@@ -17,6 +17,7 @@ import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
+import io.incumbent.platform.database.connection.SqlStates;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.quarkus.runtime.QuarkusApplication;
 import jakarta.inject.Singleton;
@@ -85,10 +86,9 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
         } catch (ProblemException e) {
             throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()));
         } catch (SQLException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    "the command failed in PostgreSQL. Run 'incumbent status' to check whether it took effect. Cause: "
-                            + explain(e));
+            throw SqlStates.mayHaveCommitted(e)
+                    ? CommandFailure.outcomeUnknown(explain(e))
+                    : new CommandFailure(ExitCode.FAILURE, "the command failed in PostgreSQL. Cause: " + explain(e));
         } catch (InterruptedException | JsonProcessingException e) {
             throw new IllegalStateException(e);
         }
@@ -120,8 +120,9 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
         } catch (DatabaseUnavailableException e) {
             throw new CommandFailure(
                     ExitCode.UNREACHABLE,
-                    ("no local instance of group '%s' responded over HTTP, and PostgreSQL could not be queried instead."
-                                    + " Next to 'incumbent run', use the same settings as that process. Cause: %s")
+                    ("no local instance of group '%s' with these database settings responded over HTTP, and PostgreSQL"
+                                    + " could not be queried instead. Use the same settings as the instance or"
+                                    + " 'incumbent run', or specify --url. Cause: %s")
                             .formatted(group(), explain(e)));
         }
     }

@@ -32,6 +32,13 @@ public sealed interface Action {
      */
     record QueryDatabase(List<String> arguments) implements Action {}
 
+    /**
+     * Calls {@link Commands#verifyAndRun}, because the local instance may use another database than the settings name.
+     *
+     * @param arguments the original command line
+     */
+    record VerifyInstance(List<String> arguments) implements Action {}
+
     /** Looks up the health of the local instance in PostgreSQL, because it does not serve the health probes. */
     record QueryHealth() implements Action {}
 }

@@ -11,6 +11,7 @@ import io.incumbent.cli.http.HttpConnector;
 import io.incumbent.cli.http.HttpResult;
 import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.cli.http.InstanceUrl;
+import io.incumbent.cli.http.Listener;
 import io.incumbent.platform.auth.TokenLine;
 import io.incumbent.platform.config.TextFile;
 import io.incumbent.platform.logging.LogText;
@@ -47,11 +48,6 @@ final class ApiClient implements ElectionSource {
         this.http = http;
         this.token = token;
         this.expectedGroup = expectedGroup;
-    }
-
-    /** Returns a client for the first {@code --url}, or for the local instance if there is none. */
-    static ApiClient of(Invocation invocation) {
-        return all(invocation).getFirst();
     }
 
     /** Returns a client for each {@code --url}, or for the local instance if there is none. */
@@ -145,32 +141,55 @@ final class ApiClient implements ElectionSource {
         var query = parameters.entrySet().stream()
                 .map(parameter -> parameter.getKey() + "=" + encode(parameter.getValue()))
                 .collect(Collectors.joining("&"));
-        return requireSuccess(send("GET", query.isEmpty() ? path : path + "?" + query, ""))
+        return requireSuccess(fetch(query.isEmpty() ? path : path + "?" + query))
                 .json();
     }
 
     /** Returns the document, or empty if the instance does not provide it, for example for lack of permission. */
     Optional<JsonNode> find(String path) {
-        return Optional.of(send("GET", path, "")).filter(ApiClient::isSuccess).map(HttpResult::json);
+        return Optional.of(fetch(path)).filter(ApiClient::isSuccess).map(HttpResult::json);
     }
 
     HttpResult post(String path, JsonNode body) {
-        return requireSuccess(send("POST", path, body.toString()));
+        return post(path, Map.of(), body);
     }
 
-    /** Sends a request and returns the response, whatever its status. */
-    HttpResult send(String method, String path, String body) {
+    /** Requests a change. If it may have been made although it was not confirmed, the failure says so. */
+    HttpResult post(String path, Map<String, String> headers, JsonNode body) {
+        try {
+            var response = send("POST", path, headers, body.toString());
+            if (response.leavesOutcomeUnknown()) {
+                throw CommandFailure.outcomeUnknown(
+                        response.isIncumbentProblem()
+                                ? explain(response)
+                                : "%s responded with HTTP %s".formatted(url, response.excerpt()));
+            }
+            return requireSuccess(response);
+        } catch (HttpConnector.NotSentException e) {
+            throw new CommandFailure(ExitCode.UNREACHABLE, InstanceTls.explain(e));
+        } catch (IOException e) {
+            throw CommandFailure.outcomeUnknown(InstanceTls.explain(e));
+        }
+    }
+
+    /** Sends a GET request and returns the response, whatever its status. */
+    HttpResult fetch(String path) {
+        try {
+            return send("GET", path, Map.of(), "");
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCode.UNREACHABLE, InstanceTls.explain(e));
+        }
+    }
+
+    private HttpResult send(String method, String path, Map<String, String> extraHeaders, String body)
+            throws IOException {
         var _ = requireInstance();
-        var headers = new HashMap<String, String>();
+        var headers = new HashMap<>(extraHeaders);
         token.ifPresent(value -> headers.put("Authorization", "Bearer " + value));
         if (!body.isEmpty()) {
             headers.put("Content-Type", "application/json");
         }
-        try {
-            return http.send(method, InstanceUrl.append(url, path), headers, body);
-        } catch (IOException e) {
-            throw new CommandFailure(ExitCode.UNREACHABLE, InstanceTls.explain(e));
-        }
+        return http.send(method, InstanceUrl.append(url, path), headers, body);
     }
 
     /** Explains an unsuccessful or unexpected response in terms of commands and options, not routes and headers. */

@@ -1,7 +1,13 @@
 package io.incumbent.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.platform.logging.LogText;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs a replay or a deletion one batch at a time, and reports its progress on standard error.
@@ -12,22 +18,39 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
 
     private static final int SIGNALS_PER_PROGRESS_LINE = 10_000;
 
-    /** Returns the total number of signals. */
-    long run(ObjectNode request) {
+    private static final int MAX_ATTEMPTS = 5;
+    private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(200);
+
+    /** The end of the cursor for the last request of a replay, which only records that the replay has finished. */
+    private static final String END_OF_REPLAY = ".ffffffff-ffff-ffff-ffff-ffffffffffff";
+
+    /** @param changedBefore the filter that limits a deletion to the signals that a dry run has counted */
+    record Result(long total, Optional<String> changedBefore) {}
+
+    Result run(ObjectNode request) {
         var body = request.deepCopy();
+        var key = UUID.randomUUID().toString();
         long total = 0;
+        long doneByEarlierCommands = 0;
         try {
             while (true) {
-                var batch = api.post(path, body).json();
+                var batch = send(body, key);
+                long count = batch.path("count").asLong();
                 if (batch.hasNonNull("continuedFrom")) {
+                    doneByEarlierCommands = batch.path("total").asLong() - count;
                     invocation.warn("Continuing the unfinished replay of %s, with its original time range."
                             .formatted(
                                     LogText.oneLine(batch.path("continuedFrom").asText())));
                 }
+                if (batch.has("changedBefore")) {
+                    body.set("changedBefore", batch.path("changedBefore"));
+                }
                 long previous = total;
-                total += batch.path("count").asLong();
+                total = batch.has("total") ? batch.path("total").asLong() - doneByEarlierCommands : total + count;
                 if (!batch.hasNonNull("next")) {
-                    return total;
+                    return new Result(
+                            total,
+                            Optional.ofNullable(body.path("changedBefore").textValue()));
                 }
                 if (total / SIGNALS_PER_PROGRESS_LINE > previous / SIGNALS_PER_PROGRESS_LINE) {
                     invocation.warn("%s %s so far.".formatted(count(total), verb));
@@ -35,11 +58,44 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
                 body.set("cursor", batch.path("next"));
             }
         } catch (CommandFailure e) {
-            if (body.has("cursor")) {
-                invocation.warn("Interrupted with at least %s %s. Repeat the command to continue."
-                        .formatted(count(total), verb));
+            return onInterrupted(body, total, e);
+        }
+    }
+
+    private Result onInterrupted(ObjectNode body, long total, CommandFailure failure) {
+        boolean outcomeUnknown = failure.exitCode() == ExitCode.IN_PROGRESS;
+        if (body.has("dryRun")) {
+            throw outcomeUnknown
+                    ? new CommandFailure(
+                            ExitCode.FAILURE, "Cannot count the signals, so nothing was deleted. " + failure.reason())
+                    : failure;
+        }
+        if (body.path("cursor").asText().endsWith(END_OF_REPLAY)) {
+            invocation.warn("All signals are queued, but the replay may still be recorded as unfinished."
+                    + " Do not repeat the command.");
+            return new Result(total, Optional.empty());
+        }
+        if (outcomeUnknown || body.has("cursor")) {
+            invocation.warn(
+                    "Interrupted with at least %s %s. Repeat the command to continue.".formatted(count(total), verb));
+        }
+        throw failure;
+    }
+
+    /** Repeats a request whose response was lost. The cursor and the idempotency key make that safe. */
+    private JsonNode send(ObjectNode body, String key) {
+        Optional<CommandFailure> lost = Optional.empty();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return api.post(path, Map.of("Idempotency-Key", key), body).json();
+            } catch (CommandFailure e) {
+                // A later rejection does not show that the lost request had no effect.
+                lost = e.exitCode() == ExitCode.IN_PROGRESS ? Optional.of(e) : lost;
+                if (lost.isEmpty() || attempt == MAX_ATTEMPTS) {
+                    throw lost.orElse(e);
+                }
             }
-            throw e;
+            LockSupport.parkNanos(INITIAL_RETRY_DELAY.toNanos() << (attempt - 1));
         }
     }
 

@@ -115,10 +115,11 @@ enum Command {
             COMPLETED signal is delivered again.
 
             With --status, retries every signal that matches the filters, oldest first. Replaying COMPLETED signals \
-            requires --received-after and the operator role. If a replay is interrupted, repeat the command.""", """
+            requires the operator role, and --completed-after or --received-after. If a replay is interrupted, repeat \
+            the command.""", """
             incumbent retry 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70
             incumbent retry --status dead --source github --received-after 2h
-            incumbent retry --status completed --source shop --received-after 1h"""),
+            incumbent retry --status completed --source shop --completed-after 1h"""),
     SMOKE_TEST(Group.OTHER, "Test a Helm release from inside the Kubernetes cluster.", """
             'helm test' runs this command in its own pod. NAME is one of:
 
@@ -216,7 +217,9 @@ enum Command {
                         ? "Invalid command line, or a missing or invalid setting."
                         : "Invalid command line.");
         if (this == STEP_DOWN || this == TRANSFER) {
-            codes.put(IN_PROGRESS, "The handover is still in progress: the leader is finishing its work.");
+            codes.put(IN_PROGRESS, "The handover is still in progress, or its outcome is unknown.");
+        } else if (group == Group.MANAGE || this == QUEUE || this == RETRY) {
+            codes.put(IN_PROGRESS, "The outcome is unknown: the change may have been made.");
         }
         return codes;
     }

@@ -11,6 +11,12 @@ public final class CommandFailure extends RuntimeException {
         this.exitCode = exitCode;
     }
 
+    /** Ends a command whose change may have been made, or may still be made. */
+    public static CommandFailure outcomeUnknown(String cause) {
+        return new CommandFailure(
+                ExitCode.IN_PROGRESS, "the request was not confirmed, but it may have been processed. Cause: " + cause);
+    }
+
     int exitCode() {
         return exitCode;
     }

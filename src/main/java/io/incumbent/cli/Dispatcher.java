@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -66,29 +67,22 @@ final class Dispatcher {
     }
 
     /** Executes a command line for which {@link #dispatch} returned {@link Action.QueryDatabase}. */
-    int query(ElectionSource source) {
-        try {
-            var invocation = invocation(parse());
-            if (invocation.command().group == Command.Group.INSPECT) {
-                return new InspectCommands(invocation).run(source);
-            }
-            requireUnambiguousGroup(source.group());
-            var _ = source.status(); // Fails if the group does not exist.
-            return new OperatorCommands(invocation, source).run();
-        } catch (CommandFailure e) {
-            return fail(e.exitCode(), ApiClient.withCommandNames(e.reason())).code();
-        }
+    int query(ElectionSource database) {
+        return resume(target -> target.query(database));
     }
 
-    /** An instance reads the files in the working directory, but {@code incumbent run} and this process do not. */
-    private static void requireUnambiguousGroup(String group) {
-        var other = LocalInstance.setting(LocalInstance.GROUP_KEY).filter(name -> !name.equals(group));
-        if (other.isPresent()) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE,
-                    ("A file in the working directory selects group '%s', but 'incumbent run' ignores that file and"
-                                    + " uses group '%s'. Specify the group with --group, or the file with --config.")
-                            .formatted(other.get(), group));
+    /** Executes a command line for which {@link #dispatch} returned {@link Action.VerifyInstance}. */
+    int verifyAndRun(ElectionSource database) {
+        return resume(target -> target.verifyAndRun(database));
+    }
+
+    private int resume(ToIntFunction<CommandTarget> command) {
+        try {
+            return command.applyAsInt(new CommandTarget(invocation(parse()), arguments));
+        } catch (ParameterException e) {
+            return reportUsageError(e);
+        } catch (CommandFailure e) {
+            return fail(e.exitCode(), ApiClient.withCommandNames(e.reason())).code();
         }
     }
 
@@ -136,21 +130,26 @@ final class Dispatcher {
             case RUN -> new Action.Run(programOptions(invocation));
             case CHECK -> new Action.Check(invocation.wantsJson(), invocation.has(Options.ALL));
             case MIGRATE -> new Action.Migrate();
-            case STATUS -> invocation.has(Options.QUIET) ? checkHealth(invocation) : inspect(invocation);
-            case INSTANCES, HISTORY -> inspect(invocation);
-            case STEP_DOWN, TRANSFER, PAUSE, RESUME, CORDON, UNCORDON -> manage(invocation);
-            case SIGNALS -> new Action.Exit(signalCommands(invocation).signals());
-            case QUEUE -> new Action.Exit(new QueueCommands(invocation, ApiClient.of(invocation), System.in).run());
-            case RETRY -> new Action.Exit(signalCommands(invocation).retry());
+            case STATUS,
+                    INSTANCES,
+                    HISTORY,
+                    STEP_DOWN,
+                    TRANSFER,
+                    PAUSE,
+                    RESUME,
+                    CORDON,
+                    UNCORDON,
+                    SIGNALS,
+                    QUEUE,
+                    RETRY ->
+                invocation.has(Options.QUIET)
+                        ? checkHealth(invocation)
+                        : new CommandTarget(invocation, arguments).choose();
             case SMOKE_TEST -> smokeTest(invocation);
             case COMPLETION -> print(AutoComplete.bash("incumbent", CommandTree.complete()));
             case VERSION -> print(CommandTree.version());
             case HELP -> help(invocation);
         };
-    }
-
-    private static SignalCommands signalCommands(Invocation invocation) {
-        return new SignalCommands(invocation, ApiClient.of(invocation));
     }
 
     private static ProgramOptions programOptions(Invocation invocation) {
@@ -178,33 +177,6 @@ final class Dispatcher {
             }
         }
         return Optional.empty();
-    }
-
-    private Action inspect(Invocation invocation) {
-        var clients = ApiClient.all(invocation);
-        return usesDatabase(invocation, clients.getFirst())
-                ? new Action.QueryDatabase(arguments)
-                : new Action.Exit(new InspectCommands(invocation).runOverHttp(clients));
-    }
-
-    private Action manage(Invocation invocation) {
-        var client = ApiClient.of(invocation);
-        return usesDatabase(invocation, client)
-                ? new Action.QueryDatabase(arguments)
-                : new Action.Exit(new OperatorCommands(invocation, client).run());
-    }
-
-    /** Next to {@code incumbent run}, the port may be closed, or may belong to another program or another group. */
-    private static boolean usesDatabase(Invocation invocation, ApiClient client) {
-        // With --ca-file, the user expects HTTPS, and a fallback would hide a certificate error.
-        if (!invocation.urls().isEmpty() || invocation.has(Options.CA_FILE)) {
-            return false;
-        }
-        return client.listener() instanceof Listener.Unusable unusable
-                && switch (unusable.kind()) {
-                    case NO_RESPONSE, OTHER_GROUP, OTHER_PROGRAM -> true;
-                    case ACCESS_DENIED, INSTANCE_ERROR -> false;
-                };
     }
 
     /** Checks silently whether the local instance is a healthy leader or standby, for container health checks. */

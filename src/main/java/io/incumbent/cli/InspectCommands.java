@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.incumbent.cli.http.Listener;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ record InspectCommands(Invocation invocation) {
     /** An older instance has no status model. In that case, and after an error, only its own view is shown. */
     private JsonNode fetchModel(ApiClient client) {
         try {
-            var response = client.send("GET", "/status", "");
+            var response = client.fetch("/status");
             if (response.json().has("title") && response.status() == HttpURLConnection.HTTP_OK) {
                 return response.json();
             }

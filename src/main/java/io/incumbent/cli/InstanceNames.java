@@ -57,6 +57,12 @@ record InstanceNames(JsonNode instances) {
         return Optional.empty();
     }
 
+    boolean hasHeartbeat(String id) {
+        return matching(instance -> id(instance).equals(id)).stream()
+                .anyMatch(instance -> !instance.path("stale").asBoolean()
+                        && !instance.path("role").asText().equals("no_heartbeat"));
+    }
+
     private List<JsonNode> matching(Predicate<JsonNode> condition) {
         return instances.valueStream().filter(condition).toList();
     }

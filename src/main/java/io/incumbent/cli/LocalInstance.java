@@ -3,8 +3,10 @@ package io.incumbent.cli;
 import io.incumbent.cli.http.HttpConnector;
 import io.incumbent.cli.http.HttpResult;
 import io.incumbent.cli.http.InstanceTls;
+import io.incumbent.cli.http.Listener;
 import io.incumbent.platform.config.ConfigFiles;
 import io.incumbent.platform.config.ConfigOption;
+import io.incumbent.platform.database.schema.DatabaseLocation;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -91,6 +93,33 @@ final class LocalInstance {
      */
     static Optional<String> group() {
         return setting(GROUP_KEY).or(() -> hasInstanceSettings() ? Optional.of("default") : Optional.empty());
+    }
+
+    /** Returns whether an instance is known to use the database that the settings name, if they name one. */
+    static boolean hasSameDatabaseSettings(Listener.Instance instance) {
+        return DatabaseLocation.of(new ConfigFiles(Path.of(""), System.getenv())::setting)
+                .matches(
+                        instance.id(),
+                        instance.leadership().path("databaseFingerprint").asText());
+    }
+
+    /** An instance reads the files in the working directory, but {@code incumbent run} and its commands do not. */
+    static void requireIndependenceOfWorkingDirectory(String group) {
+        var other = setting(GROUP_KEY).filter(name -> !name.equals(group));
+        if (other.isPresent()) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    ("A file in the working directory selects group '%s', but 'incumbent run' ignores that file and"
+                                    + " uses group '%s'. Specify the group with --group, or the file with --config.")
+                            .formatted(other.get(), group));
+        }
+        var withoutDirectory = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());
+        if (!DatabaseLocation.of(LocalInstance::setting).equals(DatabaseLocation.of(withoutDirectory::setting))) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "A file in the working directory selects a database, but 'incumbent run' ignores that file."
+                            + " Specify the file with --config, or run the command in another directory.");
+        }
     }
 
     /** Returns whether there is a {@code --config} file, or any setting for the connection to PostgreSQL. */

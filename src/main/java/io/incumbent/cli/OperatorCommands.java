@@ -61,7 +61,8 @@ record OperatorCommands(Invocation invocation, ElectionSource source) {
     private int execute(Optional<String> instance, JsonNode body, Function<JsonNode, String> formatter) {
         var result = source.execute(invocation.command().commandName(), instance, body);
         if (result.inProgress()) {
-            invocation.warn("handover in progress. The leader will step down when it has finished its work.");
+            invocation.warn("handover in progress. Follow it with 'incumbent status'. Repeating the command without"
+                    + " --term can make the next leader step down too.");
         }
         invocation.print(result.response(), formatter.apply(result.response()));
         return result.inProgress() ? ExitCode.IN_PROGRESS : ExitCode.SUCCESS;

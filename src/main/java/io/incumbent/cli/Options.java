@@ -44,8 +44,11 @@ final class Options {
     static final String SOURCE = "--source";
     static final String KEY = "--key";
     static final String ERROR = "--error";
+    static final String EXACT_ERROR = "--exact-error";
     static final String RECEIVED_AFTER = "--received-after";
     static final String RECEIVED_BEFORE = "--received-before";
+    static final String COMPLETED_AFTER = "--completed-after";
+    static final String COMPLETED_BEFORE = "--completed-before";
     static final String YES = "--yes";
 
     static final int DEFAULT_LIMIT = 20;

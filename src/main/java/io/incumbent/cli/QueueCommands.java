@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Implements {@code incumbent queue} and its actions. Confirmations are read from {@code in}. */
 record QueueCommands(Invocation invocation, ApiClient api, InputStream in) {
@@ -47,6 +48,7 @@ record QueueCommands(Invocation invocation, ApiClient api, InputStream in) {
                     "'queue %s' takes no argument. To name a source, use --source.".formatted(action));
         }
         invocation.printGroup(api.group());
+        new SignalSelection(invocation, api).warnAboutUnknownSource();
         var body = withReason(JsonNodeFactory.instance.objectNode());
         invocation.option(Options.SOURCE, String.class).ifPresent(source -> body.put("source", source));
         var state = api.post("/queue/" + action, body).json();
@@ -81,25 +83,34 @@ record QueueCommands(Invocation invocation, ApiClient api, InputStream in) {
 
         var request = withReason(selection.filterUntilNow());
         invocation.printGroup(api.group());
-        boolean proceed = invocation.has(Options.YES) || countAndConfirm(request) > 0;
-        return printDeleted(proceed ? deletion().run(request) : 0);
+        selection.warnAboutUnknownSource();
+        var confirmed = invocation.has(Options.YES) ? Optional.of(request) : countAndConfirm(request);
+        return printDeleted(confirmed.map(body -> deletion().run(body).total()).orElse(0L));
     }
 
-    /** Returns the confirmed count. It asks again if more signals have come to match while the prompt was open. */
-    private long countAndConfirm(ObjectNode request) {
+    /**
+     * Returns the request that deletes only the confirmed signals, or empty if there are none. An instance of an older
+     * release cannot enforce the count, so the signals are counted again after the answer.
+     */
+    private Optional<ObjectNode> countAndConfirm(ObjectNode request) {
         var counting = new BulkOperation(invocation, api, "/queue/delete", "counted");
         var dryRun = request.deepCopy().put("dryRun", true);
         var answers = new BufferedReader(new InputStreamReader(in, UTF_8));
         long confirmed = 0;
-        for (long count = counting.run(dryRun); count > confirmed; count = counting.run(dryRun)) {
-            var question = "Permanently delete %s? [y/N] ".formatted(BulkOperation.count(count));
+        for (var count = counting.run(dryRun); count.total() > confirmed; count = counting.run(dryRun)) {
+            var question = "Permanently delete %s? [y/N] ".formatted(BulkOperation.count(count.total()));
             if (!confirm(confirmed > 0 ? "More signals match now. " + question : question, answers)) {
                 throw new CommandFailure(
                         ExitCode.FAILURE, "Nothing was deleted. To delete without a prompt, use --yes.");
             }
-            confirmed = count;
+            confirmed = count.total();
+            if (count.changedBefore().isPresent()) {
+                return Optional.of(request.deepCopy()
+                        .put("changedBefore", count.changedBefore().get())
+                        .put("maxCount", confirmed));
+            }
         }
-        return confirmed;
+        return confirmed > 0 ? Optional.of(request) : Optional.empty();
     }
 
     private BulkOperation deletion() {

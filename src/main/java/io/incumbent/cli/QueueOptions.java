@@ -1,6 +1,9 @@
 package io.incumbent.cli;
 
+import static io.incumbent.cli.Options.COMPLETED_AFTER;
+import static io.incumbent.cli.Options.COMPLETED_BEFORE;
 import static io.incumbent.cli.Options.ERROR;
+import static io.incumbent.cli.Options.EXACT_ERROR;
 import static io.incumbent.cli.Options.KEY;
 import static io.incumbent.cli.Options.RECEIVED_AFTER;
 import static io.incumbent.cli.Options.RECEIVED_BEFORE;
@@ -53,6 +56,7 @@ final class QueueOptions {
                                 List.of("QUEUED", "FAILED", "DEAD", "COMPLETED"))
                         .build(),
                 text(ERROR, "TEXT", "Delete only signals whose last error contains this text."),
+                text(EXACT_ERROR, "TEXT", "Delete only signals whose last error is exactly this text."),
                 time(RECEIVED_AFTER, "Delete only signals that were received at or after this time." + TIME_FORMAT),
                 time(RECEIVED_BEFORE, "Delete only signals that were received before this time."),
                 flag(YES, "Delete in bulk without asking."),
@@ -67,7 +71,10 @@ final class QueueOptions {
                         .build(),
                 text(SOURCE, "SOURCE", "Retry only signals from this source."),
                 text(ERROR, "TEXT", "Retry only signals whose last error contains this text."),
+                text(EXACT_ERROR, "TEXT", "Retry only signals whose last error is exactly this text."),
                 time(RECEIVED_AFTER, "Retry only signals that were received at or after this time." + TIME_FORMAT),
-                time(RECEIVED_BEFORE, "Retry only signals that were received before this time."));
+                time(RECEIVED_BEFORE, "Retry only signals that were received before this time."),
+                time(COMPLETED_AFTER, "Replay only signals that were completed at or after this time."),
+                time(COMPLETED_BEFORE, "Replay only signals that were completed before this time."));
     }
 }

@@ -20,6 +20,7 @@ record SignalCommands(Invocation invocation, ApiClient api) {
             invocation.printGroupOfList(api.group());
             invocation.print(signal, SignalFormatter.details(signal));
         } else {
+            selection().warnAboutUnknownSource();
             var page = api.get("/signals", Page.parameters(invocation, LIST_OPTIONS));
             invocation.printGroupOfList(api.group());
             Page.print(invocation, page, SignalFormatter.list(page));
@@ -43,14 +44,16 @@ record SignalCommands(Invocation invocation, ApiClient api) {
     }
 
     private void replayCompleted() {
-        if (!invocation.has(Options.RECEIVED_AFTER)) {
-            throw invocation.usageError("Replaying completed signals requires a time range. Add --received-after.");
+        if (!invocation.has(Options.COMPLETED_AFTER) && !invocation.has(Options.RECEIVED_AFTER)) {
+            throw invocation.usageError(
+                    "Replaying completed signals requires a time range. Add --completed-after or --received-after.");
         }
         var request = selection().filterUntilNow().put("name", selection().filterText());
         request.remove("status");
         invocation.printGroup(api.group());
+        selection().warnAboutUnknownSource();
         var replay = new BulkOperation(invocation, api, "/queue/replay", "queued for replay");
-        long total = replay.run(request);
+        long total = replay.run(request).total();
         invocation.print(newObject().put("retried", total).put("more", false), replay.describe(total));
     }
 
@@ -72,7 +75,9 @@ record SignalCommands(Invocation invocation, ApiClient api) {
     }
 
     private void retryMatching() {
+        invocation.reject("a status other than COMPLETED", List.of(Options.COMPLETED_AFTER, Options.COMPLETED_BEFORE));
         invocation.printGroup(api.group());
+        selection().warnAboutUnknownSource();
         var filter = selection().filter();
         // Use the instance's clock, because this host's clock may be far from the database's.
         var startedAt = api.get("/queue", Map.of()).path("asOf").asText();

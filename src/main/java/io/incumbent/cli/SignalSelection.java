@@ -1,5 +1,6 @@
 package io.incumbent.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.platform.logging.LogText;
@@ -17,12 +18,21 @@ record SignalSelection(Invocation invocation, ApiClient api) {
             Options.STATUS, "status",
             Options.SOURCE, "source",
             Options.ERROR, "error",
+            Options.EXACT_ERROR, "exactError",
+            Options.COMPLETED_AFTER, "completedAfter",
+            Options.COMPLETED_BEFORE, "completedBefore",
             Options.RECEIVED_AFTER, "receivedAfter",
             Options.RECEIVED_BEFORE, "receivedBefore");
 
     /** The filters that cannot narrow down a key. */
-    static final List<String> BULK_FILTERS =
-            List.of(Options.ERROR, Options.RECEIVED_AFTER, Options.RECEIVED_BEFORE, Options.STATUS);
+    static final List<String> BULK_FILTERS = List.of(
+            Options.COMPLETED_AFTER,
+            Options.COMPLETED_BEFORE,
+            Options.ERROR,
+            Options.EXACT_ERROR,
+            Options.RECEIVED_AFTER,
+            Options.RECEIVED_BEFORE,
+            Options.STATUS);
 
     /** Returns the given ID, or the ID of the signal that {@code --key} names. Returns empty if there is neither. */
     Optional<String> single(Optional<String> id) {
@@ -36,6 +46,7 @@ record SignalSelection(Invocation invocation, ApiClient api) {
 
     private String findByKey(String key) {
         invocation.reject(Options.KEY, BULK_FILTERS);
+        warnAboutUnknownSource();
         var signals = api.get("/signals", Page.parameters(invocation, List.of(Options.KEY, Options.SOURCE)))
                 .path("signals");
         if (signals.size() == 1) {
@@ -77,15 +88,38 @@ record SignalSelection(Invocation invocation, ApiClient api) {
 
     /** Like {@link #filter}, but excludes the signals that arrive while the operation is running. */
     ObjectNode filterUntilNow() {
-        var after = invocation.option(Options.RECEIVED_AFTER, Instant.class);
-        var before = invocation.option(Options.RECEIVED_BEFORE, Instant.class);
-        if (after.isPresent() && before.isPresent() && !after.get().isBefore(before.get())) {
-            throw invocation.usageError("--received-after must be earlier than --received-before.");
+        requireOrder(Options.RECEIVED_AFTER, Options.RECEIVED_BEFORE);
+        requireOrder(Options.COMPLETED_AFTER, Options.COMPLETED_BEFORE);
+        if (invocation.has(Options.COMPLETED_AFTER)) {
+            return filter(); // This range ends when the replay begins, on the clock of the database.
         }
+        var before = invocation.option(Options.RECEIVED_BEFORE, Instant.class);
         // Use the instance's clock, because this host's clock may be far from the database's.
         var now = Instant.parse(api.leadership().path("asOf").asText());
         return filter().put(
                         "receivedBefore",
                         before.filter(now::isAfter).orElse(now).toString());
+    }
+
+    private void requireOrder(String startOption, String endOption) {
+        var start = invocation.option(startOption, Instant.class);
+        var end = invocation.option(endOption, Instant.class);
+        if (start.isPresent() && end.isPresent() && !start.get().isBefore(end.get())) {
+            throw invocation.usageError("%s must be earlier than %s.".formatted(startOption, endOption));
+        }
+    }
+
+    /** An unknown source is not an error, because it can be paused before its first webhook arrives. */
+    void warnAboutUnknownSource() {
+        invocation.option(Options.SOURCE, String.class).ifPresent(source -> {
+            var known = api.find("/queue").stream()
+                    .flatMap(queue -> queue.path("sources").valueStream())
+                    .map(JsonNode::asText)
+                    .toList();
+            if (!known.isEmpty() && !known.contains(source)) {
+                invocation.warn("Unknown source %s: it is not configured and has no signals. Known sources: %s"
+                        .formatted(LogText.quoted(source), LogText.detail(String.join(", ", known))));
+            }
+        });
     }
 }

@@ -3,24 +3,29 @@ package io.incumbent.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.webhook.operations.BatchCursor;
 import java.io.ByteArrayInputStream;
+import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Isolated // Replaces the standard input.
 class QueueCommandsTest {
+
+    private static final String LEADERSHIP = """
+                {"group": "shop", "role": "follower", "trustedForMillis": 0, "asOf": "2026-01-02T03:04:05Z"}""";
 
     @AutoClose
     private final StubApi api = new StubApi();
 
     @BeforeEach
     void respond() {
-        api.respond("/leadership", 200, """
-                {"group": "shop", "role": "follower", "trustedForMillis": 0, "asOf": "2026-01-02T03:04:05Z"}""");
+        api.respond("/leadership", 200, LEADERSHIP);
         api.respond("/queue/delete", 200, "{\"count\": 3, \"next\": null}");
     }
 
@@ -65,6 +70,70 @@ class QueueCommandsTest {
     }
 
     @Test
+    void bulkDeleteIsLimitedToWhatWasConfirmed() {
+        var original = System.in;
+        System.setIn(new ByteArrayInputStream("y\n".getBytes(UTF_8)));
+        try (var instance = new StubApi()) {
+            instance.respond("/leadership", LEADERSHIP)
+                    .respond("/queue/delete", "{\"count\": 3, \"changedBefore\": \"then\"}");
+
+            instance.run("queue delete --status dead --exact-error 500");
+
+            assertThat(instance.requests())
+                    .last()
+                    .asString()
+                    .contains("\"exactError\":\"500\"", "\"changedBefore\":\"then\"", "\"maxCount\":3")
+                    .doesNotContain("dryRun");
+        } finally {
+            System.setIn(original);
+        }
+    }
+
+    @Test
+    void replayRepeatsTheRequestWhoseResponseWasLost() {
+        api.respond("/queue/replay", "{\"count\": 2, \"total\": 2, \"next\": \"1.a\"}")
+                .respond("/queue/replay", 502, "Bad Gateway")
+                .respond("/queue/replay", "{\"count\": 0, \"total\": 3, \"next\": null}");
+
+        var result = run("retry --status completed --received-after 1h");
+
+        assertThat(result.out()).contains("3 signals queued");
+        assertThat(api.requests())
+                .filteredOn(request -> request.contains("\"1.a\""))
+                .hasSize(2);
+    }
+
+    @Test
+    void replaySucceedsIfOnlyItsFinalRequestKeepsFailing() {
+        var last = new BatchCursor(1, new UUID(-1, -1)).format();
+        api.respond("/queue/replay", "{\"count\": 2, \"next\": \"" + last + "\"}")
+                .respond("/queue/replay", 502, "Bad Gateway");
+
+        var result = run("retry --status completed --received-after 1h");
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.err()).contains("Do not repeat");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "queue pause",
+                "queue resume",
+                "queue delete --status dead --yes",
+                "queue delete --key k",
+                "signals",
+                "retry --status dead",
+                "retry --status completed --received-after 1h"
+            })
+    void warnsAboutUnknownSource(String line) {
+        api.respond("/queue", "{\"sources\": [\"default\", \"shop\"]}");
+
+        assertThat(run(line + " --source Shop").err()).contains("Unknown source 'Shop'", "default, shop");
+        assertThat(run(line + " --source shop").err()).doesNotContain("Unknown source");
+    }
+
+    @Test
     void yesSkipsTheQuestion() {
         var result = run("queue delete --status dead --yes");
 
@@ -101,6 +170,7 @@ class QueueCommandsTest {
             queue purge                        | Unknown action
             queue delete --source shop         | or --status
             queue delete 1 --status dead       | cannot be combined
+            retry --status dead --completed-after 1h | cannot be combined
             retry --status completed           | requires a time range
             retry --status completed --received-after 1h --received-before 2h | must be earlier
             """)

@@ -23,6 +23,9 @@ final class StubApi implements AutoCloseable {
 
     static final String LEADERSHIP = "{\"group\":\"shop\",\"role\":\"follower\",\"trustedForMillis\":0}";
 
+    /** The status that closes the connection instead of responding. */
+    static final int NO_RESPONSE = 0;
+
     private final HttpServer server;
     private final List<String> authorized = new CopyOnWriteArrayList<>();
     private final Map<String, List<HttpResult>> responses = new ConcurrentHashMap<>();
@@ -82,6 +85,9 @@ final class StubApi implements AutoCloseable {
             var prepared = responses.getOrDefault(path, List.of(fallback));
             exchange.getResponseHeaders().set("Location", "/redirected"); // Applies only to a 3xx status.
             var response = prepared.size() > 1 ? prepared.removeFirst() : prepared.getFirst();
+            if (response.status() == NO_RESPONSE) {
+                return;
+            }
             var body = response.body().getBytes(UTF_8);
             // Like a real server, announce that the connection closes. Otherwise the client tries to reuse it.
             exchange.getResponseHeaders().set("Connection", "close");

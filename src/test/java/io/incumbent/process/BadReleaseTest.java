@@ -73,7 +73,7 @@ class BadReleaseTest {
                             "completed",
                             "--source",
                             "shop",
-                            "--received-after",
+                            "--completed-after",
                             "1h"))
                     .contains("3 signals queued for replay.");
             assertThat(cli(cluster, second, "queue", "delete", "--key", "poison"))

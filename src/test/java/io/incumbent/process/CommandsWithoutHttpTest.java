@@ -7,12 +7,15 @@ import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the status and operator commands next to {@code incumbent run} without {@code --http}. */
 @NeedsProcesses
@@ -44,9 +47,7 @@ class CommandsWithoutHttpTest {
             assertThat(run(cluster, Map.of(NAME, "second"), 0, "status", "--quiet"))
                     .isEmpty();
             assertThat(run(cluster, Map.of(), 0, "pause")).startsWith("Group: " + cluster.group() + "\n");
-            // A stalled machine can outlast the command's wait for the successor, so the log is checked instead.
-            var transfer = cluster.run(Map.of(), "transfer", "second");
-            transfer.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            run(cluster, Map.of(), 0, "transfer", "second");
             second.awaitLog("began");
             first.stop();
             first.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -69,6 +70,50 @@ class CommandsWithoutHttpTest {
             assertThat(run(cluster, Map.of(), 3, "status", "--group", "typo"))
                     .contains("group 'typo' has no instances");
         }
+    }
+
+    @Test
+    void commandsActOnlyOnTheDatabaseThatTheirSettingsName(@TempDir Path directory) throws Exception {
+        var postgres = PostgresServer.shared();
+        var local = postgres.newDatabase();
+        var other = postgres.newDatabase();
+        var tokens = Files.writeString(directory.resolve("operators"), "token-of-an-operator");
+        try (var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
+                InstanceCluster.STABLE_TIMINGS,
+                Map.of(
+                        InstanceCluster.LEASE_STORE,
+                        "postgresql",
+                        "INCUMBENT_DATABASE_USERNAME",
+                        postgres.user(),
+                        "INCUMBENT_ACCESS_OPERATORS_FILE",
+                        tokens.toString())))) {
+            var program = cluster.run(settings(other, 0), "run", "sh", "-c", PROGRAM);
+            int port = cluster.start(Map.of("INCUMBENT_DATABASE_URL", local)).httpPort();
+            cluster.awaitLeader();
+            program.awaitLog("began");
+            var sameTables =
+                    InstanceCluster.withOverrides(settings(local, port), Map.of("INCUMBENT_SCHEMA_NAME", "public"));
+            var wrongPassword = InstanceCluster.withOverrides(
+                    settings(local, port), Map.of("INCUMBENT_DATABASE_PASSWORD_FILE", "/missing"));
+
+            run(cluster, settings(other, port), 0, "pause");
+            run(cluster, settings(other, port), 1, "queue", "pause");
+            assertThat(run(cluster, sameTables, 0, "queue", "pause", "--source", "typo"))
+                    .contains("Unknown source");
+            run(cluster, wrongPassword, 0, "queue", "resume"); // The same settings need no connection.
+
+            var actions = "SELECT action FROM leadership_orders ORDER BY id";
+            assertThat(LeadershipStoreFixture.rows(other, actions)).containsExactly("pause");
+            assertThat(LeadershipStoreFixture.rows(local, actions)).containsExactly("queue-pause", "queue-resume");
+        }
+    }
+
+    private static Map<String, String> settings(String database, int httpPort) {
+        return Map.of(
+                "INCUMBENT_DATABASE_URL",
+                database + "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS,
+                "QUARKUS_HTTP_PORT",
+                String.valueOf(httpPort));
     }
 
     /** Runs a command, checks its exit code, and returns its output. */

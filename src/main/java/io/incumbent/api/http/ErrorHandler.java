@@ -2,6 +2,7 @@ package io.incumbent.api.http;
 
 import io.incumbent.election.FenceException;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
+import io.incumbent.platform.database.connection.SqlStates;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
@@ -96,10 +97,15 @@ public class ErrorHandler {
         // Sanitize the server's message, which may span several lines and quote client input.
         var error = LogText.detail(String.valueOf(e.getMessage()));
         log.log(Level.WARN, "database", LogMessage.of("database request failed").with("error", error), null);
+        boolean outcomeUnknown = e instanceof SQLException failure && SqlStates.mayHaveCommitted(failure);
         return Problem.of(
                         503,
                         "ledger-unavailable",
-                        "The database is unavailable. GET /leadership still works because it is served from memory.")
+                        outcomeUnknown
+                                ? "The database did not respond. The request may still have taken effect."
+                                : "The database is unavailable. GET /leadership still works"
+                                        + " because it is served from memory.")
+                .withExtensions(outcomeUnknown ? Map.of("reason", "outcome_unknown") : Map.of())
                 .withRetryAfter(DATABASE_RETRY_SECONDS)
                 .toResponse();
     }

@@ -28,7 +28,7 @@ public interface OperatorService {
          */
         record Done(Optional<Leader> leader) implements Outcome {}
 
-        /** The leader is still finishing its work and will step down afterward. */
+        /** The command is stored, but no successor has been seen yet. */
         record InProgress(Optional<Leader> leader) implements Outcome {}
 
         /**

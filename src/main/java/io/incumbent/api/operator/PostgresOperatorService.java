@@ -1,12 +1,12 @@
 package io.incumbent.api.operator;
 
+import io.incumbent.api.operator.CommandTable.Candidate;
 import io.incumbent.election.handover.CommandHandler;
 import io.incumbent.election.handover.GroupPoller;
 import io.incumbent.election.protocol.Command;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.queue.Outcome;
@@ -14,12 +14,13 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
  * Stores operator commands in PostgreSQL. Step-downs and transfers are executed asynchronously by the leader. All other
- * commands take effect immediately.
+ * commands take effect immediately. Once a command is stored, a failed query is never reported as its failure.
  */
 @Singleton
 final class PostgresOperatorService implements OperatorService {
@@ -35,31 +36,11 @@ final class PostgresOperatorService implements OperatorService {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    private static final SqlStatement SELECT_LEADER = SqlStatement.of("""
-            SELECT l.instance, l.term, l.released_at IS NULL AND l.expires_at > clock_timestamp() AS held
-              FROM leadership l WHERE l.group_name = :group_name
-            """);
+    private static final Duration FAILED_QUERY_DELAY = Duration.ofMillis(200);
 
-    private static final SqlStatement SELECT_REJECTION =
-            SqlStatement.of("SELECT refused FROM leadership_orders WHERE id = :id");
-
-    private static final String FILE = "election/leadership_orders.sql";
-    private static final SqlStatement SELECT_CANDIDATE = SqlStatement.load(FILE, "select_candidate");
-    private static final SqlStatement INSERT_HANDOVER = SqlStatement.load(FILE, "insert_handover");
-    private static final SqlStatement SET_PAUSED = SqlStatement.load(FILE, "set_paused");
-    private static final SqlStatement SET_CORDONED = SqlStatement.load(FILE, "set_cordoned");
-
-    /**
-     * An instance that a command refers to.
-     *
-     * @param ineligibilityReason an empty string if the instance can take over
-     */
-    private record Candidate(String ineligibilityReason, boolean supportsCommands) {}
-
-    private final ConnectionPool connections;
+    private final CommandTable table;
     private final Runnable notifyInstances;
     private final Predicate<Boolean> hasSeenPauseState;
-    private final InstanceIdentity identity;
     private final Ticker ticker;
 
     @Inject
@@ -83,10 +64,9 @@ final class PostgresOperatorService implements OperatorService {
             Predicate<Boolean> hasSeenPauseState,
             InstanceIdentity identity,
             Ticker ticker) {
-        this.connections = connections;
+        this.table = new CommandTable(connections, identity.group());
         this.notifyInstances = notifyInstances;
         this.hasSeenPauseState = hasSeenPauseState;
-        this.identity = identity;
         this.ticker = ticker;
     }
 
@@ -101,9 +81,17 @@ final class PostgresOperatorService implements OperatorService {
     @Override
     public Outcome handOver(Command command, Optional<Long> term, Duration cooldown)
             throws SQLException, InterruptedException {
-        var lastKnownLeader = latestLeader();
+        var deadline = Deadline.after(HANDOVER_TIMEOUT, ticker.nanos());
+        var lastKnownLeader = table.latestLeader();
         if (lastKnownLeader.filter(Leader::held).isEmpty()) {
-            return new Outcome.Rejected("nobody-leads", "Cannot hand over leadership: there is no leader.");
+            // A repeated request can arrive between the end of its term and the election.
+            var former = lastKnownLeader.filter(leader -> term.equals(Optional.of(leader.term())));
+            var earlier = former.isPresent()
+                    ? table.findHandover(command, former.get().term())
+                    : Optional.<Long>empty();
+            return earlier.isPresent()
+                    ? awaitHandover(command, former.orElseThrow(), earlier.get(), deadline)
+                    : new Outcome.Rejected("nobody-leads", "Cannot hand over leadership: there is no leader.");
         }
         var leader = lastKnownLeader.get();
         if (command.instance().equals(Optional.of(leader.instance()))
@@ -116,57 +104,61 @@ final class PostgresOperatorService implements OperatorService {
                     "Term %d does not exist. The current term is %d.".formatted(term.get(), leader.term()));
         }
 
-        var successor = command.instance();
-        var ineligibilityReason = findCandidate(successor).map(Candidate::ineligibilityReason);
-        boolean canTakeOver = ineligibilityReason.filter(String::isEmpty).isPresent();
-        if (!canTakeOver) {
-            return new Outcome.Rejected("cannot-lead", noSuccessorMessage(successor, ineligibilityReason));
+        var candidates = awaitCandidates(command.instance(), deadline);
+        if (candidates.stream().noneMatch(Candidate::canTakeOver)) {
+            var reason = candidates.stream().findFirst().map(Candidate::ineligibilityReason);
+            return new Outcome.Rejected("cannot-lead", noSuccessorMessage(command.instance(), reason));
         }
-
-        var insert = withCommand(INSERT_HANDOVER, command)
-                .with("term", leader.term())
-                .with("cooldown_seconds", cooldown.toSeconds());
-        long id = queryFirst(insert, row -> row.getLong("id")).orElseThrow();
+        long id = table.addHandover(command, leader.term(), cooldown);
         notifyInstances.run();
-        return awaitHandover(command, leader, id);
+        return awaitHandover(command, leader, id, deadline);
     }
 
-    private Outcome awaitHandover(Command command, Leader former, long id) throws SQLException, InterruptedException {
-        var deadline = Deadline.after(HANDOVER_TIMEOUT, ticker.nanos());
+    /** Waits while the only possible successors have yet to notice that they are eligible again. */
+    private List<Candidate> awaitCandidates(Optional<String> instance, Deadline deadline)
+            throws SQLException, InterruptedException {
         while (true) {
-            var latest = latestLeader();
-            if (latest.filter(leader -> leader.term() > former.term() || !leader.held())
-                    .isPresent()) {
-                return awaitSuccessor(command, former);
-            }
-            var rejection = queryFirst(SELECT_REJECTION.with("id", id), row -> Sql.optionalString(row, "refused"))
-                    .flatMap(reason -> reason);
-            if (rejection.isPresent()) {
-                return new Outcome.Rejected(
-                        "cannot-lead", "The leader did not step down: %s.".formatted(rejection.get()));
-            }
-            if (deadline.hasPassed(ticker.nanos())) {
-                return new Outcome.InProgress(latest);
+            var candidates = table.candidates(instance);
+            boolean hasSuccessor =
+                    candidates.stream().anyMatch(candidate -> candidate.canTakeOver() && !candidate.catchingUp());
+            if (hasSuccessor
+                    || candidates.stream().noneMatch(Candidate::catchingUp)
+                    || deadline.hasPassed(ticker.nanos())) {
+                return candidates;
             }
             Thread.sleep(POLL_INTERVAL);
         }
     }
 
-    private Outcome awaitSuccessor(Command command, Leader former) throws SQLException, InterruptedException {
-        var newLeader = awaitLeader().filter(elected -> elected.term() > former.term());
-        if (newLeader.isEmpty()) {
-            return new Outcome.Rejected(
-                    "not-carried-out",
-                    "The leader stepped down, but no new leader has been elected yet."
-                            + " Run 'incumbent status' (GET /leadership) for details.");
-        }
-        var leader = newLeader.get();
+    private Outcome awaitHandover(Command command, Leader former, long id, Deadline deadline)
+            throws InterruptedException {
+        var leader = Optional.of(former).filter(Leader::held);
+        do {
+            try {
+                leader = table.latestLeader().filter(Leader::held);
+                if (leader.isPresent() && leader.get().term() > former.term()) {
+                    return judgeSuccessor(command, former, leader.get());
+                }
+                var rejection = table.rejection(id);
+                if (rejection.isPresent()) {
+                    return new Outcome.Rejected(
+                            "cannot-lead", "The leader did not step down: %s.".formatted(rejection.get()));
+                }
+                Thread.sleep(POLL_INTERVAL);
+            } catch (SQLException | PoolExhaustedException _) {
+                Thread.sleep(FAILED_QUERY_DELAY);
+            }
+        } while (!deadline.hasPassed(ticker.nanos()));
+        return new Outcome.InProgress(leader);
+    }
+
+    private static Outcome judgeSuccessor(Command command, Leader former, Leader leader) {
         if (leader.instance().equals(former.instance())) {
             return new Outcome.Rejected(
                     "not-carried-out", "The leader stepped down, but was elected again because its successor failed.");
         }
         return command.instance().orElse(leader.instance()).equals(leader.instance())
-                ? new Outcome.Done(newLeader)
+                ? new Outcome.Done(Optional.of(leader))
                 : new Outcome.Rejected(
                         "another-leads",
                         "The leader stepped down, but %s was elected before the requested instance could take over."
@@ -175,14 +167,16 @@ final class PostgresOperatorService implements OperatorService {
 
     @Override
     public Outcome pauseOrResume(Command command) throws SQLException, InterruptedException {
-        if (latestLeader().isEmpty()) {
+        var before = table.latestLeader();
+        if (before.isEmpty()) {
             return new Outcome.Rejected(
                     "nobody-leads", "Cannot pause or resume failover: this group has never had a leader.");
         }
-        execute(withCommand(SET_PAUSED, command));
+        table.setPaused(command);
+        notifyInstances.run();
         boolean paused = command.action().equals("pause");
         awaitLocalPauseState(paused);
-        return new Outcome.Done(paused ? latestLeader().filter(Leader::held) : awaitLeader());
+        return new Outcome.Done(paused ? currentLeader(before) : awaitLeader(before));
     }
 
     /** Waits briefly until this instance has seen the change, so that its next status response reflects it. */
@@ -195,7 +189,7 @@ final class PostgresOperatorService implements OperatorService {
 
     @Override
     public Outcome cordonOrUncordon(Command command) throws SQLException {
-        var candidate = findCandidate(command.instance());
+        var candidate = table.candidates(command.instance()).stream().findFirst();
         if (candidate.isEmpty()) {
             return new Outcome.Rejected(
                     "no-such-instance",
@@ -207,33 +201,30 @@ final class PostgresOperatorService implements OperatorService {
                     "Instance %s runs an older release that may ignore this command. Stop or upgrade the instance."
                             .formatted(command.instance().orElseThrow()));
         }
-        execute(withCommand(SET_CORDONED, command));
-        return new Outcome.Done(latestLeader().filter(Leader::held));
-    }
-
-    private SqlStatement withCommand(SqlStatement statement, Command command) {
-        return statement
-                .with("group_name", identity.group())
-                .with("action", command.action())
-                .with("instance", command.instance())
-                .with("reason", command.reason())
-                .with("issued_by", command.issuedBy());
-    }
-
-    private void execute(SqlStatement statement) throws SQLException {
-        connections.withConnection(statement::execute);
+        var before = table.latestLeader();
+        table.setCordoned(command);
         notifyInstances.run();
+        return new Outcome.Done(currentLeader(before));
     }
 
-    /** Waits up to {@link #ELECTION_TIMEOUT} for a leader to be elected after a step-down or resume. */
-    private Optional<Leader> awaitLeader() throws SQLException, InterruptedException {
+    /** Waits up to {@link #ELECTION_TIMEOUT} for a leader to be elected after failover has been resumed. */
+    private Optional<Leader> awaitLeader(Optional<Leader> lastKnown) throws InterruptedException {
         var deadline = Deadline.after(ELECTION_TIMEOUT, ticker.nanos());
-        var leader = latestLeader().filter(Leader::held);
+        var leader = currentLeader(lastKnown);
         while (leader.isEmpty() && !deadline.hasPassed(ticker.nanos())) {
             Thread.sleep(POLL_INTERVAL);
-            leader = latestLeader().filter(Leader::held);
+            leader = currentLeader(lastKnown);
         }
         return leader;
+    }
+
+    /** Returns the current leader, or the last known one if the query fails. */
+    private Optional<Leader> currentLeader(Optional<Leader> lastKnown) {
+        try {
+            return table.latestLeader().filter(Leader::held);
+        } catch (SQLException | PoolExhaustedException _) {
+            return lastKnown.filter(Leader::held);
+        }
     }
 
     private static String noSuccessorMessage(Optional<String> successor, Optional<String> ineligibilityReason) {
@@ -262,21 +253,5 @@ final class PostgresOperatorService implements OperatorService {
         return ("Instance %s does not exist in this group. Run 'incumbent"
                         + " instances' (GET /instances) to list the instances.")
                 .formatted(instance);
-    }
-
-    private Optional<Candidate> findCandidate(Optional<String> instance) throws SQLException {
-        return queryFirst(
-                SELECT_CANDIDATE.with("group_name", identity.group()).with("instance", instance),
-                row -> new Candidate(row.getString("ineligibility_reason"), row.getBoolean("takes_orders")));
-    }
-
-    private Optional<Leader> latestLeader() throws SQLException {
-        return queryFirst(
-                SELECT_LEADER.with("group_name", identity.group()),
-                row -> new Leader(row.getString("instance"), row.getLong("term"), row.getBoolean("held")));
-    }
-
-    private <T> Optional<T> queryFirst(SqlStatement statement, Sql.RowMapper<T> mapper) throws SQLException {
-        return connections.withConnection(connection -> statement.queryFirst(connection, mapper));
     }
 }

@@ -7,6 +7,7 @@ import io.incumbent.metrics.MetricsSnapshots;
 import io.incumbent.platform.config.Resources;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.PoolStates;
+import io.incumbent.platform.database.schema.DatabaseLocation;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.webhook.dispatch.queue.DeadSignals;
@@ -20,7 +21,10 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.eclipse.microprofile.config.Config;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +46,10 @@ class StatusResource {
     private final DatabaseReadiness database;
     private final PoolStates pools;
     private final MetricsSnapshots snapshots;
+    private final DatabaseLocation databaseLocation;
+
+    /** The fingerprint for each ID of this instance. The ID can change until it is registered. */
+    private final Map<String, String> fingerprints = new ConcurrentHashMap<>();
 
     StatusResource(
             Leadership leadership,
@@ -49,13 +57,15 @@ class StatusResource {
             DeadSignals deadSignals,
             DatabaseReadiness database,
             PoolStates pools,
-            MetricsSnapshots snapshots) {
+            MetricsSnapshots snapshots,
+            Config config) {
         this.leadership = leadership;
         this.health = health;
         this.deadSignals = deadSignals;
         this.database = database;
         this.pools = pools;
         this.snapshots = snapshots;
+        this.databaseLocation = DatabaseLocation.of(key -> config.getOptionalValue(key, String.class));
     }
 
     /** Returns the web UI to a browser. Other clients, such as health checks, get the response of {@link #leader}. */
@@ -111,7 +121,10 @@ class StatusResource {
                 .put("pause", state.pause())
                 .put("asOf", asOf)
                 .put("worstCaseFailoverMillis", state.worstCaseFailover())
-                .put("signalsGivenUp", deadSignals.summary());
+                .put("signalsGivenUp", deadSignals.summary())
+                .put(
+                        "databaseFingerprint",
+                        fingerprints.computeIfAbsent(state.instance(), databaseLocation::fingerprint));
         return toResponse(isOk.test(state), json);
     }
 

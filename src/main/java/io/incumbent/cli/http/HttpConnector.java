@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -39,6 +40,13 @@ public record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
         System.setProperty("sun.net.http.retryPost", "false");
     }
 
+    /** Reports that no connection was established, so the server cannot have received the request. */
+    public static final class NotSentException extends IOException {
+        NotSentException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+
     public HttpResult get(URI uri) throws IOException {
         return send("GET", uri, Map.of(), "");
     }
@@ -50,8 +58,9 @@ public record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
      * @throws IOException if there is no response in time. The message includes the request and the cause.
      */
     public HttpResult send(String method, URI uri, Map<String, String> headers, String body) throws IOException {
+        var connected = new AtomicBoolean();
         // The connection's timeouts apply to each read, so the overall timeout needs a separate thread.
-        var exchange = new FutureTask<>(() -> exchange(method, uri, headers, body));
+        var exchange = new FutureTask<>(() -> exchange(method, uri, headers, body, connected));
         Thread.startVirtualThread(exchange);
         try {
             return exchange.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -61,7 +70,8 @@ public record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
             // Include the exception type, because the message of an UnknownHostException is only the hostname.
             var cause = Optional.ofNullable(e.getCause()).orElse(e);
             var reason = LogText.excerpt(cause.getClass().getSimpleName() + ": " + cause.getMessage());
-            throw new IOException(method + " " + uri + ": no response (" + reason + ")", e);
+            var message = method + " " + uri + ": no response (" + reason + ")";
+            throw connected.get() ? new IOException(message, e) : new NotSentException(message, e);
         }
     }
 
@@ -72,7 +82,9 @@ public record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
                 || (cause != null && cause.getCause() instanceof SocketTimeoutException);
     }
 
-    private HttpResult exchange(String method, URI uri, Map<String, String> headers, String body) throws IOException {
+    private HttpResult exchange(
+            String method, URI uri, Map<String, String> headers, String body, AtomicBoolean connected)
+            throws IOException {
         var connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         try {
             if (connection instanceof HttpsURLConnection https) {
@@ -89,8 +101,10 @@ public record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
             connection.setRequestProperty("Connection", "close");
             connection.setRequestProperty("Accept", "application/json");
             headers.forEach(connection::setRequestProperty);
+            connection.setDoOutput(!body.isEmpty());
+            connection.connect();
+            connected.set(true);
             if (!body.isEmpty()) {
-                connection.setDoOutput(true);
                 try (var out = connection.getOutputStream()) {
                     out.write(body.getBytes(UTF_8));
                 }

@@ -27,6 +27,18 @@ public record HttpResult(int status, String body) {
         return json().path("type").asText().startsWith("tag:incumbent.io,");
     }
 
+    /**
+     * Returns whether a change may have been made although this response does not confirm it. That applies to a
+     * truncated response, and to every server error unless an instance reports that it did not process the request.
+     */
+    public boolean leavesOutcomeUnknown() {
+        if (status == HttpURLConnection.HTTP_UNAVAILABLE && isIncumbentProblem()) {
+            return json().path("reason").asText().equals("outcome_unknown");
+        }
+        return status >= HttpURLConnection.HTTP_INTERNAL_ERROR
+                || (status < HttpURLConnection.HTTP_MULT_CHOICE && !json().isContainerNode());
+    }
+
     public boolean isAccessDenied() {
         return status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN;
     }

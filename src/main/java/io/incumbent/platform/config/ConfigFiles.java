@@ -32,6 +32,9 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  */
 public final class ConfigFiles {
 
+    /** Replaces the working directory for commands that ignore its files. */
+    public static final String NO_DIRECTORY = "/dev/null";
+
     private static final String LOCATIONS = "quarkus.config.locations";
     private static final int CONFIG_DIRECTORY_ORDINAL = 260;
     private static final int CLASS_PATH_ORDINAL = 250;

@@ -65,6 +65,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.app.MigrateCommand",
                         "io.incumbent.app.ServiceLifecycle",
                         "io.incumbent.app.StatusCommand",
+                        "io.incumbent.app.VerifyInstanceCommand",
                         "io.incumbent.api.status.DatabaseOnlyStatus",
                         "io.incumbent.check.**",
                         "io.incumbent.election.wiring.**",

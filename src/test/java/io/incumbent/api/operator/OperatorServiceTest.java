@@ -13,7 +13,9 @@ import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.wiring.ElectionTestBed;
 import io.incumbent.election.wiring.TestCoordinator;
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.stores.NeedsServers;
+import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -107,6 +109,66 @@ class OperatorServiceTest {
         assertThat(result.join()).isInstanceOf(Outcome.InProgress.class);
         drainAllowed.countDown();
         await("the leader steps down after draining").atMost(TIMEOUT).until(() -> testBed.awaitLeader() != leader);
+    }
+
+    @Test
+    void reportsStepDownInProgressWhileElectionIsDelayed() throws Exception {
+        var leader = startCluster(2);
+        var term = leader.term().map(Term::number);
+        try (var fenced = PostgresServer.connect(testBed.url())) {
+            Sql.execute(
+                    fenced,
+                    "SELECT pg_advisory_lock_shared(hashtextextended('default', 'leadership'::regclass::oid::bigint))");
+            var original = supplyAsync(() -> stepDown(leader, term), Thread::startVirtualThread);
+            await("the term is released").atMost(TIMEOUT).until(() -> LeadershipStoreFixture.rows(
+                            testBed.url(), "SELECT term FROM leadership WHERE released_at IS NULL")
+                    .isEmpty());
+            var repeated = supplyAsync(() -> stepDown(leader, term), Thread::startVirtualThread);
+
+            await("both requests time out").atMost(TIMEOUT).until(() -> {
+                clockOffsetNanos.addAndGet(Duration.ofSeconds(10).toNanos());
+                return original.isDone() && repeated.isDone();
+            });
+
+            assertThat(List.of(original.join(), repeated.join()))
+                    .containsOnly(new Outcome.InProgress(Optional.empty()));
+        }
+    }
+
+    @Test
+    void keepsWaitingForStoredCommandAfterLosingItsConnection() throws Exception {
+        var leader = startCluster(2);
+        var drainStarted = new CountDownLatch(1);
+        var drainAllowed = new CountDownLatch(1);
+        blockDrain(leader, drainStarted, drainAllowed);
+        var result = supplyAsync(() -> stepDown(leader, Optional.empty()), Thread::startVirtualThread);
+        drainStarted.await();
+
+        await("the connection is terminated").atMost(TIMEOUT).until(() -> LeadershipStoreFixture.rows(
+                        testBed.url(),
+                        "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity"
+                                + " WHERE query LIKE 'SELECT refused%'")
+                .contains("t"));
+        drainAllowed.countDown();
+
+        assertThat(result.join()).isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
+    void transfersRightAfterUncordonWithoutNotifications() throws Exception {
+        var former = startCluster(2);
+        var id = Optional.of(former.identity().instance());
+        stepDown(former, Optional.empty(), Duration.ofHours(1));
+        await("the cooldown applies").atMost(TIMEOUT).until(() -> !former.state()
+                .allowedByOperator());
+        var service =
+                PostgresOperatorService.outsideElection(former.connections(), former.identity(), System::nanoTime);
+
+        service.cordonOrUncordon(new Command("uncordon", id, Optional.empty(), "somebody"));
+        var outcome = service.handOver(
+                new Command("transfer", id, Optional.empty(), "somebody"), Optional.empty(), Duration.ZERO);
+
+        assertThat(outcome).isInstanceOf(Outcome.Done.class);
     }
 
     @Test

@@ -129,7 +129,13 @@ final class LoginSettings {
                 .filter(this::isSet)
                 .map(property -> property.getName() + "=" + URLEncoder.encode(value(property), UTF_8));
         var query = String.join("&", Stream.concat(kept, tls).toList());
-        return "%s?%s&%s&prepareThreshold=0&%s=%d".formatted(parts[0], query, SINGLE_ROUND_TRIPS, PoolerCheck.DIRECT_THRESHOLD, Math.abs(PREPARE_THRESHOLD.getInt(properties)));
+        return "%s?%s&%s&prepareThreshold=0&%s=%d"
+                .formatted(
+                        parts[0],
+                        query,
+                        SINGLE_ROUND_TRIPS,
+                        PoolerCheck.DIRECT_THRESHOLD,
+                        Math.abs(PREPARE_THRESHOLD.getInt(properties)));
     }
 
     /** Any other name may be the rest of a password that contains an ampersand. */

@@ -22,7 +22,7 @@ import org.postgresql.PGProperty;
  *
  * <p>Error messages never quote the URI, because any part of a malformed one may belong to the password.
  */
-final class PostgresUri {
+public final class PostgresUri {
 
     private static final Pattern SCHEME = Pattern.compile("(?i)postgres(?:ql)?://");
 
@@ -69,7 +69,7 @@ final class PostgresUri {
     }
 
     /** Translates a URI to a JDBC URL. In any other URL, only libpq's security parameters are translated. */
-    static String toJdbcUrl(String url) {
+    public static String toJdbcUrl(String url) {
         return isUri(url) ? parse(url).jdbcUrl() : withDriverNames(url.strip());
     }
 

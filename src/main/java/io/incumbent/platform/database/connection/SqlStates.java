@@ -112,6 +112,11 @@ public final class SqlStates {
                 || hasPrefix(e, CLASS_OPERATOR_INTERVENTION, CLASS_SYSTEM_ERROR, CLASS_INTERNAL_ERROR);
     }
 
+    /** Like {@link #isCommitOutcomeUnknown}, for work that may also have failed to get a connection. */
+    public static boolean mayHaveCommitted(SQLException e) {
+        return isCommitOutcomeUnknown(e) && !isAnyOf(e, UNABLE_TO_CONNECT, CONNECTION_REJECTED, CANNOT_CONNECT_NOW);
+    }
+
     static boolean isConnectionException(String state) {
         return state.isEmpty() || state.startsWith(CLASS_CONNECTION_EXCEPTION);
     }

@@ -87,7 +87,8 @@ class LoginDriverTest {
         var both = SqlStatement.of("""
                 SELECT set_config('incumbent.test', :value, true); SELECT current_setting('incumbent.test')
                 """).with("value", "set");
-        try (var connection = new LoginDriver().connect(server.url() + "?user=" + server.user() + "&" + parameter, null)) {
+        try (var connection =
+                new LoginDriver().connect(server.url() + "?user=" + server.user() + "&" + parameter, null)) {
             PoolerCheck.enableNamedStatements(connection);
             for (int i = 0; i < 10; i++) {
                 assertThat(both.query(connection, row -> row.getString(1))).containsExactly("set");

@@ -1,18 +1,21 @@
-package io.incumbent.cli;
+package io.incumbent.cli.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.incumbent.cli.http.HttpResult;
 import io.incumbent.platform.logging.LogText;
 import java.net.URI;
 import java.util.Optional;
 
 /** What listens at a URL, judging by its response to {@code GET /leadership} without a token. */
-sealed interface Listener {
+public sealed interface Listener {
 
     /** An instance of the expected group, and its response. Only this kind of listener may receive a token. */
     record Instance(JsonNode leadership) implements Listener {
 
-        String group() {
+        public String id() {
+            return leadership.path("instance").asText();
+        }
+
+        public String group() {
             return leadership.path("group").asText();
         }
     }

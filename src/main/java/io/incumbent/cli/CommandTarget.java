@@ -1,0 +1,84 @@
+package io.incumbent.cli;
+
+import io.incumbent.cli.http.Listener;
+import io.incumbent.platform.logging.LogText;
+import java.util.List;
+import java.util.Map;
+
+/** Chooses the instance or the database on which a command acts, and runs the command there. */
+record CommandTarget(Invocation invocation, List<String> arguments) {
+
+    /** Runs the command over HTTP, unless it needs PostgreSQL. */
+    Action choose() {
+        var clients = ApiClient.all(invocation);
+        if (invocation.urls().isEmpty()) {
+            var listener = clients.getFirst().listener();
+            if (listener instanceof Listener.Instance instance && !LocalInstance.hasSameDatabaseSettings(instance)) {
+                return new Action.VerifyInstance(arguments);
+            }
+            if (listener instanceof Listener.Unusable unusable && isNoInstance(unusable) && canUseDatabase()) {
+                return new Action.QueryDatabase(arguments);
+            }
+        }
+        return new Action.Exit(runOverHttp(clients));
+    }
+
+    /** Next to {@code incumbent run}, the port may be closed, or may belong to another program or another group. */
+    private static boolean isNoInstance(Listener.Unusable listener) {
+        return switch (listener.kind()) {
+            case NO_RESPONSE, OTHER_GROUP, OTHER_PROGRAM -> true;
+            case ACCESS_DENIED, INSTANCE_ERROR -> false;
+        };
+    }
+
+    /** With --ca-file, the user expects HTTPS, and a fallback would hide a certificate error. */
+    private boolean canUseDatabase() {
+        return invocation.command().group != Command.Group.QUEUE && !invocation.has(Options.CA_FILE);
+    }
+
+    /** Completes an {@link Action.QueryDatabase}. */
+    int query(ElectionSource database) {
+        if (invocation.command().group == Command.Group.MANAGE) {
+            LocalInstance.requireIndependenceOfWorkingDirectory(database.group());
+        }
+        return runThrough(database);
+    }
+
+    /** Completes an {@link Action.VerifyInstance}. In a copy of the database, the instance has no heartbeat. */
+    int verifyAndRun(ElectionSource database) {
+        var clients = ApiClient.all(invocation);
+        var id = clients.getFirst().leadership().path("instance").asText();
+        if (new InstanceNames(database.instances(Map.of())).hasHeartbeat(id)) {
+            return runOverHttp(clients);
+        }
+        if (canUseDatabase()) {
+            return runThrough(database);
+        }
+        throw new CommandFailure(
+                ExitCode.FAILURE,
+                ("The local instance %s does not use the database that the settings name. Use the same settings as"
+                                + " the instance, or specify an instance with --url.")
+                        .formatted(LogText.oneLine(id)));
+    }
+
+    private int runOverHttp(List<ApiClient> clients) {
+        var first = clients.getFirst();
+        return switch (invocation.command()) {
+            case STATUS, INSTANCES, HISTORY -> new InspectCommands(invocation).runOverHttp(clients);
+            case STEP_DOWN, TRANSFER, PAUSE, RESUME, CORDON, UNCORDON -> new OperatorCommands(invocation, first).run();
+            case SIGNALS -> new SignalCommands(invocation, first).signals();
+            case RETRY -> new SignalCommands(invocation, first).retry();
+            case QUEUE -> new QueueCommands(invocation, first, System.in).run();
+            case RUN, CHECK, MIGRATE, SMOKE_TEST, COMPLETION, VERSION, HELP ->
+                throw new IllegalStateException(invocation.command() + " does not connect to an instance");
+        };
+    }
+
+    private int runThrough(ElectionSource database) {
+        if (invocation.command().group == Command.Group.INSPECT) {
+            return new InspectCommands(invocation).run(database);
+        }
+        var _ = database.status(); // Fails if the group does not exist.
+        return new OperatorCommands(invocation, database).run();
+    }
+}
