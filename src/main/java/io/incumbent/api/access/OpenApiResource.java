@@ -1,5 +1,7 @@
 package io.incumbent.api.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.incumbent.platform.config.Resources;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -25,6 +27,9 @@ class OpenApiResource {
 
     private static final String DOCUMENT = "/META-INF/openapi.yaml";
 
+    /** Converting the document is expensive, and anyone may request it. */
+    private byte @Nullable [] converted;
+
     @GET
     @Path("openapi")
     public Response negotiate(
@@ -45,7 +50,16 @@ class OpenApiResource {
     @GET
     @Path("openapi.json")
     public Response json() throws IOException {
-        var json = new YAMLMapper().readTree(Resources.readString(DOCUMENT)).toPrettyString();
-        return Response.ok(json, "application/json;charset=UTF-8").build();
+        return Response.ok(convertOnce(), "application/json;charset=UTF-8").build();
+    }
+
+    private synchronized byte[] convertOnce() throws IOException {
+        if (converted == null) {
+            converted = new YAMLMapper()
+                    .readTree(Resources.readString(DOCUMENT))
+                    .toPrettyString()
+                    .getBytes(UTF_8);
+        }
+        return converted;
     }
 }

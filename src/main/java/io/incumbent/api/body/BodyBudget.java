@@ -4,17 +4,14 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Limits the total memory used by request bodies that are still being received, across all connections. */
+/** Limits the total memory used by request bodies that are being received or parsed, across all connections. */
 @Singleton
 public class BodyBudget {
 
     private final long maxBytes;
     private final AtomicLong reservedBytes = new AtomicLong();
 
-    /**
-     * Sets the budget to one eighth of the heap. The fraction is small because a buffer can allocate up to twice the
-     * size of its content.
-     */
+    /** Sets the budget to one eighth of the heap, which holds two of the largest webhooks. */
     @Inject
     BodyBudget() {
         this(Runtime.getRuntime().maxMemory() / 8);

@@ -56,7 +56,7 @@ public record BodyReader(
         private final HttpServerRequest request;
         private final Consumer<byte[]> onBody;
         private final Consumer<Problem> onRejected;
-        private Buffer body = Buffer.buffer(0);
+        private SegmentedBuffer body = new SegmentedBuffer();
         private long timerId = -1;
         private boolean finished;
 
@@ -72,8 +72,8 @@ public record BodyReader(
             request.exceptionHandler(_ -> reject(Problem.of(400))); // The connection was closed.
             request.endHandler(_ -> {
                 if (finish()) {
-                    var bytes = body.getBytes();
-                    body = Buffer.buffer(0); // Free the buffer, because this object lives until the response is sent.
+                    var bytes = body.toBytes();
+                    body = new SegmentedBuffer(); // This object lives until the response is sent.
                     onBody.accept(bytes);
                 }
             });
@@ -103,7 +103,7 @@ public record BodyReader(
                 reject(budgetExhaustedProblem);
                 return;
             }
-            body.appendBuffer(chunk);
+            body.append(chunk);
             if (body.length() > maxBytes) {
                 reject(tooLarge());
             }
@@ -111,7 +111,7 @@ public record BodyReader(
 
         private void reject(Problem problem) {
             if (finish()) {
-                body = Buffer.buffer();
+                body = new SegmentedBuffer();
                 request.handler(_ -> {}); // Discard the rest of the body.
                 onRejected.accept(problem);
             }

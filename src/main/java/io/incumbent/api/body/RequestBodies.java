@@ -14,6 +14,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
@@ -34,10 +37,15 @@ public class RequestBodies {
 
     private final Vertx vertx;
     private final BodyReader reader;
+    private final BodyBudget budget;
+
+    /** Parsing takes several times the size of a body, so bodies are parsed one at a time. */
+    private final Lock parsing = new ReentrantLock();
 
     RequestBodies(
             Vertx vertx, BodyBudget budget, @ConfigProperty(name = "quarkus.http.read-timeout") Duration timeout) {
         this.vertx = vertx;
+        this.budget = budget;
         this.reader = new BodyReader(vertx, MAX_BYTES, timeout, budget, Problem.overloaded());
     }
 
@@ -49,26 +57,45 @@ public class RequestBodies {
     /** Reads a required body into a record that also takes path parameters. */
     public <T extends Record> T read(HttpServerRequest request, Class<T> type, Map<String, Object> pathParams)
             throws InterruptedException {
-        return JsonBinder.bind(readBytes(request), type, pathParams);
+        return readAndParse(request, body -> JsonBinder.bind(body, type, pathParams));
     }
 
     /** Reads an optional body. An empty body is treated as an empty JSON object. */
     public <T extends Record> T readOptional(HttpServerRequest request, Class<T> type) throws InterruptedException {
-        var body = readBytes(request);
-        return JsonBinder.bind(body.length == 0 ? "{}".getBytes(UTF_8) : body, type, Map.of());
+        return readAndParse(
+                request, body -> JsonBinder.bind(body.length == 0 ? "{}".getBytes(UTF_8) : body, type, Map.of()));
     }
 
-    private byte[] readBytes(HttpServerRequest request) throws InterruptedException {
-        var body = new CompletableFuture<byte[]>();
+    private <T> T readAndParse(HttpServerRequest request, Function<byte[], T> parser) throws InterruptedException {
+        var result = new CompletableFuture<T>();
         var eventLoop = ((HttpServerRequestInternal) request).context();
-        eventLoop.runOnContext(_ -> reader.read(request, body::complete, problem -> {
+        eventLoop.runOnContext(_ -> reader.read(request, body -> parse(body, parser, result), problem -> {
             EarlyRejection.discardBody(vertx, request);
-            body.completeExceptionally(new ProblemException(problem));
+            result.completeExceptionally(new ProblemException(problem));
         }));
         try {
-            return body.get();
+            return result.get();
         } catch (ExecutionException e) {
             throw e.getCause() instanceof ProblemException rejected ? rejected : new IllegalStateException(e);
         }
+    }
+
+    /** A body counts against the budget until it has been parsed, and nothing refers to it afterward. */
+    private <T> void parse(byte[] body, Function<byte[], T> parser, CompletableFuture<T> result) {
+        if (!budget.tryReserve(body.length)) {
+            result.completeExceptionally(new ProblemException(Problem.overloaded()));
+            return;
+        }
+        Thread.startVirtualThread(() -> {
+            parsing.lock();
+            try {
+                result.complete(parser.apply(body));
+            } catch (RuntimeException | Error e) {
+                result.completeExceptionally(e);
+            } finally {
+                parsing.unlock();
+                budget.release(body.length);
+            }
+        });
     }
 }

@@ -131,6 +131,17 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
         scheduleEviction(executor);
     }
 
+    /** Closes a connection on behalf of the {@link HeaderBudget}. */
+    void evictForMemory(Channel connection) {
+        if (warningLimit.shouldLog("memory")) {
+            LOG.warn(LogMessage.of("the memory for request headers is full; closing the connections that use the most."
+                            + " If this is normal traffic, increase the heap size")
+                    .with("port", portName));
+        }
+        evictions.increment();
+        var _ = connection.close();
+    }
+
     private boolean isUnused(Channel connection) {
         return OpenConnection.of(connection)
                 .filter(open -> open.isUnusedFor(firstRequestTimeout))

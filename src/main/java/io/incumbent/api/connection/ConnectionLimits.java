@@ -44,6 +44,9 @@ class ConnectionLimits {
     private final AcceptLimit managementLimit;
     private final int managementPort;
     private final Duration headerTimeout;
+    private final HeaderBudget headerBudget =
+            new HeaderBudget(Runtime.getRuntime().maxMemory() / 4, channel -> limitFor(channel.localAddress())
+                    .evictForMemory(channel));
 
     ConnectionLimits(
             HttpConfig config,
@@ -82,6 +85,7 @@ class ConnectionLimits {
     void onAccepted(Channel channel) {
         var allocator = new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MAX_READ_BYTES, MAX_READ_BYTES);
         channel.config().setRecvByteBufAllocator(allocator.maxMessagesPerRead(1));
+        HeaderMeter.install(channel, headerBudget);
         channel.pipeline().addFirst(new ProblemBodyHandler()).addFirst(getOrCreateTracker(channel));
     }
 

@@ -4,10 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -35,11 +40,22 @@ import java.util.stream.Stream;
  */
 public final class JsonBinder {
 
+    /** Enough for the largest valid request, a claim with 10,000 sources. Each token takes about 100 bytes. */
+    private static final int MAX_TOKENS = 12_000;
+
+    /** The symbol table and per-thread buffers are disabled, so that requests cannot leave data in memory. */
+    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+            .build();
+
     /**
      * Accepts unescaped line breaks in strings, although JSON forbids them. Rejecting a worker's report for that reason
      * would cause the signal to be processed again.
      */
-    private static final ObjectReader READER = JsonMapper.builder()
+    private static final ObjectReader READER = JsonMapper.builder(FACTORY)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -73,6 +89,10 @@ public final class JsonBinder {
                 throw badBody("");
             }
             return node;
+        } catch (StreamConstraintsException _) {
+            throw badBody(
+                    " It has more than %d names and values, is nested too deeply, or has a very long name or number."
+                            .formatted(MAX_TOKENS));
         } catch (JsonProcessingException e) {
             throw badBody(" " + LogText.excerpt(e.getOriginalMessage()) + ".");
         }

@@ -1,9 +1,9 @@
 package io.incumbent.api.queue;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonRawValue;
 import io.incumbent.election.Term;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
+import io.incumbent.webhook.signal.EmbeddedJson;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.incumbent.webhook.signal.TraceContext;
 import io.quarkus.runtime.annotations.RegisterForReflection;
@@ -34,7 +34,7 @@ record ClaimedItem(
         double ageSeconds,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Map<String, String>> headers,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<byte[]> bodyBase64,
-        @JsonRawValue String body) {
+        EmbeddedJson body) {
 
     static ClaimedItem of(ClaimedSignal claimed) {
         return new ClaimedItem(
@@ -53,6 +53,6 @@ record ClaimedItem(
                 claimed.age().toMillis() / 1e3,
                 claimed.headers().map(StoredHeaders::values),
                 claimed.json() ? Optional.empty() : Optional.of(claimed.body().bytes()),
-                claimed.json() ? claimed.body().text() : "null");
+                claimed.json() ? new EmbeddedJson(claimed.body()) : EmbeddedJson.NULL);
     }
 }

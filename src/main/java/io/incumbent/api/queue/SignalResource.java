@@ -5,6 +5,7 @@ import io.incumbent.api.body.RequestBodies;
 import io.incumbent.api.http.Problem;
 import io.incumbent.api.http.ProblemException;
 import io.incumbent.api.http.QueryParams;
+import io.incumbent.api.http.RequestQuota;
 import io.incumbent.api.queue.QueueCommandRequests.DeleteRequest;
 import io.incumbent.webhook.dispatch.queue.ManualRetry;
 import io.incumbent.webhook.dispatch.queue.ManualRetry.RetryResult;
@@ -14,6 +15,7 @@ import io.incumbent.webhook.query.SignalQueries;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -39,6 +41,9 @@ class SignalResource {
 
     /** Limits the size of one bulk retry, so that its statement does not hold row locks for long. */
     private static final int MAX_RETRY_BATCH_SIZE = 1000;
+
+    /** Limits the bodies that are being returned to 1/16 of the heap. Each takes several times its size. */
+    private final RequestQuota bodyBytes = new RequestQuota(16);
 
     private final SignalQueries signals;
     private final ManualRetry manualRetry;
@@ -78,8 +83,11 @@ class SignalResource {
 
     @GET
     @Path("{id}")
-    public SignalQueries.Details signal(@PathParam("id") String id) {
-        return signals.findById(parseId(id)).orElseThrow(() -> new ProblemException(Problem.noSuchSignal()));
+    public SignalQueries.Details signal(@PathParam("id") String id, @Context RoutingContext context) {
+        var responseEnded = RequestQuota.whenResponseEnds(context);
+        var signal = parseId(id);
+        bodyBytes.take(signals.bodySize(signal), responseEnded);
+        return signals.findById(signal).orElseThrow(() -> new ProblemException(Problem.noSuchSignal()));
     }
 
     @GET

@@ -2,6 +2,7 @@ package io.incumbent.api.queue;
 
 import io.incumbent.api.body.RequestBodies;
 import io.incumbent.api.http.Problem;
+import io.incumbent.api.http.RequestQuota;
 import io.incumbent.api.queue.WorkerRequests.ClaimRequest;
 import io.incumbent.api.queue.WorkerRequests.CompleteRequest;
 import io.incumbent.api.queue.WorkerRequests.ExtendRequest;
@@ -31,7 +32,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Lets pull workers claim signals over HTTP and report the outcome, using a token that identifies the claim.
@@ -47,6 +47,9 @@ class WorkerResource {
 
     /** The Retry-After value on a standby. It gives a load balancer time to route requests to the leader. */
     private static final int LEADER_RETRY_SECONDS = 1;
+
+    /** Limits the source names of all claims in progress, which take about 200 bytes each. */
+    private final RequestQuota sourceNames = new RequestQuota(2048);
 
     private final ClaimStore claims;
     private final SignalQueries signals;
@@ -76,9 +79,10 @@ class WorkerResource {
     @POST
     @Path("claims")
     public Response claim(@Context RoutingContext context) throws SQLException, InterruptedException {
-        var responseEnded = whenResponseEnds(context);
+        var responseEnded = RequestQuota.whenResponseEnds(context);
         var body = bodies.read(context.request(), ClaimRequest.class);
         body.requireKnownSources(knownSources::canReceiveSignals);
+        sourceNames.take(body.sources().map(List::size).orElse(0), responseEnded);
         if (isDeliveredByPush(body.sources())) {
             return Problem.of(
                             409,
@@ -105,19 +109,6 @@ class WorkerResource {
     private boolean isDeliveredByPush(Optional<List<String>> sources) {
         return dispatchConfig.url().isPresent()
                 || sources.orElse(List.of()).stream().anyMatch(sourcesConfig.namesWithTarget()::contains);
-    }
-
-    /**
-     * Returns a future that completes when the response has been sent or the connection is closed. Call this before
-     * blocking, because an end handler that is added after the connection has closed is never invoked.
-     */
-    private static CompletableFuture<Void> whenResponseEnds(RoutingContext context) {
-        var ended = new CompletableFuture<Void>();
-        context.addEndHandler(_ -> ended.complete(null));
-        if (context.response().closed()) {
-            ended.complete(null);
-        }
-        return ended;
     }
 
     @POST

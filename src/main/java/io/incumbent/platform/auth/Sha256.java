@@ -17,13 +17,17 @@ public final class Sha256 {
 
     /** Returns the 32-byte hash of the input. */
     public static byte[] of(byte[] bytes) {
+        return newDigest().digest(bytes);
+    }
+
+    public static MessageDigest newDigest() {
         try {
             var digest = prototype;
             if (digest == null) {
                 digest = MessageDigest.getInstance("SHA-256");
                 prototype = digest;
             }
-            return ((MessageDigest) digest.clone()).digest(bytes);
+            return (MessageDigest) digest.clone();
         } catch (NoSuchAlgorithmException | CloneNotSupportedException e) {
             throw new IllegalStateException(e);
         }

@@ -3,8 +3,11 @@ package io.incumbent.webhook.intake;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.auth.Sha256;
+import io.incumbent.webhook.intake.json.JsonValue;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Converts any value that a sender supplies to text that can be used as an idempotency key or ordering key. PostgreSQL
@@ -14,22 +17,45 @@ final class KeyText {
 
     static final int MAX_LENGTH = 255;
 
+    private static final int CHUNK_LENGTH = 8192;
+
     private KeyText() {}
 
     /** Returns the value itself if it is short and printable, and otherwise its SHA-256 hash. */
-    static String of(String value) {
-        boolean wellFormed = true;
-        boolean printable = true;
-        for (int i = 0; i < value.length(); ) {
-            int codePoint = value.codePointAt(i);
-            wellFormed &= codePoint < Character.MIN_SURROGATE || codePoint > Character.MAX_SURROGATE;
-            printable &= !Character.isISOControl(codePoint);
-            i += Character.charCount(codePoint);
+    static String of(CharSequence value) {
+        return of(chunks -> {
+            for (int start = 0; start < value.length(); ) {
+                int end = Math.min(value.length(), start + CHUNK_LENGTH);
+                end += end < value.length() && Character.isLowSurrogate(value.charAt(end)) ? 1 : 0;
+                chunks.accept(value.subSequence(start, end).toString());
+                start = end;
+            }
+        });
+    }
+
+    /** Uses the text of a string, and the canonical form of any other value. */
+    static String of(JsonValue value) {
+        return value instanceof JsonValue.JsonString(var text) ? of(text) : of(value::writeTo);
+    }
+
+    /** @param text produces the text in chunks, because a value can be as large as a body */
+    private static String of(Consumer<Consumer<String>> text) {
+        var start = new StringBuilder();
+        var malformed = new AtomicBoolean();
+        text.accept(chunk -> {
+            if (start.length() <= MAX_LENGTH) {
+                start.append(chunk);
+            }
+            if (chunk.codePoints().anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+                malformed.set(true);
+            }
+        });
+        if (!malformed.get() && start.length() <= MAX_LENGTH && start.chars().noneMatch(Character::isISOControl)) {
+            return start.toString();
         }
-        if (wellFormed && printable && value.length() <= MAX_LENGTH) {
-            return value;
-        }
-        return "sha256:" + HexFormat.of().formatHex(Sha256.of(wellFormed ? value.getBytes(UTF_8) : codeUnits(value)));
+        var digest = Sha256.newDigest();
+        text.accept(chunk -> digest.update(malformed.get() ? codeUnits(chunk) : chunk.getBytes(UTF_8)));
+        return "sha256:" + HexFormat.of().formatHex(digest.digest());
     }
 
     /** Returns the UTF-16 code units. A charset would replace every unpaired surrogate with the same character. */

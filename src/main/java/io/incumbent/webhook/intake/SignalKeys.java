@@ -71,10 +71,7 @@ record SignalKeys(Duration bodyWindow, Optional<JsonPointer> keyPointer, Optiona
     }
 
     private static Optional<String> findInBody(Optional<JsonPointer> pointer, JsonValue body) {
-        return pointer.flatMap(path -> path.find(body))
-                .map(value -> value instanceof JsonValue.JsonString(var text) ? text : value.canonical())
-                .filter(text -> !text.isEmpty())
-                .map(KeyText::of);
+        return pointer.flatMap(path -> path.find(body)).map(KeyText::of).filter(text -> !text.isEmpty());
     }
 
     /**

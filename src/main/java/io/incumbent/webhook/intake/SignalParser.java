@@ -1,6 +1,6 @@
 package io.incumbent.webhook.intake;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.platform.logging.LogText;
@@ -181,7 +181,7 @@ class SignalParser {
         var head = request.head();
         var body = request.body().bytes();
         var form = isForm(head) ? FormData.parse(body) : FormData.EMPTY;
-        var json = form.first("payload").map(text -> text.getBytes(UTF_8)).orElse(body);
+        var json = form.first("payload").orElse(body);
         return new RequestValues(head.headers(), head.query(), jsonReader.tryRead(json), form);
     }
 
@@ -208,7 +208,11 @@ class SignalParser {
                 .findFirst();
         if (handshake.filter(Handshake::isAuthenticated).isPresent()) {
             rules.authentication().check(request, () -> values);
-            rules.source().flatMap(Source::secretInBody).ifPresent(secret -> verifyAndRedact(secret, request.body()));
+            var secret = rules.source().flatMap(Source::secretInBody);
+            if (secret.isPresent()
+                    && secret.get().verifyAndRedact(request.body()).isEmpty()) {
+                throw invalidSecret(secret.get());
+            }
         }
         return handshake.map(matched -> new IntakeResult.Challenged(matched.replyTo(values)));
     }
@@ -249,13 +253,12 @@ class SignalParser {
     private ParsedBody parseContent(IntakeRequest request, Optional<Source> source) {
         var body = request.body();
         try {
-            var document = jsonReader.readDocument(body.bytes());
             var secret = source.flatMap(Source::secretInBody);
-            if (secret.isEmpty()) {
-                return new ParsedBody(body, Optional.of(document));
-            }
-            var redacted = verifyAndRedact(secret.get(), body);
-            return new ParsedBody(redacted, Optional.of(jsonReader.readDocument(redacted.bytes())));
+            var redacted = secret.isPresent() ? secret.get().verifyAndRedact(body) : Optional.of(body);
+            // A syntax error takes precedence, because it explains why no secret was found.
+            var document = jsonReader.readDocument(redacted.orElse(body).bytes());
+            return new ParsedBody(
+                    redacted.orElseThrow(() -> invalidSecret(secret.orElseThrow())), Optional.of(document));
         } catch (JsonSyntaxException e) {
             if (source.filter(Source::acceptsAnyBody).isPresent()) {
                 return new ParsedBody(body, Optional.empty());
@@ -271,14 +274,12 @@ class SignalParser {
 
     /** Detects JSON that was sent with the content type of a form, which is the default of {@code curl -d}. */
     private static boolean startsLikeJson(SignalBody body) {
-        var text = body.text().stripLeading();
+        var text = new String(body.bytes(), ISO_8859_1).stripLeading();
         return text.startsWith("{") || text.startsWith("[");
     }
 
-    private static SignalBody verifyAndRedact(BodySecret secret, SignalBody body) {
-        return secret.verifyAndRedact(body)
-                .orElseThrow(() -> InvalidRequestException.unauthenticated(
-                        SignatureErrors.invalidSecret(List.of(secret.location()))));
+    private static InvalidRequestException invalidSecret(BodySecret secret) {
+        return InvalidRequestException.unauthenticated(SignatureErrors.invalidSecret(List.of(secret.location())));
     }
 
     private String resolveSourceName(List<String> names, SenderRules rules) {

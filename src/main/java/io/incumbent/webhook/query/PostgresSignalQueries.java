@@ -1,11 +1,11 @@
 package io.incumbent.webhook.query;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.webhook.signal.DeliveryStatus;
+import io.incumbent.webhook.signal.EmbeddedJson;
+import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.SignalIds;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.vertx.core.json.JsonArray;
@@ -31,6 +31,8 @@ class PostgresSignalQueries implements SignalQueries {
     private static final SqlStatement SELECT_DETAILS = SqlStatement.load(FILE, "select_details");
     private static final SqlStatement SELECT_TIME_SINCE_QUEUED = SqlStatement.load(FILE, "select_time_since_queued");
     private static final SqlStatement SELECT_SOURCES = SqlStatement.load(FILE, "select_sources");
+    private static final SqlStatement SELECT_BODY_SIZE =
+            SqlStatement.of("SELECT max(octet_length(body)) FROM signals WHERE id = :id");
     private static final SqlStatement SELECT_TRAFFIC = SqlStatement.load(FILE, "select_traffic");
     private static final SqlStatement SELECT_RECENT_FAILURES = SqlStatement.load(FILE, "select_recent_failures");
     private static final SqlStatement SELECT_OLDEST_WAITING = SqlStatement.load(FILE, "select_oldest_waiting");
@@ -59,6 +61,12 @@ class PostgresSignalQueries implements SignalQueries {
     public Optional<Details> findById(UUID id) {
         var query = SELECT_DETAILS.with("group_name", runner.group()).with("id", id);
         return runner.query(query, PostgresSignalQueries::readDetails).stream().findFirst();
+    }
+
+    @Override
+    public int bodySize(UUID id) {
+        return runner.query(SELECT_BODY_SIZE.with("id", id), row -> row.getInt(1))
+                .getFirst();
     }
 
     @Override
@@ -134,7 +142,7 @@ class PostgresSignalQueries implements SignalQueries {
                         .toList(),
                 Sql.optionalString(row, "headers").map(StoredHeaders::new).map(StoredHeaders::values),
                 json ? Optional.empty() : Optional.of(body),
-                json ? new String(body, UTF_8) : "null");
+                json ? new EmbeddedJson(new SignalBody(body)) : EmbeddedJson.NULL);
     }
 
     /** Reads the earlier attempts, which are stored in the same JSON format that the API returns. */

@@ -1,10 +1,10 @@
 package io.incumbent.webhook.query;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.webhook.signal.DeliveryStatus;
+import io.incumbent.webhook.signal.EmbeddedJson;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +24,9 @@ public interface SignalQueries {
 
     /** Returns the time since a signal was stored or last retried manually, or empty if it does not exist. */
     Optional<Duration> timeSinceQueued(UUID id);
+
+    /** Returns the size of a signal's body without reading it, or 0 if the signal does not exist. */
+    int bodySize(UUID id);
 
     QueueCounts counts();
 
@@ -94,7 +97,7 @@ public interface SignalQueries {
             List<Attempt> attempts,
             Optional<Map<String, String>> headers,
             Optional<byte[]> bodyBase64,
-            @JsonRawValue String body) {}
+            EmbeddedJson body) {}
 
     /**
      * One delivery attempt.

@@ -6,10 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 @SuppressWarnings("ArrayRecordComponent") // Bodies are never compared with each other.
 public record SignalBody(byte[] bytes) {
 
-    /**
-     * Decodes the body as UTF-8. The text can be embedded in a JSON response as is, which preserves the precision of
-     * its numbers.
-     */
+    /** Decodes the body as UTF-8. */
     public String text() {
         return new String(bytes, UTF_8);
     }

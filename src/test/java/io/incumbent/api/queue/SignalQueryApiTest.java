@@ -234,7 +234,9 @@ class SignalQueryApiTest {
         bulkRetry("{\"status\": \"DEAD\", \"sources\": \"shop\"}")
                 .spec(problem(400, "bad-parameter"))
                 .body("parameter", is("sources"))
-                .body("expected", is("status, source, error, receivedAfter, receivedBefore, attemptedBefore"));
+                .body(
+                        "expected",
+                        is("status, source, error, exactError, receivedAfter, receivedBefore, attemptedBefore"));
     }
 
     @ParameterizedTest

@@ -1,5 +1,7 @@
 package io.incumbent.api.queue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.incumbent.election.Term;
 import io.incumbent.webhook.dispatch.queue.ClaimHandle;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
@@ -10,6 +12,7 @@ import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.query.DeliveryHealth;
 import io.incumbent.webhook.query.QueueCounts;
 import io.incumbent.webhook.query.SignalQueries;
+import io.incumbent.webhook.signal.EmbeddedJson;
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.TraceContext;
 import jakarta.enterprise.inject.Alternative;
@@ -213,7 +216,7 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
                                         Optional.empty())),
                         Optional.empty(),
                         Optional.empty(),
-                        BODY))
+                        new EmbeddedJson(new SignalBody(BODY.getBytes(UTF_8)))))
                 : Optional.empty();
     }
 
@@ -233,6 +236,11 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
     @Override
     public List<String> sources(int limit) {
         return List.of("shop");
+    }
+
+    @Override
+    public int bodySize(UUID id) {
+        return 0;
     }
 
     @Override

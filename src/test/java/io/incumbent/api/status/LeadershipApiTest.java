@@ -59,6 +59,7 @@ class LeadershipApiTest {
 
         assertThat(Instant.parse(json.getString("asOf"))).isBeforeOrEqualTo(Instant.now());
         json.remove("asOf");
+        assertThat(json.remove("databaseFingerprint")).asString().matches("[-0-9a-f]+");
         json.remove("signalsGivenUp"); // This counter is shared by all tests in the process.
         assertThat(json).isEqualTo(new JsonObject("""
                         {"group": "default", "instance": "web-0-1c9e04ab", "role": "leader", "term": 7,

@@ -100,7 +100,7 @@ class SignalQueriesTest {
         assertThat(found.entry().receivedTerm()).contains(7L);
         assertThat(found.contentType()).contains("application/json");
         assertThat(found.traceparent()).isEmpty();
-        assertThat(found.body()).isEqualTo("{\"n\": 1.50}");
+        assertThat(found.body().body().text()).isEqualTo("{\"n\": 1.50}");
         assertThat(found.attempts())
                 .extracting(attempt -> "%d %s %s %s %s %s"
                         .formatted(

@@ -6,6 +6,7 @@ import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.json.StrictJsonReader;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ final class TenantHolds {
     /** The maximum number of paused tenants, which bounds memory use. Additional tenants are not paused. */
     static final int MAX_TENANTS = 10_000;
 
-    /** @param name the value from the body, as text */
+    /** @param name the digest of the value in the body, which can be of any size */
     record Tenant(String source, String name) {}
 
     private final Optional<JsonPointer> pointer;
@@ -33,7 +34,7 @@ final class TenantHolds {
     Optional<Tenant> findTenant(ClaimedSignal signal) {
         return pointer.flatMap(tenantPointer ->
                         new StrictJsonReader().tryRead(signal.body().bytes()).flatMap(tenantPointer::find))
-                .map(name -> new Tenant(signal.source(), name.canonical()));
+                .map(name -> new Tenant(signal.source(), HexFormat.of().formatHex(name.digest())));
     }
 
     void hold(Tenant tenant, Duration retryAfter, long now) {

@@ -1,7 +1,5 @@
 package io.incumbent.webhook.intake.json;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.incumbent.platform.auth.Sha256;
 
 /**
@@ -33,11 +31,6 @@ public record JsonDocument(JsonValue value, Portability portability) {
      * @param body the bytes that this document was parsed from
      */
     public byte[] digest(byte[] body) {
-        if (portability != Portability.PORTABLE) {
-            return Sha256.of(body);
-        }
-        var canonical = new StringBuilder(body.length);
-        value.writeTo(canonical);
-        return Sha256.of(canonical.toString().getBytes(UTF_8));
+        return portability == Portability.PORTABLE ? value.digest() : Sha256.of(body);
     }
 }

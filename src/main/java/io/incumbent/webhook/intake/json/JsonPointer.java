@@ -18,6 +18,9 @@ public record JsonPointer(String text, List<String> tokens) {
     /** The token with which {@link #findInEveryElement} selects all elements of an array. */
     public static final String EVERY_ELEMENT = "*";
 
+    /** Limits the memory for one result. It is far more than providers send in a batch. */
+    private static final int MAX_ELEMENTS = 50_000;
+
     private static final Pattern SYNTAX = Pattern.compile("(?:/(?:[^~/]|~[01])*+)*+");
     private static final Pattern ARRAY_INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
 
@@ -55,24 +58,23 @@ public record JsonPointer(String text, List<String> tokens) {
 
     /**
      * Returns all values that this pointer refers to if the token {@code *} selects every element of an array. The
-     * result is empty if any element lacks the value.
+     * result is empty if any element lacks the value, or if there are more than {@link #MAX_ELEMENTS}.
      */
     public List<JsonValue> findInEveryElement(JsonValue root) {
-        var found = List.of(root);
-        for (var token : tokens) {
-            var children = new ArrayList<JsonValue>();
-            for (var parent : found) {
-                var selected = parent instanceof JsonValue.JsonArray(var elements) && token.equals(EVERY_ELEMENT)
-                        ? elements
-                        : child(parent, token).map(List::of).orElse(List.of());
-                if (selected.isEmpty()) {
-                    return List.of();
-                }
-                children.addAll(selected);
-            }
-            found = children;
+        var found = new ArrayList<JsonValue>();
+        return collect(root, 0, found) ? found : List.of();
+    }
+
+    /** Searches depth first, so that only the results are in memory at the same time. */
+    private boolean collect(JsonValue value, int depth, List<JsonValue> found) {
+        if (depth == tokens.size()) {
+            return found.add(value) && found.size() <= MAX_ELEMENTS;
         }
-        return found;
+        var token = tokens.get(depth);
+        var selected = value instanceof JsonValue.JsonArray(var elements) && token.equals(EVERY_ELEMENT)
+                ? elements
+                : child(value, token).map(List::of).orElse(List.of());
+        return !selected.isEmpty() && selected.stream().allMatch(child -> collect(child, depth + 1, found));
     }
 
     private static Optional<JsonValue> child(JsonValue parent, String token) {
@@ -81,7 +83,7 @@ public record JsonPointer(String text, List<String> tokens) {
                 int index = Collections.binarySearch(fields, new JsonValue.Field(token, new JsonValue.JsonNull()));
                 while (index >= 0
                         && index + 1 < fields.size()
-                        && fields.get(index + 1).name().equals(token)) {
+                        && token.contentEquals(fields.get(index + 1).name())) {
                     index++;
                 }
                 yield index < 0

@@ -18,8 +18,8 @@ public final class JsonPruner {
     private JsonPruner() {}
 
     /** Empties the containers that are nested deeper than {@link StrictJsonReader} parses. */
-    public static void limitDepth(char[] text) {
-        emptyBelow(CharBuffer.wrap(text), StrictJsonReader.MAX_DEPTH - 1);
+    public static void limitDepth(CharBuffer text) {
+        emptyBelow(text, StrictJsonReader.MAX_DEPTH - 1);
     }
 
     /** Keeps as many levels as the limits allow, and empties the containers below them. */

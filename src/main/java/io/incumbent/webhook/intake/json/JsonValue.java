@@ -1,6 +1,10 @@
 package io.incumbent.webhook.intake.json;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.incumbent.platform.auth.Sha256;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A JSON value with a canonical form, which is the same for all equivalent JSON texts. The canonical form is only used
@@ -14,40 +18,26 @@ import java.util.List;
  */
 public sealed interface JsonValue {
 
-    default void writeTo(StringBuilder out) {
-        switch (this) {
-            case JsonString string -> quote(string.value(), out);
-            case JsonNumber number -> out.append(number.canonical());
-            case JsonBoolean bool -> out.append(bool.value());
-            case JsonNull _ -> out.append("null");
-            case JsonArray array -> {
-                char separator = '[';
-                for (var value : array.values()) {
-                    value.writeTo(out.append(separator));
-                    separator = ',';
-                }
-                out.append(array.values().isEmpty() ? "[]" : "]");
-            }
-            case JsonObject object -> {
-                char separator = '{';
-                for (var field : object.fields()) {
-                    quote(field.name(), out.append(separator));
-                    field.value().writeTo(out.append(':'));
-                    separator = ',';
-                }
-                out.append(object.fields().isEmpty() ? "{}" : "}");
-            }
-        }
+    /** Passes the canonical form to the consumer, in chunks that never split a surrogate pair. */
+    default void writeTo(Consumer<String> chunks) {
+        CanonicalWriter.write(this, chunks);
+    }
+
+    /** Returns the SHA-256 hash of the canonical form. */
+    default byte[] digest() {
+        var digest = Sha256.newDigest();
+        writeTo(chunk -> digest.update(chunk.getBytes(UTF_8)));
+        return digest.digest();
     }
 
     default String canonical() {
         var text = new StringBuilder();
-        writeTo(text);
+        writeTo(text::append);
         return text.toString();
     }
 
     /** A string, which can contain NUL and unpaired surrogates. */
-    record JsonString(String value) implements JsonValue {}
+    record JsonString(CharSequence value) implements JsonValue {}
 
     /** A number in the form produced by {@link CanonicalNumber}, or as it was written if it is very long. */
     record JsonNumber(String canonical) implements JsonValue {}
@@ -61,36 +51,10 @@ public sealed interface JsonValue {
     /** An object whose fields are sorted by name. Fields with the same name keep their order. */
     record JsonObject(List<Field> fields) implements JsonValue {}
 
-    record Field(String name, JsonValue value) implements Comparable<Field> {
+    record Field(CharSequence name, JsonValue value) implements Comparable<Field> {
         @Override
         public int compareTo(Field other) {
-            return name.compareTo(other.name);
+            return CharSequence.compare(name, other.name);
         }
-    }
-
-    private static void quote(String value, StringBuilder out) {
-        out.append('"');
-        int copiedUpTo = 0;
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            if (c < ' ' || c == '"' || c == '\\') {
-                out.append(value, copiedUpTo, i).append('\\').append(escape(c));
-                copiedUpTo = i + 1;
-            }
-        }
-        // Appending a String is a bulk copy, unlike appending a range of characters.
-        out.append(value.substring(copiedUpTo)).append('"');
-    }
-
-    private static String escape(char c) {
-        return switch (c) {
-            case '"', '\\' -> String.valueOf(c);
-            case '\b' -> "b";
-            case '\t' -> "t";
-            case '\n' -> "n";
-            case '\f' -> "f";
-            case '\r' -> "r";
-            default -> String.format("u%04x", (int) c);
-        };
     }
 }

@@ -10,16 +10,18 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.intake.json.JsonDocument.Portability;
+import io.incumbent.webhook.intake.json.PackedValues.Kind;
+import io.incumbent.webhook.intake.json.PackedValues.Member;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +46,8 @@ public final class StrictJsonReader {
     private static final Pattern NON_FINITE_NUMBER = Pattern.compile("Non-standard token '([-+]?\\w+)'.*");
 
     /**
-     * The heap budget per token. A parsed token takes up to 80 bytes, and the budget is twice that so that one body
-     * fills at most half of the heap.
+     * The heap to allow per token. A token takes at most 28 bytes in {@link PackedValues}, so the values of one body
+     * fill less than a fifth of the heap.
      */
     private static final int HEAP_BYTES_PER_TOKEN = 160;
 
@@ -98,15 +100,13 @@ public final class StrictJsonReader {
      * @throws JsonSyntaxException if the body is not exactly one valid JSON value
      */
     public JsonDocument readDocument(byte[] body) throws JsonSyntaxException {
-        var text = decodeUtf8(body);
-        boolean hasByteOrderMark = text.get(0) == '\uFEFF';
-        if (hasByteOrderMark) {
-            text.put(0, ' '); // RFC 8259, section 8.1, allows a parser to ignore it.
-        }
+        var text = decode(body);
+        boolean hasByteOrderMark = text.get(0) == ' ' && body[0] != ' ';
         try {
             return parse(
                     text, maxTokens.getAsLong(), hasByteOrderMark ? Portability.UNSUPPORTED : Portability.PORTABLE);
         } catch (LimitExceededException _) {
+            decodeInto(text.clear(), body); // Parsing has overwritten the text.
             JsonPruner.prune(text, MAX_DEPTH - 1, maxTokens.getAsLong());
             return parse(text, Long.MAX_VALUE, Portability.UNSUPPORTED);
         }
@@ -114,12 +114,13 @@ public final class StrictJsonReader {
 
     private JsonDocument parse(CharBuffer text, long tokenLimit, Portability portability) throws JsonSyntaxException {
         try (var parser = factory.createParser(text.array(), text.arrayOffset(), text.remaining())) {
-            var builder = new TreeBuilder(parser, tokenLimit, portability);
+            var values = new PackedValues(text.array());
+            var builder = new TreeBuilder(parser, values, tokenLimit, portability);
             var value = builder.readValue(builder.nextToken(), 0);
             if (parser.nextToken() != null) {
                 throw syntaxError(parser, "found a second value, but the body must be a single JSON value");
             }
-            return new JsonDocument(value, builder.portability);
+            return new JsonDocument(values.value(value), builder.portability);
         } catch (JsonProcessingException e) {
             throw toSyntaxException(e);
         } catch (IOException e) {
@@ -153,18 +154,27 @@ public final class StrictJsonReader {
         return LogText.excerpt(JACKSON_LOCATION.matcher(message).replaceAll("$1"));
     }
 
-    private static CharBuffer decodeUtf8(byte[] bytes) throws JsonSyntaxException {
+    /** Decodes a body. A byte order mark becomes a space, because RFC 8259, section 8.1, allows ignoring it. */
+    public static CharBuffer decode(byte[] body) throws JsonSyntaxException {
+        var text = CharBuffer.allocate(body.length);
+        decodeInto(text, body);
+        return text;
+    }
+
+    private static void decodeInto(CharBuffer out, byte[] bytes) throws JsonSyntaxException {
         if (bytes.length == 0) {
             throw new JsonSyntaxException("The body is empty. It must be a UTF-8 encoded JSON value.");
         }
         var in = ByteBuffer.wrap(bytes);
-        var out = CharBuffer.allocate(bytes.length);
         var result = StandardCharsets.UTF_8.newDecoder().decode(in, out, true);
         if (result.isError()) {
             throw new JsonSyntaxException("The body contains invalid UTF-8 at byte " + (in.position() + 1)
                     + ". JSON must be encoded in UTF-8 (RFC 8259, section 8.1).");
         }
-        return out.flip();
+        out.flip();
+        if (out.get(0) == '\uFEFF') {
+            out.put(0, ' ');
+        }
     }
 
     /** Aborts parsing of a body that has to be pruned first. */
@@ -177,12 +187,14 @@ public final class StrictJsonReader {
     /** Builds the value of one body in a single pass. */
     private static final class TreeBuilder {
         private final JsonParser parser;
+        private final PackedValues values;
         private final long maxTokens;
         private long tokenCount;
         private Portability portability;
 
-        TreeBuilder(JsonParser parser, long maxTokens, Portability portability) {
+        TreeBuilder(JsonParser parser, PackedValues values, long maxTokens, Portability portability) {
             this.parser = parser;
+            this.values = values;
             this.maxTokens = maxTokens;
             this.portability = portability;
         }
@@ -198,64 +210,66 @@ public final class StrictJsonReader {
             return token;
         }
 
-        private JsonValue readValue(JsonToken token, int depth) throws IOException, JsonSyntaxException {
+        /** Returns the handle of the value. */
+        private long readValue(JsonToken token, int depth) throws IOException, JsonSyntaxException {
             if (token.isStructStart() && depth == MAX_DEPTH) {
                 throw new LimitExceededException();
             }
             return switch (token) {
                 case START_OBJECT -> {
-                    var fields = new ArrayList<JsonValue.Field>(2);
+                    var members = new ArrayList<Member>();
                     while (nextToken() == JsonToken.FIELD_NAME) {
-                        fields.add(new JsonValue.Field(readString(), readValue(nextToken(), depth + 1)));
+                        members.add(new Member(readString(), readValue(nextToken(), depth + 1)));
                     }
-                    yield toObject(fields);
+                    yield addObject(members);
                 }
                 case START_ARRAY -> {
-                    var items = new ArrayList<JsonValue>(0);
+                    var items = LongStream.builder();
                     while (nextToken() != JsonToken.END_ARRAY) {
                         items.add(readValue(parser.currentToken(), depth + 1));
                     }
-                    yield new JsonValue.JsonArray(items);
+                    yield values.addArray(items.build().toArray());
                 }
-                case VALUE_STRING -> new JsonValue.JsonString(readString());
-                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new JsonValue.JsonNumber(readNumber());
-                case VALUE_TRUE, VALUE_FALSE -> new JsonValue.JsonBoolean(token == JsonToken.VALUE_TRUE);
-                case VALUE_NULL -> new JsonValue.JsonNull();
+                case VALUE_STRING -> readString();
+                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> readNumber();
+                case VALUE_TRUE -> PackedValues.literal(Kind.TRUE);
+                case VALUE_FALSE -> PackedValues.literal(Kind.FALSE);
+                case VALUE_NULL -> PackedValues.literal(Kind.NULL);
                 case FIELD_NAME, END_OBJECT, END_ARRAY, NOT_AVAILABLE, VALUE_EMBEDDED_OBJECT ->
                     throw syntaxError(parser, "unexpected JSON token " + token);
             };
         }
 
-        private JsonValue toObject(List<JsonValue.Field> fields) {
-            Collections.sort(fields);
-            for (int i = 1; i < fields.size(); i++) {
-                if (fields.get(i).name().equals(fields.get(i - 1).name())) {
+        private long addObject(List<Member> members) {
+            members.sort(values::compareNames);
+            for (int i = 1; i < members.size(); i++) {
+                if (values.compareNames(members.get(i), members.get(i - 1)) == 0) {
                     markAmbiguous();
                 }
             }
-            return new JsonValue.JsonObject(fields);
+            return values.addObject(members);
         }
 
-        private String readNumber() throws IOException {
+        private long readNumber() throws IOException {
             if (parser.getTextLength() > MAX_NUMBER_LENGTH) {
                 portability = Portability.UNSUPPORTED;
-                return parser.getText();
             }
-            return CanonicalNumber.canonical(parser.getText());
+            return values.addText(Kind.NUMBER, parser);
         }
 
         /** Reads a string or field name. */
-        private String readString() throws IOException {
-            var text = parser.getText();
+        private long readString() throws IOException {
+            long handle = values.addText(Kind.STRING, parser);
+            var text = values.characters(handle);
             for (int i = 0; i < text.length(); i++) {
                 char c = text.charAt(i);
                 // For a valid surrogate pair, codePointAt returns the combined code point and i++ skips the low
                 // surrogate. For an unpaired surrogate, it returns the character itself.
-                if (c == 0 || (Character.isSurrogate(c) && text.codePointAt(i++) == c)) {
+                if (c == 0 || (Character.isSurrogate(c) && Character.codePointAt(text, i++) == c)) {
                     markAmbiguous();
                 }
             }
-            return text;
+            return handle;
         }
 
         private void markAmbiguous() {

@@ -1,6 +1,6 @@
 package io.incumbent.webhook.intake.request;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -16,6 +16,8 @@ import java.util.TreeSet;
  * The fields of an {@code application/x-www-form-urlencoded} body. Query string decoders are not suitable for it,
  * because they stop at {@code #} or after a number of fields. The rest of the body would be delivered although no
  * signature covers it.
+ *
+ * @param fields the names and values with one character for each byte. Decoding them could take six times the memory.
  */
 public record FormData(Map<String, List<String>> fields) {
 
@@ -45,19 +47,20 @@ public record FormData(Map<String, List<String>> fields) {
     }
 
     /** Returns the first value of a field. */
-    public Optional<String> first(String name) {
-        return Optional.ofNullable(fields.get(name)).map(List::getFirst);
+    public Optional<byte[]> first(String name) {
+        return Optional.ofNullable(fields.get(name))
+                .map(values -> values.getFirst().getBytes(ISO_8859_1));
     }
 
     /**
      * Concatenates the name and value of every field, sorted by name and then by value, as Twilio does for its
      * signature. A pair that occurs more than once is included once.
      */
-    public String sortedPairs() {
+    public byte[] sortedPairs() {
         var text = new StringBuilder();
         new TreeMap<>(fields).forEach((name, values) -> new TreeSet<>(values)
                 .forEach(value -> text.append(name).append(value)));
-        return text.toString();
+        return text.toString().getBytes(ISO_8859_1);
     }
 
     /** Returns the index of the character, or {@code end} if the range does not contain it. */
@@ -85,6 +88,6 @@ public record FormData(Map<String, List<String>> fields) {
                 i++;
             }
         }
-        return decoded.toString(UTF_8);
+        return decoded.toString(ISO_8859_1);
     }
 }

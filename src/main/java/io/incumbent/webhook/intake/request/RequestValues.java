@@ -20,6 +20,9 @@ public record RequestValues(
         Optional<JsonValue> body,
         FormData form) {
 
+    /** A longer field counts as missing. Signatures, IDs and challenges are copied and escaped several times. */
+    private static final int MAX_FIELD_LENGTH = 65_536;
+
     /**
      * Returns all values at a location. A body field that selects the elements of an array has values only if every
      * element has a string or number there.
@@ -30,8 +33,11 @@ public record RequestValues(
             case Location.QueryParameter(var name) -> query.apply(name);
             case Location.BodyField(var pointer) -> {
                 var fields = body.map(pointer::findInEveryElement).orElse(List.of());
-                var texts =
-                        fields.stream().flatMap(field -> text(field).stream()).toList();
+                var texts = fields.stream()
+                        .flatMap(field -> text(field).stream())
+                        .filter(text -> text.length() <= MAX_FIELD_LENGTH)
+                        .map(CharSequence::toString)
+                        .toList();
                 yield texts.size() == fields.size() ? texts : List.of();
             }
         };
@@ -61,7 +67,7 @@ public record RequestValues(
         return String.join("", query.apply(""));
     }
 
-    private static Optional<String> text(JsonValue value) {
+    private static Optional<CharSequence> text(JsonValue value) {
         return switch (value) {
             case JsonValue.JsonString(var text) -> Optional.of(text);
             case JsonValue.JsonNumber(var number) -> Optional.of(number);

@@ -171,7 +171,7 @@ public final class SignatureVerifier {
             case Part.UrlWithAnyPort url -> (withPort ? url.withPort() : url.withoutPort()).getBytes(UTF_8);
             case Part.Body _ -> body;
             case Part.Literal(var text) -> text.getBytes(UTF_8);
-            case Part.Form _ -> request.form().sortedPairs().getBytes(UTF_8);
+            case Part.Form _ -> request.form().sortedPairs();
             case Part.Query _ -> request.queryString().getBytes(UTF_8);
             case Part.Id _ -> envelope.id().orElse("").getBytes(UTF_8);
             case Part.Timestamp _ -> envelope.timestamp().orElse("").getBytes(UTF_8);

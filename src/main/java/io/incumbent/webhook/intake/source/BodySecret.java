@@ -11,8 +11,11 @@ import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.json.JsonPruner;
+import io.incumbent.webhook.intake.json.JsonSyntaxException;
+import io.incumbent.webhook.intake.json.StrictJsonReader;
 import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.signal.SignalBody;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.List;
@@ -24,6 +27,9 @@ import java.util.Optional;
  * is thread-safe.
  */
 public final class BodySecret {
+
+    /** A longer string is rejected before it is copied and hashed. */
+    private static final int MAX_SECRET_LENGTH = 65_536;
 
     private final JsonPointer pointer;
 
@@ -58,25 +64,21 @@ public final class BodySecret {
      * @return the body without the secret, or empty if the body is not JSON or a secret is missing or incorrect
      */
     public Optional<SignalBody> verifyAndRedact(SignalBody body) {
-        var text = body.text().toCharArray();
-        try (var parser = factory.createParser(parsableCopy(text))) {
-            var redaction = new Redaction(parser, text);
+        try (var parser = parserFor(body)) {
+            var redaction = new Redaction(parser, body.bytes());
             return parser.nextToken() != null && redaction.visit(0) && parser.nextToken() == null
                     ? Optional.of(redaction.result())
                     : Optional.empty();
-        } catch (IOException _) {
+        } catch (IOException | JsonSyntaxException _) {
             return Optional.empty();
         }
     }
 
-    /** Replaces a byte order mark and very deeply nested content with spaces, which keeps all other offsets. */
-    private static char[] parsableCopy(char[] text) {
-        var copy = text.clone();
-        if (copy.length > 0 && copy[0] == '\uFEFF') {
-            copy[0] = ' ';
-        }
-        JsonPruner.limitDepth(copy);
-        return copy;
+    /** A byte order mark and very deeply nested content become spaces, which keeps all other offsets. */
+    private JsonParser parserFor(SignalBody body) throws IOException, JsonSyntaxException {
+        var text = StrictJsonReader.decode(body.bytes());
+        JsonPruner.limitDepth(text);
+        return factory.createParser(text.array(), 0, text.limit());
     }
 
     private boolean isAccepted(String candidate) {
@@ -87,13 +89,18 @@ public final class BodySecret {
     /** Copies one body in a single pass, leaving out the secrets. */
     private final class Redaction {
         private final JsonParser parser;
-        private final char[] text;
-        private final StringBuilder redacted = new StringBuilder();
-        private int copiedUpTo;
+        private final byte[] body;
+        private final ByteArrayOutputStream redacted;
 
-        Redaction(JsonParser parser, char[] text) {
+        /** How far the body has been copied or skipped, in bytes and in the characters that the parser counts. */
+        private int bytePosition;
+
+        private int charPosition;
+
+        Redaction(JsonParser parser, byte[] body) {
             this.parser = parser;
-            this.text = text;
+            this.body = body;
+            this.redacted = new ByteArrayOutputStream(body.length);
         }
 
         /**
@@ -129,18 +136,30 @@ public final class BodySecret {
         }
 
         private boolean redactSecret() throws IOException {
-            if (parser.currentToken() != JsonToken.VALUE_STRING || !isAccepted(parser.getText())) {
+            if (parser.currentToken() != JsonToken.VALUE_STRING
+                    || parser.getTextLength() > MAX_SECRET_LENGTH
+                    || !isAccepted(parser.getText())) {
                 return false;
             }
-            int openingQuote = Math.toIntExact(parser.currentTokenLocation().getCharOffset());
-            redacted.append(text, copiedUpTo, openingQuote - copiedUpTo).append("\"\"");
-            copiedUpTo = Math.toIntExact(parser.currentLocation().getCharOffset());
+            int start = bytePosition;
+            advanceTo(parser.currentTokenLocation().getCharOffset() + 1); // Keep both quotes.
+            redacted.write(body, start, bytePosition - start);
+            advanceTo(parser.currentLocation().getCharOffset() - 1);
             return true;
         }
 
+        private void advanceTo(long charOffset) {
+            while (charPosition < charOffset) {
+                // In UTF-8, the leading one bits give the length of a sequence. Four bytes are a surrogate pair.
+                int length = Math.max(1, Integer.numberOfLeadingZeros(~(body[bytePosition] << 24)));
+                bytePosition += length;
+                charPosition += length == 4 ? 2 : 1;
+            }
+        }
+
         SignalBody result() {
-            redacted.append(text, copiedUpTo, text.length - copiedUpTo);
-            return new SignalBody(redacted.toString().getBytes(UTF_8));
+            redacted.write(body, bytePosition, body.length - bytePosition);
+            return new SignalBody(redacted.toByteArray());
         }
     }
 }

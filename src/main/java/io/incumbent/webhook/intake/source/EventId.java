@@ -1,8 +1,5 @@
 package io.incumbent.webhook.intake.source;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.incumbent.platform.auth.Sha256;
 import io.incumbent.webhook.intake.json.JsonValue;
 import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.request.RequestValues;
@@ -60,7 +57,7 @@ public record EventId(List<List<Location>> alternatives) {
             return Optional.of(ids.getFirst().strip());
         }
         var batch = ids.stream().<JsonValue>map(JsonValue.JsonString::new).toList();
-        var hash = Sha256.of(new JsonValue.JsonArray(batch).canonical().getBytes(UTF_8));
+        var hash = new JsonValue.JsonArray(batch).digest();
         return Optional.of("batch:" + HexFormat.of().formatHex(hash));
     }
 }

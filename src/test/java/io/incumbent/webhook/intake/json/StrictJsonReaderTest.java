@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.platform.auth.Sha256;
 import io.incumbent.webhook.intake.json.JsonDocument.Portability;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -93,7 +94,7 @@ class StrictJsonReaderTest {
     @ValueSource(strings = {"1e999999999", "-1E-999999999", "1e99999999999999999999999", "[0e999999999999]"})
     void doesNotExpandHugeExponent(String body) {
         var canonicalForm = new StringBuilder();
-        read(body).writeTo(canonicalForm);
+        read(body).writeTo(canonicalForm::append);
 
         assertThat(canonicalForm).hasSizeLessThan(40);
     }
@@ -176,5 +177,14 @@ class StrictJsonReaderTest {
         assertThat(limitedReader.readDocument("{\"a\": [1,2,3,4,5,6], \"id\": 7}".getBytes(UTF_8)))
                 .isEqualTo(new JsonDocument(read("{\"a\": [], \"id\": 7}"), Portability.UNSUPPORTED));
         assertThat(limitedReader.read("[1,2,3,4,5,6,7,8,9]".getBytes(UTF_8))).isEqualTo(read("[]"));
+    }
+
+    /** Digests are stored, so they must not depend on where the canonical form is split into chunks. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "x", "\\n"})
+    void hashesLongValueLikeItsWholeCanonicalForm(String prefix) {
+        var body = "[" + "1,".repeat(10_000) + "\"" + prefix + "😀".repeat(20_000) + "\"]";
+
+        assertThat(read(body).digest()).isEqualTo(Sha256.of(body.getBytes(UTF_8)));
     }
 }

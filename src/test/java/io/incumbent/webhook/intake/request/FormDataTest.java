@@ -19,14 +19,14 @@ class FormDataTest {
         "&&a&b=, ab",
     })
     void concatenatesSortedPairs(String body, String expected) {
-        assertThat(parse(body).sortedPairs()).isEqualTo(expected);
+        assertThat(parse(body).sortedPairs()).asString(UTF_8).isEqualTo(expected);
     }
 
     @Test
     void neverReturnsPartOfForm() {
         var largest = "a=1&".repeat(FormData.MAX_FIELDS - 1) + "last=1";
 
-        assertThat(parse(largest).first("last")).contains("1");
+        assertThat(parse(largest).first("last")).contains("1".getBytes(UTF_8));
         assertThat(parse(largest + "&extra=1")).isEqualTo(FormData.EMPTY);
     }
 
