@@ -22,6 +22,7 @@
     <!-- A fixed timestamp for all jar entries, including those that Quarkus writes, makes builds reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <quarkus.version>3.33.2</quarkus.version>
+    <netty.version>4.1.141.Final</netty.version>
     <postgresql.version>42.7.15</postgresql.version>
 
     <compiler-plugin.version>3.14.0</compiler-plugin.version>
@@ -89,6 +90,15 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Quarkus selects an older Netty. Before 4.1.136, a client can exhaust memory in the HTTP codec
+             (CVE-2026-56745, CVE-2026-59899). The first import takes precedence. -->
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.quarkus</groupId>

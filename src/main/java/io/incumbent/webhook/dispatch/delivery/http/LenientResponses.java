@@ -1,15 +1,16 @@
 package io.incumbent.webhook.dispatch.delivery.http;
 
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.CombinedChannelDuplexHandler;
 import io.netty.handler.codec.DefaultHeaders.NameValidator;
 import io.netty.handler.codec.DefaultHeaders.ValueValidator;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.HttpRequestEncoder;
 
 /**
  * Accepts the responses that curl, Go and browsers accept, because rejecting a success would deliver a signal again.
@@ -31,7 +32,8 @@ final class LenientResponses implements HttpHeadersFactory {
                 .setUseRfc9112TransferEncoding(false)
                 .setAllowDuplicateContentLengths(true)
                 .setHeadersFactory(new LenientResponses());
-        pipeline.replace(CODEC, CODEC, new HttpClientCodec(config, false, false));
+        var codec = new CombinedChannelDuplexHandler<>(new PaddedChunkDecoder(config), new HttpRequestEncoder());
+        pipeline.replace(CODEC, CODEC, codec);
     }
 
     @Override
