@@ -28,6 +28,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <quarkus.version>3.33.2</quarkus.version>
+    <netty.version>4.1.141.Final</netty.version>
     <spring-boot.version>3.5.16</spring-boot.version>
 
     <compiler-plugin.version>3.14.0</compiler-plugin.version>

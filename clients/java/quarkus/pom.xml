@@ -16,6 +16,14 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <!-- Quarkus selects a Netty version with known vulnerabilities. The first import takes precedence. -->
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-bom</artifactId>
         <version>${quarkus.version}</version>
