@@ -33,6 +33,7 @@
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <build-helper.version>3.6.0</build-helper.version>
     <dependency-plugin.version>3.8.1</dependency-plugin.version>
+    <exec-plugin.version>3.6.4</exec-plugin.version>
     <error-prone.version>2.45.0</error-prone.version>
     <nullaway.version>0.12.12</nullaway.version>
     <spotless.version>3.1.0</spotless.version>
@@ -81,6 +82,7 @@
     </error-prone.checks>
 
     <native-sources.phase>package</native-sources.phase>
+    <notices.runtime>jvm</notices.runtime>
   </properties>
 
   <dependencyManagement>
@@ -254,6 +256,37 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>${exec-plugin.version}</version>
+        <executions>
+          <execution>
+            <!-- Runs whenever Quarkus has packaged the application, so that the notices always match it. -->
+            <id>third-party-notices</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${quarkus.build.skip}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath>
+                  <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
+                  <dependency>com.fasterxml.jackson.core:jackson-core</dependency>
+                  <dependency>com.fasterxml.jackson.core:jackson-databind</dependency>
+                </classpath>
+                <argument>src/main/licenses/ThirdPartyNotices.java</argument>
+                <argument>${notices.runtime}</argument>
+                <argument>${project.build.finalName}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>${spotless.version}</version>
@@ -261,6 +294,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>src/main/licenses/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
@@ -455,6 +489,7 @@
         <quarkus.package.jar.enabled>false</quarkus.package.jar.enabled>
         <!-- A real native build makes the dry run unnecessary. -->
         <native-sources.phase>none</native-sources.phase>
+        <notices.runtime>native</notices.runtime>
       </properties>
     </profile>
     <profile>

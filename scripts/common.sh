@@ -33,6 +33,14 @@ absolute_path() {
     printf '%s/%s\n' "$(cd "$(dirname "$1")" && pwd)" "$(basename "$1")"
 }
 
+# Fails unless BINARY exists, next to the third-party notices that were generated for exactly that binary.
+require_binary_with_notices() {
+    test -f "$BINARY" || fail "BINARY=$BINARY is not a file. Build it with: make native"
+    checksum=$({ sha256sum 2>/dev/null || shasum -a 256; } <"$BINARY")
+    grep -qsx "SHA-256 of the binary: ${checksum%% *}" "$BINARY-notices.txt" \
+        || fail "$BINARY-notices.txt is missing or belongs to another binary. Build both files with: make native"
+}
+
 # Prints the name of the container engine: ENGINE if it is set, otherwise the first one that responds.
 container_engine() {
     if test -n "${ENGINE:-}"; then

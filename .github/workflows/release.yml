@@ -88,6 +88,8 @@ jobs:
           mkdir release
           docker create --name binary "$IMAGE:$VERSION-$ARCHITECTURE"
           docker cp binary:/app/incumbent "release/incumbent-$VERSION-linux-$ARCHITECTURE"
+          docker cp binary:/licenses/THIRD-PARTY-NOTICES.txt \
+            "release/incumbent-$VERSION-linux-$ARCHITECTURE-notices.txt"
           make dist BINARY="release/incumbent-$VERSION-linux-$ARCHITECTURE"
           mv "target/incumbent-$VERSION.tar.gz" "release/incumbent-$VERSION-linux-$ARCHITECTURE.tar.gz"
           if test "$ARCHITECTURE" = amd64; then

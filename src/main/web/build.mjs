@@ -1,14 +1,15 @@
 // Bundles the web UI into a single file, so that it works under any path prefix, and renders the runbooks that it links
 // to. The Content Security Policy allows inline scripts and styles by their hashes.
 import {createHash} from "node:crypto";
-import {existsSync, readFileSync, writeFileSync} from "node:fs";
+import {existsSync, readdirSync, readFileSync, writeFileSync} from "node:fs";
 import {build} from "esbuild";
 import {Marked} from "marked";
 
 const OUTPUT_DIRECTORY = "../resources/META-INF";
 const RUNBOOKS_FILE = "../../../docs/runbooks.md";
+const LICENSES_FILE = "../licenses/web-ui.txt";
 
-const {outputFiles} = await build({
+const {outputFiles, metafile} = await build({
   entryPoints: ["page.tsx", "page.css", "runbooks.css"],
   bundle: true,
   minify: true,
@@ -17,6 +18,7 @@ const {outputFiles} = await build({
   target: "es2022",
   charset: "utf8",
   legalComments: "none",
+  metafile: true,
 });
 const readBundle = name =>
   outputFiles
@@ -24,6 +26,11 @@ const readBundle = name =>
     .text.trim()
     .replaceAll("</script", "<\\/script");
 const hash = content => `'sha256-${createHash("sha256").update(content).digest("base64")}'`;
+
+// Rewriting an unchanged file would make the next build recompile the application.
+function writeIfChanged(file, content) {
+  if (!existsSync(file) || readFileSync(file, "utf8") !== content) writeFileSync(file, content);
+}
 
 function writePage(name, title, style, directives, body) {
   const policy = [
@@ -48,9 +55,7 @@ function writePage(name, title, style, directives, body) {
 <body>${body}</body>
 </html>
 `;
-  const file = `${OUTPUT_DIRECTORY}/${name}`;
-  // Rewriting an unchanged file would make the next build recompile the application.
-  if (!existsSync(file) || readFileSync(file, "utf8") !== page) writeFileSync(file, page);
+  writeIfChanged(`${OUTPUT_DIRECTORY}/${name}`, page);
 }
 
 const script = readBundle("page.js");
@@ -86,3 +91,16 @@ writePage(
   [],
   `<main>\n${markdown.parse(readFileSync(RUNBOOKS_FILE, "utf8"))}</main>`,
 );
+
+// The licenses of the bundled packages become part of the third-party notices.
+function readLicenses(directory) {
+  const {name, version} = JSON.parse(readFileSync(`${directory}/package.json`, "utf8"));
+  const files = readdirSync(directory).filter(file => /^(licen[sc]e|notice|copying)/i.test(file));
+  if (files.length === 0) throw new Error(`The bundled package ${name} has no license file.`);
+  const texts = files.sort().map(file => readFileSync(`${directory}/${file}`, "utf8").trim());
+  return `--- ${name} ${version} ---\n\n${texts.join("\n\n")}\n`;
+}
+const packageDirectories = Object.values(metafile.outputs)
+  .flatMap(output => Object.keys(output.inputs))
+  .flatMap(file => file.match(/.*node_modules\/(?:@[^/]+\/)?[^/]+/) ?? []);
+writeIfChanged(LICENSES_FILE, [...new Set(packageDirectories)].sort().map(readLicenses).join("\n"));

@@ -61,6 +61,11 @@ class NativeImagesTest {
                         target.resolve("incumbent-runner").toString())
                 .expectSuccess();
         Podman.run("rm", bash).expectSuccess();
+        Files.createFile(target.resolve("incumbent-runner-notices.txt"));
+        Files.createDirectory(context.resolve("scripts"));
+        for (var file : List.of("LICENSE", "scripts/copy-library-licenses")) {
+            Files.copy(Path.of(file), context.resolve(file));
+        }
         Podman.build("Dockerfile.native", NATIVE, context, Map.of("NATIVE_IMAGE", BASE_IMAGE));
         Podman.build("Dockerfile.native-micro", MICRO, context, Map.of("LIBRARIES_IMAGE", BASE_IMAGE));
     }
@@ -85,7 +90,7 @@ class NativeImagesTest {
         assertThat(Podman.log(container)).contains("left in order");
     }
 
-    /** The image must contain only the binary, the C library and symbolic links, with no shell or other programs. */
+    /** The image must contain only the binary, libraries, licenses and links, with no shell or other programs. */
     @Test
     void microImageContainsOnlyBinaryAndLibraries() {
         var container = Podman.run("create", MICRO).expectSuccess();
@@ -102,7 +107,7 @@ class NativeImagesTest {
 
         assertThat(files)
                 .contains("app/incumbent", "etc/nsswitch.conf")
-                .allMatch(file -> file.matches("app/incumbent|etc/nsswitch\\.conf|lib|lib64"
+                .allMatch(file -> file.matches("app/incumbent|etc/nsswitch\\.conf|lib|lib64|licenses/.*"
                         + "|usr/lib/.*\\.so\\.[0-9]+|usr/lib64/.*\\.so\\.[0-9]+"
                         // Empty files that the container engine creates.
                         + "|etc/(hosts|hostname|resolv\\.conf|mtab)|run/\\.containerenv|dev/.*"));

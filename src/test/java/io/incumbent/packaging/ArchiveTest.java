@@ -21,11 +21,13 @@ class ArchiveTest {
             tar -cf - pom.xml scripts src/main/docker clients deploy helm examples docs ./*.md LICENSE |
                 tar -xf - -C "$1"
             cd "$1"
+            echo binary >runner
+            echo "SHA-256 of the binary: $(sha256sum runner | cut -d ' ' -f 1)" >runner-notices.txt
             chmod -R a+rwX .
             umask "$2"
             user=
             test "$(id -u)" != 0 || user='setpriv --reuid=1001 --regid=1001 --clear-groups'
-            tar --numeric-owner -tvf "$(BINARY=LICENSE $user scripts/dist)"
+            tar --numeric-owner -tvf "$(BINARY=runner $user scripts/dist)"
             """;
 
     @TempDir
@@ -45,6 +47,24 @@ class ArchiveTest {
         assertThat(process.waitFor()).as("%s", entries).isZero();
         assertThat(entries)
                 .allMatch(entry -> entry.matches("([d-]rwxr-xr-x|-rw-r--r--) 0/0 .*"))
-                .anyMatch(entry -> entry.matches("-rwx.*/bin/incumbent"));
+                .anyMatch(entry -> entry.matches("-rwx.*/bin/incumbent"))
+                .anyMatch(entry -> entry.endsWith("/" + Artifact.NOTICES));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scripts/dist", "scripts/build-image native"})
+    void rejectsBinaryWithoutMatchingNotices(String command) throws Exception {
+        var binary = Files.writeString(directory.resolve("runner"), "binary");
+        assertRejected(command, binary);
+
+        Files.writeString(directory.resolve("runner-notices.txt"), "SHA-256 of the binary: " + "0".repeat(64) + "\n");
+        assertRejected(command, binary);
+    }
+
+    private static void assertRejected(String command, Path binary) throws Exception {
+        var process = new ProcessBuilder("env", "BINARY=" + binary, "ENGINE=true", "sh", "-c", command).start();
+
+        assertThat(process.errorReader().readAllAsString()).contains("is missing or belongs to another binary");
+        assertThat(process.waitFor()).isOne();
     }
 }

@@ -13,6 +13,8 @@ import java.util.UUID;
 /** A release artifact (an archive, an executable or an image) and the command lines that run it. */
 sealed interface Artifact {
 
+    String NOTICES = "THIRD-PARTY-NOTICES.txt";
+
     /** Returns the command line that runs {@code incumbent} with the given environment and arguments. */
     List<String> command(Map<String, String> environment, String... arguments);
 
@@ -24,6 +26,9 @@ sealed interface Artifact {
 
     /** Returns a command line that cleans up any container left over from a failed test. */
     List<String> cleanupCommand();
+
+    /** Returns the file with the third-party notices. In archives and images, the other licenses are next to it. */
+    Path notices(ProcessGroup processes) throws IOException;
 
     /**
      * Creates an artifact from a file path or an image name.
@@ -38,16 +43,16 @@ sealed interface Artifact {
                     List.of("tar", "-xzf", name, "--strip-components=1", "-C", directory.toString()),
                     processes.directory().resolve("tar.log"),
                     120);
-            return new Executable(directory.resolve("bin/incumbent"));
+            return new Executable(directory.resolve("bin/incumbent"), directory.resolve(NOTICES));
         }
         if (Files.isRegularFile(Path.of(name))) {
-            return new Executable(Path.of(name).toAbsolutePath());
+            return new Executable(Path.of(name).toAbsolutePath(), Path.of(name + "-notices.txt"));
         }
         var engine = Objects.requireNonNull(System.getenv("ENGINE"), "ENGINE must name a container engine");
         return new Image(engine, name, "incumbent-smoke-" + UUID.randomUUID());
     }
 
-    record Executable(Path file) implements Artifact {
+    record Executable(Path file, Path noticesFile) implements Artifact {
 
         @Override
         public List<String> command(Map<String, String> environment, String... arguments) {
@@ -67,6 +72,11 @@ sealed interface Artifact {
         @Override
         public List<String> cleanupCommand() {
             return List.of("true");
+        }
+
+        @Override
+        public Path notices(ProcessGroup processes) {
+            return noticesFile;
         }
     }
 
@@ -102,6 +112,26 @@ sealed interface Artifact {
         @Override
         public List<String> cleanupCommand() {
             return List.of(engine, "rm", "--force", container);
+        }
+
+        @Override
+        public Path notices(ProcessGroup processes) throws IOException {
+            var directory = processes.directory().resolve("licenses");
+            var log = processes.directory().resolve("licenses.log");
+            processes.run(List.of(engine, "create", "--name=" + container, "--pull=never", name), log, 120);
+            try {
+                processes.run(List.of(engine, "cp", container + ":/licenses", directory.toString()), log, 120);
+            } finally {
+                processes.run(cleanupCommand(), log, 120);
+            }
+            return directory.resolve(NOTICES);
+        }
+
+        /** Returns whether this is the image without a shell, which has nothing but Incumbent on its PATH. */
+        boolean isMicro(ProcessGroup processes) throws IOException {
+            var log = processes.directory().resolve("inspect.log");
+            processes.run(List.of(engine, "image", "inspect", name), log, 120);
+            return Files.readString(log).contains("\"PATH=/app\"");
         }
     }
 }

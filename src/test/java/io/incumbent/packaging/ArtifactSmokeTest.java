@@ -16,6 +16,7 @@ import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -95,6 +96,31 @@ class ArtifactSmokeTest {
                             Map.of(),
                             processes.directory().resolve("cleanup.log"))
                     .waitFor(TIMEOUT);
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("artifacts")
+    void includesLicenseNotices(String name) throws IOException {
+        var artifact = Artifact.of(name, processes);
+        var file = artifact.notices(processes);
+        var notices = Files.readString(file);
+
+        assertThat(notices)
+                .contains("io.netty:netty-codec-http:", "TERMS AND CONDITIONS FOR USE, REPRODUCTION, AND DISTRIBUTION")
+                .contains("io.quarkus:quarkus-flyway-postgresql:") // Quarkus adds this jar, and Maven does not.
+                .contains("PostgreSQL Global Development Group") // From a LICENSE file.
+                .contains("Jackson JSON processor") // From a NOTICE file.
+                .contains("--- preact ", "--- d3-array ")
+                .doesNotContain("io.quarkus:quarkus-core-deployment:");
+        if (notices.contains("SHA-256 of the binary")) {
+            assertThat(notices).contains("legal/java.base/LICENSE", "JAVA_VERSION=");
+        }
+        if (file.endsWith(Artifact.NOTICES)) {
+            assertThat(file.resolveSibling("LICENSE")).hasSameTextualContentAs(Path.of("LICENSE"));
+        }
+        if (artifact instanceof Artifact.Image image && image.isMicro(processes)) {
+            assertThat(file.getParent()).isDirectoryRecursivelyContaining("glob:**/{libc6,glibc}*/{LGPL*,COPYING.LIB}");
         }
     }
 

@@ -50,6 +50,7 @@ class DocumentedCallsTest {
             "/usr/local/bin",
             "/etc/systemd/system/",
             "/run/incumbent",
+            "/licenses",
             "/secret",
             "/a/b");
 
