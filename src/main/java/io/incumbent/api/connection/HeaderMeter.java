@@ -24,7 +24,7 @@ final class HeaderMeter {
     private static final AttributeKey<HeaderMeter> KEY = AttributeKey.valueOf(HeaderMeter.class.getName());
 
     /** The objects that represent one request, and one of its headers or query parameters. */
-    private static final int REQUEST_OVERHEAD = 2048;
+    private static final long REQUEST_OVERHEAD = 2048;
 
     private static final int FIELD_OVERHEAD = 160;
 
