@@ -6,9 +6,10 @@ import io.incumbent.cli.TestCli;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the systemd unit for {@code incumbent run}. */
+/** Tests the systemd units. */
 class SystemdUnitTest {
 
     private static final Pattern EXEC_START = Pattern.compile("(?m)^ExecStart=.* run (.*)$");
@@ -41,5 +42,28 @@ class SystemdUnitTest {
     void doesNotRestrictProgramPrivileges() {
         assertThat(unit)
                 .doesNotContain("DynamicUser", "Protect", "Private", "NoNewPrivileges", "CapabilityBoundingSet");
+    }
+
+    @Test
+    void instanceUnitOutlastsTheLongestDefaultShutdown() throws Exception {
+        var defaults = ConfigurationKeys.withDefaults();
+        var longest = Stream.of(
+                        "election.renew-interval",
+                        "election.call-timeout",
+                        "election.call-timeout",
+                        "dispatch.drain-timeout",
+                        "application.stop-timeout",
+                        "election.ttl",
+                        "election.drain-timeout")
+                .map(key -> defaults.getOrDefault("incumbent." + key, ""))
+                .map(value -> Duration.parse("PT" + value))
+                .reduce(Duration.ZERO, Duration::plus);
+
+        assertThat(STOP_TIMEOUT
+                        .matcher(Project.read(Path.of("deploy/systemd/incumbent.service")))
+                        .results())
+                .singleElement()
+                .satisfies(
+                        seconds -> assertThat(Long.parseLong(seconds.group(1))).isGreaterThan(longest.toSeconds()));
     }
 }

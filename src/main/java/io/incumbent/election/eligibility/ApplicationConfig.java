@@ -21,7 +21,8 @@ public interface ApplicationConfig {
     /**
      * The path of a Unix domain socket on which the instance accepts application sessions, such as
      * {@code /run/incumbent/session.sock}. If it is set, the instance is elected only while its application is
-     * attached, and a handover waits until the application has stopped its work.
+     * attached, and a handover waits for the application to stop its work, within the limit that
+     * {@code incumbent.application.stop-timeout} sets.
      */
     Optional<Path> socket();
 

@@ -61,7 +61,8 @@ public interface DispatchConfig {
      * How clients that read, claim, or retry signals are authenticated: {@code bearer} or {@code none}. With
      * {@code bearer}, these clients need a token. Requests to {@code GET /instances} then need one too. With
      * {@code none}, no token is needed. If this key is unset, the {@code prod} profile requires a token from
-     * {@code incumbent.access.*}, and other profiles require no token. Operator commands always require a token.
+     * {@code incumbent.access.*}, and other profiles require no token. Operator commands over HTTP always require a
+     * token.
      */
     Optional<Authentication> authentication();
 
