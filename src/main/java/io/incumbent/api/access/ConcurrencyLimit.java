@@ -4,6 +4,7 @@ import io.incumbent.api.http.RequestQuota;
 import io.quarkus.vertx.http.runtime.security.SecurityHandlerPriorities;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.util.Set;
@@ -20,6 +21,9 @@ class ConcurrencyLimit {
     /** A waiting request takes about a tenth of this. */
     private static final int HEAP_BYTES_PER_REQUEST = 128 * 1024;
 
+    /** The OpenAPI document stays in memory until the client has read it. */
+    private static final int OPENAPI_WEIGHT = 16;
+
     /** Load balancers and applications depend on these. They need no thread, and event streams have their own limit. */
     private static final Set<String> UNLIMITED =
             Set.of("/", "/leader", "/follower", "/leadership", "/leadership/events", "/health/db");
@@ -31,9 +35,14 @@ class ConcurrencyLimit {
         router.route().order(AFTER_ENDPOINT_CHECK_ORDER).handler(context -> {
             EndpointCheck.matchedEndpoint(context)
                     .filter(endpoint -> !UNLIMITED.contains(endpoint.path()))
-                    .map(endpoint -> endpoint.method().equals(HttpMethod.GET) ? queries : changes)
-                    .ifPresent(quota -> quota.take(1, RequestQuota.whenResponseEnds(context)));
+                    .ifPresent(endpoint -> admit(endpoint, context));
             context.next();
         });
+    }
+
+    private void admit(Endpoint endpoint, RoutingContext context) {
+        var quota = endpoint.method().equals(HttpMethod.GET) ? queries : changes;
+        quota.take(
+                endpoint.path().startsWith("/q/openapi") ? OPENAPI_WEIGHT : 1, RequestQuota.whenResponseEnds(context));
     }
 }

@@ -28,6 +28,9 @@ final class HeaderMeter {
 
     private static final int FIELD_OVERHEAD = 160;
 
+    /** The security and REST contexts, which webhooks do not have. */
+    private static final int FRAMEWORK_OVERHEAD = 10 * 1024;
+
     private final Channel channel;
     private final HeaderBudget budget;
 
@@ -82,6 +85,12 @@ final class HeaderMeter {
                 channel.eventLoop().execute(() -> onResponse(received, number));
             }
         });
+    }
+
+    /** Records that the current request is about to enter the filters of Quarkus. */
+    void onFrameworkRequest(HttpServerRequest received) {
+        request = Math.max(request, estimate(received) + FRAMEWORK_OVERHEAD);
+        report();
     }
 
     /** A request that was rejected early stays in memory while its body is discarded. */

@@ -5,6 +5,7 @@ import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
 import io.netty.channel.Channel;
 import io.quarkus.vertx.http.ManagementInterface;
+import io.quarkus.vertx.http.runtime.security.SecurityHandlerPriorities;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -56,6 +57,10 @@ public class ServerConnections {
     /** Installs the tracking handler before all routes that send a response. */
     void install(@Observes Router router) {
         router.route().order(Integer.MIN_VALUE).handler(this::track);
+        router.route().order(-SecurityHandlerPriorities.AUTHENTICATION - 1).handler(context -> {
+            HeaderMeter.of(channel(context)).ifPresent(meter -> meter.onFrameworkRequest(context.request()));
+            context.next();
+        });
     }
 
     void installOnManagementPort(@Observes ManagementInterface management) {

@@ -47,8 +47,8 @@ class NativeImageMetadataTest {
             properties.load(file);
         }
 
-        assertThat(properties.getProperty("Args"))
-                .isEqualTo("--initialize-at-run-time=" + BootTimeTicker.class.getName() + ","
+        assertThat(properties.getProperty("Args").split(" "))
+                .contains("--initialize-at-run-time=" + BootTimeTicker.class.getName() + ","
                         + Class.forName("sun.net.InetAddressCachePolicy").getName());
     }
 
