@@ -1,23 +1,24 @@
 package io.incumbent.api.connection;
 
 import io.netty.channel.Channel;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Limits the memory for the request headers of all connections. The server limits only the size of each request, and
- * short headers take 40 times their size once they are parsed. When the budget is exceeded, the connection that uses
- * the most is closed, so that ordinary requests keep working. This class is thread-safe.
+ * short headers take 40 times their size once they are parsed. When the budget is exceeded, the connections that use
+ * the most are closed, so that ordinary requests keep working. This class is thread-safe.
  */
 final class HeaderBudget {
 
     private final long maxBytes;
     private final Consumer<Channel> evict;
-    private final Map<Channel, Long> bytesByConnection = new HashMap<>();
+    private final Map<Channel, Long> bytesByConnection = new LinkedHashMap<>();
     private long totalBytes;
 
     /** @param evict closes a connection */
@@ -35,20 +36,32 @@ final class HeaderBudget {
 
     /** Records how much memory a connection uses now. */
     void update(Channel connection, long bytes) {
-        replaceAndFindExcess(connection, bytes).ifPresent(evict);
+        replaceAndFindExcess(connection, bytes).forEach(evict);
     }
 
-    /** One connection is enough, because the largest one uses at least as much as has just been added. */
-    private synchronized Optional<Channel> replaceAndFindExcess(Channel connection, long bytes) {
-        var previous = bytesByConnection.replace(connection, bytes);
-        totalBytes += previous == null ? 0 : bytes - previous;
-        if (totalBytes <= maxBytes) {
-            return Optional.empty();
+    private synchronized List<Channel> replaceAndFindExcess(Channel connection, long bytes) {
+        var previous = bytesByConnection.remove(connection);
+        if (previous == null) {
+            return List.of();
         }
-        var largest = Collections.max(bytesByConnection.entrySet(), Map.Entry.comparingByValue())
+        bytesByConnection.put(connection, bytes);
+        totalBytes += bytes - previous;
+        var excess = new ArrayList<Channel>();
+        while (totalBytes > maxBytes) {
+            excess.add(chooseConnectionToClose());
+            remove(excess.getLast());
+        }
+        return excess;
+    }
+
+    /** Among connections of a similar size, the one that has waited longest goes first, so that new requests get in. */
+    private Channel chooseConnectionToClose() {
+        long largest = Collections.max(bytesByConnection.values());
+        return bytesByConnection.entrySet().stream()
+                .filter(entry -> entry.getValue() > largest / 2)
+                .findFirst()
+                .orElseThrow()
                 .getKey();
-        remove(largest);
-        return Optional.of(largest);
     }
 
     private synchronized void remove(Channel connection) {
