@@ -110,7 +110,7 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric(
                     "incumbent.http.connections.refused",
                     "Connections that were closed before their first request because the port was at its"
-                            + " connection limit, or because the memory for request headers was full"),
+                            + " connection limit, or because the memory for connections was full"),
             metric(
                     "incumbent.instance.info",
                     "Always 1. The labels give the instance ID and hostname. Absent until the instance has"

@@ -12,6 +12,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -99,6 +100,7 @@ class BoundedMemoryTest {
         try (var _ = cluster) {
             assertThat(leader.isAlive()).as(() -> leader.logTail(5)).isTrue();
             var _ = awaitSuccess(request("POST", "/signals", "{}"));
+            assertThat(cluster.log(leader)).doesNotContain("OutOfDirectMemoryError");
         }
     }
 
@@ -146,17 +148,26 @@ class BoundedMemoryTest {
         assertThat(awaitSuccess(read).length()).isGreaterThan(WEBHOOK_BYTES);
     }
 
-    /** The requests stop before the end of their headers, or before their bodies. */
+    /** The requests stop before the end of their headers, or before their bodies. No response is read. */
     @ParameterizedTest
-    @CsvSource({"/signals, 400, 4000, false", "/signals, 400, 4000, true", "/queue/pause, 4000, 0, true"})
-    void survivesUnfinishedRequests(String path, int connections, int headers, boolean endsHeaders) throws Exception {
-        var head = "POST %s HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\nContent-Length: 2\r\n%s%s"
-                .formatted(path, SECRET, "a:b\r\n".repeat(headers), endsHeaders ? "\r\n" : "");
+    @CsvSource({
+        "POST /signals, 400, 4000, false",
+        "POST /signals, 400, 4000, true",
+        "POST /queue/pause, 4000, 0, true",
+        "GET /q/openapi.json, 1000, 0, true"
+    })
+    void survivesUnfinishedRequests(String call, int connections, int headers, boolean endsHeaders) throws Exception {
+        var head = "%s HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\nContent-Length: 2\r\n%s%s"
+                .formatted(call, SECRET, "a:b\r\n".repeat(headers), endsHeaders ? "\r\n" : "");
         var sockets = new ArrayList<Socket>();
         try {
             for (int i = 0; i < connections; i++) {
                 sockets.add(new Socket(InetAddress.getLoopbackAddress(), leader.httpPort()));
-                sockets.getLast().getOutputStream().write(head.getBytes(UTF_8));
+                try {
+                    sockets.getLast().getOutputStream().write(head.getBytes(UTF_8));
+                } catch (SocketException _) {
+                    // The leader may close a connection to free memory.
+                }
             }
             // The server reads its connections in turns, so it finishes this longer request after the others.
             var _ = awaitSuccess(request("POST", "/signals", "1" + " ".repeat(100_000)));
@@ -200,6 +211,8 @@ class BoundedMemoryTest {
     private String awaitSuccess(HttpRequest request) {
         return await(request.toString())
                 .atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .failFast(() -> !leader.isAlive())
                 .until(
                         () -> http.send(request, HttpResponse.BodyHandlers.ofString()),
                         response -> response.statusCode() == 200)

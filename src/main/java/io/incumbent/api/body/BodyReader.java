@@ -31,6 +31,10 @@ public record BodyReader(
      *     closed
      */
     public void read(HttpServerRequest request, Consumer<byte[]> onBody, Consumer<Problem> onRejected) {
+        if (request.response().closed()) { // No handler would be called, so the request would wait for the timeout.
+            onRejected.accept(Problem.of(400));
+            return;
+        }
         if (declaredLength(request) > maxBytes) {
             onRejected.accept(tooLarge());
             return;

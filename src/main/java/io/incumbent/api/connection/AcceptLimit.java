@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -131,15 +132,18 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
         scheduleEviction(executor);
     }
 
-    /** Closes a connection on behalf of the {@link HeaderBudget}. */
+    /** Closes a connection on behalf of the {@link MemoryBudget}. */
     void evictForMemory(Channel connection) {
         if (warningLimit.shouldLog("memory")) {
-            LOG.warn(LogMessage.of("the memory for request headers is full; closing the connections that use the most."
+            LOG.warn(LogMessage.of("the memory for connections is full; closing those that use the most."
                             + " If this is normal traffic, increase the heap size")
                     .with("port", portName));
         }
         evictions.increment();
-        var _ = connection.close();
+        // Bypass the HTTP handlers, which would first wait for the client to read its response.
+        Optional.ofNullable(connection.pipeline().firstContext()).ifPresent(first -> {
+            var _ = first.close();
+        });
     }
 
     private boolean isUnused(Channel connection) {

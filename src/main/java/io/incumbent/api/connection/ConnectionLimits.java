@@ -38,15 +38,16 @@ class ConnectionLimits {
 
     private static final int MIN_READ_BYTES = 64;
 
+    private static final int HEAP_PERCENT = 30;
     private static final int MAX_PORT = 65_535;
 
     private final AcceptLimit mainLimit;
     private final AcceptLimit managementLimit;
     private final int managementPort;
     private final Duration headerTimeout;
-    private final HeaderBudget headerBudget =
-            new HeaderBudget(Runtime.getRuntime().maxMemory() / 4, channel -> limitFor(channel.localAddress())
-                    .evictForMemory(channel));
+    private final MemoryBudget memoryBudget = new MemoryBudget(
+            Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT,
+            channel -> limitFor(channel.localAddress()).evictForMemory(channel));
 
     ConnectionLimits(
             HttpConfig config,
@@ -85,7 +86,7 @@ class ConnectionLimits {
     void onAccepted(Channel channel) {
         var allocator = new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MAX_READ_BYTES, MAX_READ_BYTES);
         channel.config().setRecvByteBufAllocator(allocator.maxMessagesPerRead(1));
-        HeaderMeter.install(channel, headerBudget);
+        MemoryMeter.install(channel, memoryBudget);
         channel.pipeline().addFirst(new ProblemBodyHandler()).addFirst(getOrCreateTracker(channel));
     }
 

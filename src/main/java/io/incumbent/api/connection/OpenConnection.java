@@ -115,7 +115,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
         activeRequests++;
         idleTicks = 0;
         awaitingHeaders = false;
-        HeaderMeter.of(channel).ifPresent(meter -> meter.onRequest(context));
+        MemoryMeter.of(channel).ifPresent(meter -> meter.onRequest(context));
         context.addEndHandler(_ -> runOnEventLoop(this::onRequestEnded));
     }
 

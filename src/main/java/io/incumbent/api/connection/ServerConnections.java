@@ -58,7 +58,7 @@ public class ServerConnections {
     void install(@Observes Router router) {
         router.route().order(Integer.MIN_VALUE).handler(this::track);
         router.route().order(-SecurityHandlerPriorities.AUTHENTICATION - 1).handler(context -> {
-            HeaderMeter.of(channel(context)).ifPresent(meter -> meter.onFrameworkRequest(context.request()));
+            MemoryMeter.of(channel(context)).ifPresent(meter -> meter.onFrameworkRequest(context.request()));
             context.next();
         });
     }

@@ -1,9 +1,11 @@
 package io.incumbent.api.http;
 
+import io.netty.channel.ChannelFutureListener;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 
 /** Rejects a request before its body has been read. */
@@ -50,8 +52,18 @@ public final class EarlyRejection {
                 request.connection().close();
             }
         });
+        // The timer keeps the connection in memory, and an HTTP/1 request is not told of a close after its response.
+        var closed = ((ConnectionBase) request.connection()).channel().closeFuture();
+        ChannelFutureListener onClose = _ -> vertx.cancelTimer(timer);
+        Runnable stopWaiting = () -> {
+            vertx.cancelTimer(timer);
+            closed.removeListener(onClose);
+        };
+        if (request.version() != HttpVersion.HTTP_2) {
+            closed.addListener(onClose);
+        }
         request.handler(_ -> {});
-        request.exceptionHandler(_ -> vertx.cancelTimer(timer));
-        request.endHandler(_ -> vertx.cancelTimer(timer));
+        request.exceptionHandler(_ -> stopWaiting.run());
+        request.endHandler(_ -> stopWaiting.run());
     }
 }

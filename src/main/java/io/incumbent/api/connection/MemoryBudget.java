@@ -10,11 +10,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Limits the memory for the request headers of all connections. The server limits only the size of each request, and
- * short headers take 40 times their size once they are parsed. When the budget is exceeded, the connections that use
- * the most are closed, so that ordinary requests keep working. This class is thread-safe.
+ * Limits the memory for all connections. The server limits only their number and the size of each request, and short
+ * headers take 40 times their size once they are parsed. When the budget is exceeded, the connections that use the most
+ * are closed, so that ordinary requests keep working. This class is thread-safe.
  */
-final class HeaderBudget {
+final class MemoryBudget {
 
     private final long maxBytes;
     private final Consumer<Channel> evict;
@@ -22,7 +22,7 @@ final class HeaderBudget {
     private long totalBytes;
 
     /** @param evict closes a connection */
-    HeaderBudget(long maxBytes, Consumer<Channel> evict) {
+    MemoryBudget(long maxBytes, Consumer<Channel> evict) {
         this.maxBytes = maxBytes;
         this.evict = evict;
     }

@@ -7,21 +7,35 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Estimates the memory that the request headers of one connection use, and reports it to the {@link HeaderBudget}. All
- * state is confined to the event loop of the connection.
+ * Estimates the memory that one connection uses for itself, its request headers and its unsent responses, and reports
+ * it to the {@link MemoryBudget}. Bodies have their own limits. All state is confined to the connection's event loop.
  */
-final class HeaderMeter {
+final class MemoryMeter {
 
-    private static final AttributeKey<HeaderMeter> KEY = AttributeKey.valueOf(HeaderMeter.class.getName());
+    private static final AttributeKey<MemoryMeter> KEY = AttributeKey.valueOf(MemoryMeter.class.getName());
+
+    private static final long CONNECTION_OVERHEAD = 7 * 1024;
+
+    /** The additional state of TLS, and again of HTTP/2. */
+    private static final long PROTOCOL_OVERHEAD = 16 * 1024;
+
+    /** The largest response that is written at once. Larger ones are written only as fast as the client reads them. */
+    private static final long MAX_BUFFERED_RESPONSE = 256 * 1024;
+
+    private static final long UNSENT_CHECK_MILLIS = 100;
 
     /** The objects that represent one request, and one of its headers or query parameters. */
     private static final long REQUEST_OVERHEAD = 2048;
@@ -29,10 +43,10 @@ final class HeaderMeter {
     private static final int FIELD_OVERHEAD = 160;
 
     /** The security and REST contexts, which webhooks do not have. */
-    private static final int FRAMEWORK_OVERHEAD = 10 * 1024;
+    private static final int FRAMEWORK_OVERHEAD = 7 * 1024;
 
     private final Channel channel;
-    private final HeaderBudget budget;
+    private final MemoryBudget budget;
 
     /** What the HTTP/1 decoder has consumed since it last produced anything. */
     private long undecodedBytes;
@@ -50,20 +64,26 @@ final class HeaderMeter {
 
     private long requestCount;
 
-    private HeaderMeter(Channel channel, HeaderBudget budget) {
+    /** The size of each finished HTTP/2 response by stream ID, until the stream is closed. */
+    private final Map<Integer, Long> http2Responses = new HashMap<>();
+
+    private boolean unsentCheckScheduled;
+
+    private MemoryMeter(Channel channel, MemoryBudget budget) {
         this.channel = channel;
         this.budget = budget;
     }
 
-    static void install(Channel channel, HeaderBudget budget) {
-        var meter = new HeaderMeter(channel, budget);
+    static void install(Channel channel, MemoryBudget budget) {
+        var meter = new MemoryMeter(channel, budget);
         budget.add(channel);
         channel.attr(KEY).set(meter);
         channel.pipeline().addFirst(meter.new BeforeProtocolIsKnown());
+        budget.update(channel, CONNECTION_OVERHEAD);
     }
 
     /** The result is empty if the server was not started through {@code Main}, as in a Quarkus test. */
-    static Optional<HeaderMeter> of(Channel channel) {
+    static Optional<MemoryMeter> of(Channel channel) {
         return Optional.ofNullable(channel.attr(KEY).get());
     }
 
@@ -78,13 +98,8 @@ final class HeaderMeter {
         }
         long number = ++requestCount;
         report();
-        context.addEndHandler(_ -> {
-            if (channel.eventLoop().inEventLoop()) {
-                onResponse(received, number);
-            } else {
-                channel.eventLoop().execute(() -> onResponse(received, number));
-            }
-        });
+        // A separate task runs after the response has been flushed.
+        context.addEndHandler(_ -> channel.eventLoop().execute(() -> onResponse(received, number)));
     }
 
     /** Records that the current request is about to enter the filters of Quarkus. */
@@ -97,7 +112,10 @@ final class HeaderMeter {
     private void onResponse(HttpServerRequest received, long number) {
         boolean hasBody = received.headers().contains(HttpHeaders.CONTENT_LENGTH)
                 || received.headers().contains(HttpHeaders.TRANSFER_ENCODING);
-        if (received.version() != HttpVersion.HTTP_2 && number == requestCount && (!hasBody || received.isEnded())) {
+        if (received.version() == HttpVersion.HTTP_2) {
+            http2Responses.put(
+                    received.streamId(), Math.min(received.response().bytesWritten(), MAX_BUFFERED_RESPONSE));
+        } else if (number == requestCount && (!hasBody || received.isEnded())) {
             request = 0;
         }
         report();
@@ -139,11 +157,31 @@ final class HeaderMeter {
     private void report() {
         var http2 = channel.pipeline().get(Http2ConnectionHandler.class);
         decoderBuffer = Math.max(decoderBuffer, undecodedBytes);
-        budget.update(
-                channel,
-                http2 == null
-                        ? decoderBuffer + undecoded() + queuedRequest + request
-                        : request * http2.connection().numActiveStreams());
+        long protocols = (http2 == null ? 0 : 1) + (channel.pipeline().get(SslHandler.class) == null ? 0L : 1L);
+        long requests = http2 == null
+                ? decoderBuffer + undecoded() + queuedRequest + request
+                : request * http2.connection().numActiveStreams();
+        long unsent = http2 == null ? unsentHttp1Bytes() : unsentHttp2Bytes(http2);
+        budget.update(channel, CONNECTION_OVERHEAD + protocols * PROTOCOL_OVERHEAD + requests + unsent);
+        if (unsent > 0 && !unsentCheckScheduled && channel.isOpen()) {
+            unsentCheckScheduled = true;
+            var _ = channel.eventLoop().schedule(this::checkUnsent, UNSENT_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void checkUnsent() {
+        unsentCheckScheduled = false;
+        report();
+    }
+
+    private long unsentHttp1Bytes() {
+        var buffer = channel.unsafe().outboundBuffer();
+        return buffer == null ? 0 : buffer.totalPendingWriteBytes();
+    }
+
+    private long unsentHttp2Bytes(Http2ConnectionHandler http2) {
+        http2Responses.keySet().removeIf(id -> http2.connection().stream(id) == null);
+        return http2Responses.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** The server adds its decoder only after the TLS handshake or the first bytes have shown the protocol. */

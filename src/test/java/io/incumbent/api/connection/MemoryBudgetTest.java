@@ -7,9 +7,9 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class HeaderBudgetTest {
+class MemoryBudgetTest {
 
-    private final HeaderBudget budget = new HeaderBudget(100, connection -> {
+    private final MemoryBudget budget = new MemoryBudget(100, connection -> {
         var _ = connection.close();
     });
 
