@@ -3,8 +3,10 @@ package io.incumbent.webhook.dispatch.queue;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A reservation never takes all of the free memory, so large bodies leave room for smaller ones. In addition to the
  * budget, an <em>overflow slot</em> holds one body of any size. A body that does not fit in the budget waits only for
- * that slot, so a steady stream of smaller bodies cannot starve it.
+ * that slot, so a steady stream of smaller bodies cannot starve it. Each target has a slot, but no further slot is
+ * filled while the slots of all targets together hold more than the undivided budget.
  */
 @Singleton
 class ClaimMemory {
@@ -36,6 +39,8 @@ class ClaimMemory {
     private final int totalBytes;
     private int freeBytes;
     private boolean overflowInUse;
+    private int overflowBytes;
+    private final SharedOverflow shared;
     private Optional<ClaimedSignal> overflowSignal = Optional.empty();
     private CompletableFuture<Void> nextRelease = new CompletableFuture<>();
 
@@ -52,13 +57,18 @@ class ClaimMemory {
     }
 
     ClaimMemory(long bytes) {
+        this(bytes, new SharedOverflow(bytes));
+    }
+
+    private ClaimMemory(long bytes, SharedOverflow shared) {
+        this.shared = shared;
         this.totalBytes = Math.clamp(bytes, CONCURRENT_CLAIMS, Integer.MAX_VALUE);
         this.freeBytes = totalBytes;
     }
 
-    /** Returns a new, independent budget whose size is this budget divided by {@code parts}. */
+    /** Returns a new budget whose size is this budget divided by {@code parts}. */
     ClaimMemory partition(int parts) {
-        return new ClaimMemory(totalBytes / parts);
+        return new ClaimMemory(totalBytes / parts, shared);
     }
 
     int totalBytes() {
@@ -75,10 +85,11 @@ class ClaimMemory {
         if (bytes <= reservableBytes()) {
             return Optional.of(reserve(bytes));
         }
-        if (overflowInUse) {
+        if (overflowInUse || !shared.tryReserve(bytes, this)) {
             return Optional.empty();
         }
         overflowInUse = true;
+        overflowBytes = bytes;
         return Optional.of(new Reservation(bytes, true));
     }
 
@@ -92,13 +103,18 @@ class ClaimMemory {
     }
 
     /** Ends a reservation. The bodies that were claimed with it keep their memory until they are released. */
-    synchronized void commit(Reservation reservation, List<ClaimedSignal> claimed) {
-        if (reservation.overflow()) {
-            overflowSignal = claimed.stream().findFirst();
-            overflowInUse = overflowSignal.isPresent();
-        } else {
-            freeBytes += reservation.bytes()
-                    - claimed.stream().mapToInt(ClaimMemory::sizeOf).sum();
+    void commit(Reservation reservation, List<ClaimedSignal> claimed) {
+        synchronized (this) {
+            if (reservation.overflow()) {
+                overflowSignal = claimed.stream().findFirst();
+                overflowInUse = overflowSignal.isPresent();
+            } else {
+                freeBytes += reservation.bytes()
+                        - claimed.stream().mapToInt(ClaimMemory::sizeOf).sum();
+            }
+        }
+        if (reservation.overflow() && claimed.isEmpty()) {
+            shared.release(reservation.bytes()).forEach(ClaimMemory::announceRelease);
         }
     }
 
@@ -106,16 +122,25 @@ class ClaimMemory {
         if (signals.isEmpty()) {
             return;
         }
-        CompletableFuture<Void> released;
+        List<ClaimMemory> waiting = List.of();
         synchronized (this) {
             for (var signal : signals) {
                 if (overflowSignal.filter(signal::equals).isPresent()) {
                     overflowSignal = Optional.empty();
                     overflowInUse = false;
+                    waiting = shared.release(overflowBytes);
                 } else {
                     freeBytes += sizeOf(signal);
                 }
             }
+        }
+        waiting.forEach(ClaimMemory::announceRelease);
+        announceRelease();
+    }
+
+    private void announceRelease() {
+        CompletableFuture<Void> released;
+        synchronized (this) {
             released = nextRelease;
             nextRelease = new CompletableFuture<>();
         }
@@ -129,5 +154,34 @@ class ClaimMemory {
 
     private static int sizeOf(ClaimedSignal signal) {
         return signal.body().bytes().length;
+    }
+
+    /** The total size of the bodies in the overflow slots of all targets. */
+    private static final class SharedOverflow {
+
+        private final long limit;
+        private final Set<ClaimMemory> waiting = new LinkedHashSet<>();
+        private long usedBytes;
+
+        SharedOverflow(long limit) {
+            this.limit = limit;
+        }
+
+        synchronized boolean tryReserve(int bytes, ClaimMemory requester) {
+            if (usedBytes > limit) {
+                waiting.add(requester);
+                return false;
+            }
+            usedBytes += bytes;
+            return true;
+        }
+
+        /** Returns the budgets that were refused, and can now try again. */
+        synchronized List<ClaimMemory> release(int bytes) {
+            usedBytes -= bytes;
+            var refused = List.copyOf(waiting);
+            waiting.clear();
+            return refused;
+        }
     }
 }
