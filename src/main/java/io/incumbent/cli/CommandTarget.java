@@ -12,6 +12,9 @@ record CommandTarget(Invocation invocation, List<String> arguments) {
     Action choose() {
         var clients = ApiClient.all(invocation);
         if (invocation.urls().isEmpty()) {
+            if (invocation.command().group != Command.Group.INSPECT) {
+                LocalInstance.requireNoIgnoredSelection();
+            }
             var listener = clients.getFirst().listener();
             if (listener instanceof Listener.Instance instance && !LocalInstance.hasSameDatabaseSettings(instance)) {
                 return new Action.VerifyInstance(arguments);

@@ -6,6 +6,7 @@ import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.cli.http.Listener;
 import io.incumbent.platform.config.ConfigFiles;
 import io.incumbent.platform.config.ConfigOption;
+import io.incumbent.platform.config.DataSourceUrl;
 import io.incumbent.platform.database.schema.DatabaseLocation;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -101,6 +103,12 @@ final class LocalInstance {
                 .matches(
                         instance.id(),
                         instance.leadership().path("databaseFingerprint").asText());
+    }
+
+    /** Fails if the user may believe that a file selects the installation, although that file is not read. */
+    static void requireNoIgnoredSelection() {
+        new ConfigFiles(Path.of(""), System.getenv())
+                .requireNotIgnored(List.of(GROUP_KEY, DataSourceUrl.MAIN_KEY, "incumbent.schema.name"));
     }
 
     /** An instance reads the files in the working directory, but {@code incumbent run} and its commands do not. */

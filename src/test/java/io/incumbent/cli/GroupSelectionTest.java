@@ -25,6 +25,7 @@ class GroupSelectionTest {
     private static final List<String> PROPERTIES = List.of(
             ConfigOption.PROPERTY,
             LocalInstance.GROUP_KEY,
+            "quarkus.config.locations",
             "quarkus.http.host",
             "quarkus.http.port",
             "quarkus.management.host",
@@ -166,6 +167,19 @@ class GroupSelectionTest {
         listener.respond(HEALTH, "{\"checks\":[{\"data\":{" + data + "}}]}");
 
         assertThat(run("payroll", "status --quiet").action()).isEqualTo(new Action.QueryHealth());
+    }
+
+    @Test
+    void changesNothingIfAnUnreadFileNamesADatabase() throws IOException {
+        var unread = Files.writeString(
+                directory.resolve("settings.txt"), "incumbent.database.url=postgresql://127.0.0.1/other");
+        System.setProperty("quarkus.config.locations", unread.toString());
+
+        var result = run("shop", "queue delete --status dead --yes");
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("settings.txt");
+        assertThat(listener.authorizedPaths()).isEmpty();
     }
 
     private void assertOnlyIdentified() {

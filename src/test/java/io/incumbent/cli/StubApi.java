@@ -19,19 +19,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * An HTTP server that records requests and returns prepared responses. By default, it identifies itself as
  * an instance of the group shop, and other paths return 404.
  */
-final class StubApi implements AutoCloseable {
+public final class StubApi implements AutoCloseable {
 
     static final String LEADERSHIP = "{\"group\":\"shop\",\"role\":\"follower\",\"trustedForMillis\":0}";
 
     /** The status that closes the connection instead of responding. */
-    static final int NO_RESPONSE = 0;
+    public static final int NO_RESPONSE = 0;
 
     private final HttpServer server;
     private final List<String> authorized = new CopyOnWriteArrayList<>();
     private final Map<String, List<HttpResult>> responses = new ConcurrentHashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
 
-    StubApi() {
+    public StubApi() {
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         } catch (IOException e) {
@@ -42,7 +42,7 @@ final class StubApi implements AutoCloseable {
     }
 
     /** Adds a response for a path. The responses are used in order, and the last one is repeated. */
-    StubApi respond(String path, int status, String body) {
+    public StubApi respond(String path, int status, String body) {
         responses.computeIfAbsent(path, _ -> new CopyOnWriteArrayList<>()).add(new HttpResult(status, body));
         return this;
     }
@@ -51,12 +51,12 @@ final class StubApi implements AutoCloseable {
         return respond(path, 200, body);
     }
 
-    int port() {
+    public int port() {
         return server.getAddress().getPort();
     }
 
     /** Returns each request as its method, URI and body, separated by spaces. */
-    List<String> requests() {
+    public List<String> requests() {
         return requests;
     }
 

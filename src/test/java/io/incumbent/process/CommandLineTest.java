@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.hamcrest.Matchers.containsString;
 
 import io.incumbent.Extended;
+import io.incumbent.cli.StubApi;
 import io.incumbent.cli.TestCli;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.Ports;
@@ -179,5 +180,18 @@ class CommandLineTest {
 
     private static int awaitExitCode(InstanceProcess process) throws Exception {
         return process.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** The HTTP client of the native binary has different defaults than that of the JVM. */
+    @Test
+    void neverRepeatsChangeWhoseResponseWasLost() throws Exception {
+        try (var api = new StubApi().respond("/leadership/step-down", StubApi.NO_RESPONSE, "")) {
+            var command = cluster.run(Map.of(), "step-down", "--url", "127.0.0.1:" + api.port());
+
+            assertThat(command.exit().get(2, TimeUnit.MINUTES)).isEqualTo(4);
+            assertThat(api.requests())
+                    .filteredOn(request -> request.startsWith("POST"))
+                    .hasSize(1);
+        }
     }
 }

@@ -35,8 +35,8 @@ public record HttpConnector(Duration timeout, Optional<SSLSocketFactory> tls) {
     private static final int MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
     public HttpConnector {
-        // By default, HttpURLConnection silently retries a failed POST. The property is set here because a native image
-        // runs static initializers at build time.
+        // By default, HttpURLConnection silently retries a failed POST. The JDK reads this property in a static
+        // initializer, which a native image runs at build time, so native-image.properties sets it too.
         System.setProperty("sun.net.http.retryPost", "false");
     }
 

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -101,20 +102,34 @@ public final class ConfigFiles {
      */
     public List<String> check() {
         var problems = new ArrayList<>(problemsInLoadedFiles().toList());
-        var unread = new ArrayList<>(UnreadFiles.candidates(directory));
-        unread.addAll(UnreadFiles.candidates(directory.resolve("config")));
         for (var location : locations()) {
             if (!Files.exists(location)) {
                 problems.add(new Problem(LOCATIONS, false, location + " in " + LOCATIONS + " does not exist."));
             }
-            unread.addAll(Files.isDirectory(location) ? UnreadFiles.candidates(location) : List.of(location));
         }
-        unread.stream()
-                .distinct()
-                .filter(file -> !isLoaded(file) && !isForInactiveProfile(file))
-                .forEach(file -> checkUnreadFile(file).ifPresent(problems::add));
+        problems.addAll(problemsInUnreadFiles(_ -> true));
         requireNoneFatal(problems);
         return problems.stream().map(Problem::message).toList();
+    }
+
+    /** Throws a {@link ConfigurationException} if one of the keys is set only in a file that is not read. */
+    public void requireNotIgnored(List<String> keys) {
+        var variables = keys.stream().map(SettingNames::toVariable).toList();
+        requireNoneFatal(problemsInUnreadFiles(
+                name -> variables.contains(SettingNames.toVariable(SettingNames.baseName(name)))));
+    }
+
+    private List<Problem> problemsInUnreadFiles(Predicate<String> isRelevant) {
+        var unread = new ArrayList<>(UnreadFiles.candidates(directory));
+        unread.addAll(UnreadFiles.candidates(directory.resolve("config")));
+        for (var location : locations()) {
+            unread.addAll(Files.isDirectory(location) ? UnreadFiles.candidates(location) : List.of(location));
+        }
+        return unread.stream()
+                .distinct()
+                .filter(file -> !isLoaded(file) && !isForInactiveProfile(file))
+                .flatMap(file -> checkUnreadFile(file, isRelevant).stream())
+                .toList();
     }
 
     /** Returns a warning for each file with Incumbent settings in a working directory that is ignored on purpose. */
@@ -142,8 +157,9 @@ public final class ConfigFiles {
     }
 
     /** An unread file is fatal only if one of its settings is not set anywhere else. Another tool may read the file. */
-    private Optional<Problem> checkUnreadFile(Path file) {
+    private Optional<Problem> checkUnreadFile(Path file, Predicate<String> isRelevant) {
         var settings = UnreadFiles.settings(file)
+                .filter(setting -> isRelevant.test(setting.name()))
                 .filter(setting -> !environment.containsKey(setting.name()))
                 .toList();
         var missing =
