@@ -21,9 +21,6 @@ class ConcurrencyLimit {
     /** A waiting request takes about a tenth of this. */
     private static final int HEAP_BYTES_PER_REQUEST = 128 * 1024;
 
-    /** The OpenAPI document stays in memory until the client has read it. */
-    private static final int OPENAPI_WEIGHT = 16;
-
     /** Load balancers and applications depend on these. They need no thread, and event streams have their own limit. */
     private static final Set<String> UNLIMITED =
             Set.of("/", "/leader", "/follower", "/leadership", "/leadership/events", "/health/db");
@@ -42,7 +39,6 @@ class ConcurrencyLimit {
 
     private void admit(Endpoint endpoint, RoutingContext context) {
         var quota = endpoint.method().equals(HttpMethod.GET) ? queries : changes;
-        quota.take(
-                endpoint.path().startsWith("/q/openapi") ? OPENAPI_WEIGHT : 1, RequestQuota.whenResponseEnds(context));
+        quota.take(1, RequestQuota.whenResponseEnds(context));
     }
 }

@@ -38,6 +38,12 @@ class ConnectionLimits {
 
     private static final int MIN_READ_BYTES = 64;
 
+    /**
+     * The memory for a connection with a typical webhook. Connections that would not fit into the budget wait in the
+     * kernel's backlog, so that a burst of webhooks is delayed rather than lost.
+     */
+    private static final int BYTES_PER_CONNECTION = 12 * 1024;
+
     private static final int HEAP_PERCENT = 30;
     private static final int MAX_PORT = 65_535;
 
@@ -45,9 +51,9 @@ class ConnectionLimits {
     private final AcceptLimit managementLimit;
     private final int managementPort;
     private final Duration headerTimeout;
+    private final long maxBytes = Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT;
     private final MemoryBudget memoryBudget = new MemoryBudget(
-            Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT,
-            channel -> limitFor(channel.localAddress()).evictForMemory(channel));
+            maxBytes, channel -> limitFor(channel.localAddress()).evictForMemory(channel));
 
     ConnectionLimits(
             HttpConfig config,
@@ -70,7 +76,10 @@ class ConnectionLimits {
         this.headerTimeout = config.headerTimeout();
         this.managementPort = managementPort;
         this.mainLimit = new AcceptLimit(
-                "main", config.maxConnections(), config.headerTimeout().dividedBy(10), registry);
+                "main",
+                Math.clamp(maxBytes / BYTES_PER_CONNECTION, 1, config.maxConnections()),
+                config.headerTimeout().dividedBy(10),
+                registry);
         this.managementLimit =
                 new AcceptLimit("management", MAX_MANAGEMENT_CONNECTIONS, PROBE_REQUEST_TIMEOUT, registry);
     }

@@ -10,7 +10,8 @@ public interface HttpConfig {
 
     /**
      * The maximum number of open connections on the main HTTP port. Additional clients wait until a connection closes.
-     * A higher limit uses more memory. Lower this value if the process has a low limit on open files.
+     * The heap size also limits this number, to 25 connections per MiB.
+     * Lower this value if the process has a low limit on open files.
      */
     @WithDefault("4096")
     int maxConnections();

@@ -98,8 +98,7 @@ final class MemoryMeter {
         }
         long number = ++requestCount;
         report();
-        // A separate task runs after the response has been flushed.
-        context.addEndHandler(_ -> channel.eventLoop().execute(() -> onResponse(received, number)));
+        context.addEndHandler(_ -> onResponse(received, number));
     }
 
     /** Records that the current request is about to enter the filters of Quarkus. */
@@ -112,13 +111,19 @@ final class MemoryMeter {
     private void onResponse(HttpServerRequest received, long number) {
         boolean hasBody = received.headers().contains(HttpHeaders.CONTENT_LENGTH)
                 || received.headers().contains(HttpHeaders.TRANSFER_ENCODING);
-        if (received.version() == HttpVersion.HTTP_2) {
-            http2Responses.put(
-                    received.streamId(), Math.min(received.response().bytesWritten(), MAX_BUFFERED_RESPONSE));
-        } else if (number == requestCount && (!hasBody || received.isEnded())) {
-            request = 0;
-        }
-        report();
+        boolean finished = !hasBody || received.isEnded();
+        boolean http2 = received.version() == HttpVersion.HTTP_2;
+        int stream = received.streamId();
+        long size = Math.min(received.response().bytesWritten(), MAX_BUFFERED_RESPONSE);
+        // The task runs after the flush. It must not refer to the request, which would stay in memory during a burst.
+        channel.eventLoop().execute(() -> {
+            if (http2) {
+                http2Responses.put(stream, size);
+            } else if (finished && number == requestCount) {
+                request = 0;
+            }
+            report();
+        });
     }
 
     private static long estimate(HttpServerRequest request) {

@@ -1,9 +1,11 @@
 package io.incumbent.api.http;
 
 import io.vertx.ext.web.RoutingContext;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /** A limited amount of something that requests hold until their response has been sent or their connection closed. */
 public final class RequestQuota {
@@ -14,7 +16,7 @@ public final class RequestQuota {
     /** Creates a quota of one unit for each given number of bytes in the heap. */
     public RequestQuota(int heapBytesPerUnit) {
         this.capacity = Math.clamp(Runtime.getRuntime().maxMemory() / heapBytesPerUnit, 1, Integer.MAX_VALUE);
-        this.available = new Semaphore(capacity);
+        this.available = new Semaphore(capacity, true);
     }
 
     /**
@@ -25,7 +27,17 @@ public final class RequestQuota {
      */
     public void take(int units, CompletionStage<?> responseEnded) {
         int taken = Math.min(units, capacity);
-        if (!available.tryAcquire(taken)) {
+        hold(available.tryAcquire(taken), taken, responseEnded);
+    }
+
+    /** Like {@link #take}, but first waits for other requests to end. */
+    public void await(int units, Duration maxWait, CompletionStage<?> responseEnded) throws InterruptedException {
+        int taken = Math.min(units, capacity);
+        hold(available.tryAcquire(taken, maxWait.toNanos(), TimeUnit.NANOSECONDS), taken, responseEnded);
+    }
+
+    private void hold(boolean acquired, int taken, CompletionStage<?> responseEnded) {
+        if (!acquired) {
             throw new ProblemException(Problem.overloaded());
         }
         var _ = responseEnded.thenRun(() -> available.release(taken));

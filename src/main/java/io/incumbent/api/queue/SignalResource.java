@@ -27,6 +27,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 
@@ -41,6 +42,8 @@ class SignalResource {
 
     /** Limits the size of one bulk retry, so that its statement does not hold row locks for long. */
     private static final int MAX_RETRY_BATCH_SIZE = 1000;
+
+    private static final Duration MAX_WAIT_FOR_MEMORY = Duration.ofSeconds(2);
 
     /** Limits the bodies that are being returned to 1/16 of the heap. Each takes several times its size. */
     private final RequestQuota bodyBytes = new RequestQuota(16);
@@ -83,10 +86,11 @@ class SignalResource {
 
     @GET
     @Path("{id}")
-    public SignalQueries.Details signal(@PathParam("id") String id, @Context RoutingContext context) {
+    public SignalQueries.Details signal(@PathParam("id") String id, @Context RoutingContext context)
+            throws InterruptedException {
         var responseEnded = RequestQuota.whenResponseEnds(context);
         var signal = parseId(id);
-        bodyBytes.take(signals.bodySize(signal), responseEnded);
+        bodyBytes.await(signals.bodySize(signal), MAX_WAIT_FOR_MEMORY, responseEnded);
         return signals.findById(signal).orElseThrow(() -> new ProblemException(Problem.noSuchSignal()));
     }
 

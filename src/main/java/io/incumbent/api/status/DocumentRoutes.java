@@ -1,0 +1,121 @@
+package io.incumbent.api.status;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.incumbent.platform.config.Resources;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Serves the web UI, the runbooks and the OpenAPI document. Anyone may request them, so all responses share one copy of
+ * each, which is loaded on demand. A REST resource would copy the document for every response.
+ *
+ * <p>{@code make web} generates the pages. The API is contract-first, so the OpenAPI document is not generated. Tests
+ * compare it with the endpoints and with actual responses.
+ */
+@Singleton
+class DocumentRoutes {
+
+    /** Places the routes before the REST resources. */
+    private static final int ROUTE_ORDER = -3;
+
+    private static final String OPENAPI = "/META-INF/openapi.yaml";
+
+    private enum Document {
+        WEB_UI,
+        RUNBOOKS,
+        OPENAPI_YAML,
+        OPENAPI_JSON
+    }
+
+    private final Vertx vertx;
+    private final Map<Document, Future<ByteBuf>> contents = new ConcurrentHashMap<>();
+
+    DocumentRoutes(Vertx vertx) {
+        this.vertx = vertx;
+    }
+
+    void install(@Observes Router router) {
+        route(router, "/", this::sendWebUiToBrowser);
+        route(router, "/runbooks", context -> send(context, Document.RUNBOOKS));
+        route(
+                router,
+                "/q/openapi",
+                context -> send(context, wantsJson(context) ? Document.OPENAPI_JSON : Document.OPENAPI_YAML));
+        route(router, "/q/openapi.json", context -> send(context, Document.OPENAPI_JSON));
+        route(router, "/q/openapi.yaml", context -> send(context, Document.OPENAPI_YAML));
+    }
+
+    private static void route(Router router, String path, Handler<RoutingContext> handler) {
+        router.route(path)
+                .method(HttpMethod.GET)
+                .method(HttpMethod.HEAD)
+                .order(ROUTE_ORDER)
+                .handler(handler);
+    }
+
+    private void sendWebUiToBrowser(RoutingContext context) {
+        if (accepts(context, "text/html")) {
+            // The page sets all other CSP directives in a <meta> tag, where browsers ignore frame-ancestors.
+            context.response().putHeader("Content-Security-Policy", "frame-ancestors 'none'");
+            send(context, Document.WEB_UI);
+        } else {
+            context.next();
+        }
+    }
+
+    private static boolean wantsJson(RoutingContext context) {
+        return "json".equalsIgnoreCase(context.request().getParam("format")) || accepts(context, "application/json");
+    }
+
+    private static boolean accepts(RoutingContext context, String mediaType) {
+        var accept = context.request().getHeader(HttpHeaders.ACCEPT);
+        return accept != null && accept.contains(mediaType);
+    }
+
+    @SuppressWarnings("deprecation") // Vert.x 4 has no other way to send a buffer without copying it.
+    private void send(RoutingContext context, Document document) {
+        context.request().resume();
+        context.response().putHeader(HttpHeaders.CONTENT_TYPE, mediaType(document) + ";charset=UTF-8");
+        var eventLoop = vertx.getOrCreateContext();
+        contents.computeIfAbsent(document, _ -> vertx.executeBlocking(() -> load(document)))
+                .onSuccess(content -> eventLoop.runOnContext(_ -> context.end(Buffer.buffer(content.duplicate()))))
+                .onFailure(context::fail);
+    }
+
+    private static String mediaType(Document document) {
+        return switch (document) {
+            case WEB_UI, RUNBOOKS -> "text/html";
+            case OPENAPI_YAML -> "application/yaml";
+            case OPENAPI_JSON -> "application/json";
+        };
+    }
+
+    private static ByteBuf load(Document document) throws IOException {
+        var text =
+                switch (document) {
+                    case WEB_UI -> Resources.readString("/META-INF/page.html");
+                    case RUNBOOKS -> Resources.readString("/META-INF/runbooks.html");
+                    case OPENAPI_YAML -> Resources.readString(OPENAPI);
+                    case OPENAPI_JSON ->
+                        new YAMLMapper().readTree(Resources.readString(OPENAPI)).toPrettyString();
+                };
+        var bytes = text.getBytes(UTF_8);
+        return Unpooled.unreleasableBuffer(
+                Unpooled.directBuffer(bytes.length, bytes.length).writeBytes(bytes));
+    }
+}
