@@ -1,5 +1,7 @@
 package io.incumbent.api.connection;
 
+import static io.netty.handler.codec.http.HttpConstants.LF;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -144,10 +146,10 @@ final class MemoryMeter {
     private void countAndPassOn(ChannelHandlerContext context, Object message) {
         if (message instanceof ByteBuf bytes) {
             undecodedBytes += bytes.readableBytes();
-            bytes.forEachByte(value -> {
-                undecodedLines += value == '\n' ? 1 : 0;
-                return true;
-            });
+            int end = bytes.writerIndex();
+            for (int i = bytes.indexOf(bytes.readerIndex(), end, LF); i >= 0; i = bytes.indexOf(i + 1, end, LF)) {
+                undecodedLines++;
+            }
         }
         context.fireChannelRead(message);
         if (undecodedBytes > 0 || queuedRequest > 0) {

@@ -6,6 +6,7 @@ import java.io.Writer;
 import java.nio.CharBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 import java.util.function.IntFunction;
@@ -105,7 +106,9 @@ final class PackedValues {
     }
 
     int compareNames(Member first, Member second) {
-        return characters(first.name()).compareTo(characters(second.name()));
+        int a = position(first.name());
+        int b = position(second.name());
+        return Arrays.compare(text, a, a + length(first.name()), text, b, b + length(second.name()));
     }
 
     /** Returns a view of a string or a number. */
