@@ -52,13 +52,13 @@ install: dist ## Install the incumbent command. PREFIX=/usr/local DESTDIR= BINAR
 	@PREFIX="$(PREFIX)" scripts/install target/incumbent-$(VERSION)
 
 ##### Testing. TESTS=FailoverTest selects tests, BINARY=path tests that binary, and SLICE=7 or SLICE=all varies searches.
-check: ## In about a minute: formatting, compiler checks and the tests that need no server
+check: ## Check the formatting, run Error Prone on changed files, and run the tests that need no server
 	@scripts/test check
-test: $(BUILT) ## Run the main test suite, with formatting and compiler checks
+test: $(BUILT) ## Run the main test suite
 	@scripts/test main
 test-extended: $(BUILT) ## Run the slow tests that make test leaves out
 	@scripts/test extended
-test-all: $(BUILT) ## Run make test and make test-extended, with every seeded search in full
+test-all: check $(BUILT) ## Run make check, make test and make test-extended, with every seeded search in full
 	@SLICE=all scripts/test all
 test-native: $(BUILT) ## Run all process tests against the native binary, building it if necessary
 	@scripts/test native

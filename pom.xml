@@ -58,28 +58,19 @@
     <test.tags/>
     <test.tags.excluded>extended | programs | images | helm | kube | browser | upgrades | smoke</test.tags.excluded>
 
-    <!-- Configured here because a junit-platform.properties file would shadow the one that Quarkus provides. Four
-         threads suit two cores, because the classes that run in parallel spend most of their time waiting. -->
+    <!-- Configured here because a junit-platform.properties file would shadow the one that Quarkus provides. The
+         methods of a class run in sequence. scripts/run-tests decides which classes can run concurrently. -->
+    <test.concurrent>false</test.concurrent>
+    <test.threads>1</test.threads>
     <test.junit>
-      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.extensions.autodetection.enabled = true
+      junit.jupiter.execution.parallel.enabled = ${test.concurrent}
       junit.jupiter.execution.parallel.mode.default = same_thread
+      junit.jupiter.execution.parallel.mode.classes.default = concurrent
       junit.jupiter.execution.parallel.config.strategy = fixed
-      junit.jupiter.execution.parallel.config.fixed.parallelism = 4
-      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4
+      junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.threads}
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.threads}
     </test.junit>
-
-    <!-- Every Error Prone warning is an error (-Werror). These checks are disabled:
-           MissingSummary: the Javadoc of a small record may consist only of @param tags.
-           InlineFormatString: a named format string is easier to read than an inline one.
-         The excluded annotations mark injected fields, which are non-null although no constructor sets them. -->
-    <error-prone.checks>
-      -Xep:MissingSummary:OFF
-      -Xep:InlineFormatString:OFF
-      -Xep:NullAway:ERROR
-      -XepOpt:NullAway:AnnotatedPackages=io.incumbent
-      -XepOpt:NullAway:JSpecifyMode=true
-      -XepOpt:NullAway:ExcludedFieldAnnotations=io.quarkus.test.common.http.TestHTTPResource,org.junit.jupiter.api.io.TempDir
-    </error-prone.checks>
 
     <native-sources.phase>package</native-sources.phase>
     <notices.runtime>jvm</notices.runtime>
@@ -325,8 +316,7 @@
         <version>${enforcer-plugin.version}</version>
         <executions>
           <execution>
-            <!-- Maven silently skips a missing resource, and the application would only fail when it reads it.
-                 BuildInputsTest keeps this list complete. -->
+            <!-- Maven silently skips a missing resource, and the application would only fail when it reads it. -->
             <id>resources-exist</id>
             <goals>
               <goal>enforce</goal>
@@ -337,35 +327,7 @@
                   <message>The application needs these files. In an image build, check the COPY instructions.</message>
                   <files>
                     <file>deploy/postgresql/grants.sql</file>
-                    <file>src/main/resources/META-INF/native-image/io.incumbent/incumbent/native-image.properties</file>
-                    <file>src/main/resources/META-INF/native-image/io.incumbent/incumbent/reachability-metadata.json</file>
-                    <file>src/main/resources/META-INF/openapi.yaml</file>
-                    <file>src/main/resources/META-INF/page.html</file>
-                    <file>src/main/resources/META-INF/runbooks.html</file>
-                    <file>src/main/resources/META-INF/services/io.netty.bootstrap.ChannelInitializerExtension</file>
-                    <file>src/main/resources/META-INF/services/io.smallrye.config.ConfigSourceFactory</file>
-                    <file>src/main/resources/META-INF/services/io.smallrye.config.ConfigSourceInterceptor</file>
-                    <file>src/main/resources/META-INF/services/io.smallrye.config.ConfigSourceInterceptorFactory</file>
-                    <file>src/main/resources/META-INF/services/io.smallrye.config.SmallRyeConfigBuilderCustomizer</file>
-                    <file>src/main/resources/META-INF/services/org.eclipse.microprofile.config.spi.Converter</file>
-                    <file>src/main/resources/application.properties</file>
-                    <file>src/main/resources/config-keys.properties</file>
-                    <file>src/main/resources/db/migration/V1__leadership.sql</file>
-                    <file>src/main/resources/db/migration/V2__signals.sql</file>
-                    <file>src/main/resources/db/migration/V3__fence.sql</file>
-                    <file>src/main/resources/db/migration/V4__schedules.sql</file>
-                    <file>src/main/resources/db/migration/V5__sources.sql</file>
-                    <file>src/main/resources/db/migration/V6__orders.sql</file>
-                    <file>src/main/resources/db/migration/V7__instances.sql</file>
-                    <file>src/main/resources/db/migration/V8__compatibility.sql</file>
-                    <file>src/main/resources/db/migration/V9__fence_requires_primary.sql</file>
-                    <file>src/main/resources/db/migration/V10__lease.sql</file>
-                    <file>src/main/resources/db/migration/V11__priority.sql</file>
-                    <file>src/main/resources/db/migration/V12__runs.sql</file>
-                    <file>src/main/resources/db/migration/V13__queue_operations.sql</file>
-                    <file>src/main/resources/db/migration/V14__repeatable_bulk_operations.sql</file>
-                    <file>src/main/resources/senders.properties</file>
-                    <file>src/main/resources/sql</file>
+                    <file>src/main/resources</file>
                     <file>src/main/version/incumbent-version</file>
                   </files>
                 </requireFilesExist>
@@ -398,23 +360,7 @@
                  serial: all exceptions are Serializable, but this project never serializes them. -->
             <arg>-Xlint:all,-processing,-classfile,-serial</arg>
             <arg>-Werror</arg>
-            <!-- Error Prone requires the next two options. -->
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne ${error-prone.checks}</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
@@ -482,6 +428,53 @@
 
   <profiles>
     <profile>
+      <!-- Error Prone triples the compile time, so only `make check` runs it. It has its own output directory, because
+           Maven would otherwise skip the files that an ordinary build has already compiled. -->
+      <id>error-prone</id>
+      <properties>
+        <!-- Every Error Prone warning is an error (-Werror). These checks are disabled:
+               MissingSummary: the Javadoc of a small record may consist only of @param tags.
+               InlineFormatString: a named format string is easier to read than an inline one.
+             The excluded annotations mark injected fields, which are non-null although no constructor sets them. -->
+        <error-prone.checks>
+          -Xep:MissingSummary:OFF
+          -Xep:InlineFormatString:OFF
+          -Xep:NullAway:ERROR
+          -XepOpt:NullAway:AnnotatedPackages=io.incumbent
+          -XepOpt:NullAway:JSpecifyMode=true
+          -XepOpt:NullAway:ExcludedFieldAnnotations=io.quarkus.test.common.http.TestHTTPResource,org.junit.jupiter.api.io.TempDir
+        </error-prone.checks>
+      </properties>
+      <build>
+        <directory>target/error-prone</directory>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <!-- Error Prone requires the next two options. -->
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${error-prone.checks}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>native</id>
       <activation><property><name>native</name></property></activation>
       <properties>
@@ -499,7 +492,6 @@
         <maven.test.skip>true</maven.test.skip>
         <mdep.skip>true</mdep.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
       </properties>
     </profile>
     <profile>

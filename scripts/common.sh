@@ -16,7 +16,7 @@ MAVEN_LOG=-Dorg.slf4j.simpleLogger
 # Runs Maven with only warnings, errors and test results. BuildMojo is silenced because its only warning is wrong: it
 # asks for extensions that the POM already enables.
 maven() {
-    .mvn/with-jdk mvn -B -Dstyle.color=never "$MAVEN_LOG.defaultLogLevel=warn" \
+    nice -n "${MAVEN_NICENESS:-0}" .mvn/with-jdk mvn -B -Dstyle.color=never "$MAVEN_LOG.defaultLogLevel=warn" \
         "$MAVEN_LOG.log.io.quarkus.maven.BuildMojo=error" "$MAVEN_LOG.log.org.apache.maven.plugin.surefire=info" "$@"
 }
 
@@ -26,6 +26,14 @@ exec_test_class() {
         -Djava.util.logging.manager=org.jboss.logmanager.LogManager \
         --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         -cp "target/test-classes:target/classes:$(cat target/test-class-path)" "$@"
+}
+
+# Usage: classes -l|-L REGEX
+# Prints the test classes whose source matches (-l) or does not match (-L). Tags alone would select the same tests, but
+# Quarkus builds an application for every test profile that Surefire loads, even if none of its tests run.
+classes() {
+    grep -rE "$1" "$2" --include='*Test.java' --include='*IT.java' src/test/java \
+        | sed 's|.*/||; s|\.java$||' | paste -sd, -
 }
 
 absolute_path() {

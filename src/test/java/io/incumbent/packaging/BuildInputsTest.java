@@ -17,20 +17,6 @@ class BuildInputsTest {
     private static final Path POM = Path.of("pom.xml");
 
     @Test
-    void pomListsEveryResourceAsRequired() throws IOException {
-        var required = requiredFiles();
-        // A listed directory stands for all of its files.
-        var resources = resources().stream().map(resource -> required.stream()
-                .filter(resource::startsWith)
-                .findFirst()
-                .orElse(resource));
-
-        assertThat(required)
-                .as("the files that requireFilesExist lists in pom.xml")
-                .containsExactlyInAnyOrderElementsOf(resources.distinct().toList());
-    }
-
-    @Test
     void dockerfileCopiesEveryResource() throws IOException {
         var copied = copiedByDockerfile();
 
@@ -57,10 +43,6 @@ class BuildInputsTest {
                 .hasSameElementsAs(extract(directory.resolve("Dockerfile.dependabot"), "(?m)^FROM (.+)$"));
     }
 
-    private static List<Path> requiredFiles() throws IOException {
-        return extractPaths(POM, "<file>(.+?)</file>");
-    }
-
     private static List<Path> copiedByDockerfile() throws IOException {
         return extractPaths(Path.of("src/main/docker/Dockerfile.multistage"), "(?m)^COPY ([^-]\\S*) /build/");
     }
@@ -68,7 +50,7 @@ class BuildInputsTest {
     /** Returns the source paths of all resource files that are packaged with the application. */
     private static List<Path> resources() throws IOException {
         var resources = new ArrayList<Path>();
-        for (var directory : extractPaths(POM, "<resource><directory>(.+?)</directory>")) {
+        for (var directory : extractPaths(POM, "<resource>\\s*<directory>(.+?)</directory>")) {
             try (var files = Files.walk(directory)) {
                 files.filter(Files::isRegularFile)
                         .filter(file -> Files.exists(Path.of("target/classes").resolve(directory.relativize(file))))

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.InstanceProcess;
 import io.incumbent.process.LeadershipClient;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Runs the native binary on an emulated CPU without AVX, like the default CPU of many virtual machines. */
+@Extended
 @NeedsProcesses
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
 @EnabledIfSystemProperty(named = "incumbent.binary", matches = ".+")

@@ -5,7 +5,6 @@ import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.process.HttpReceiver.Reply;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator recovers from a release of the target that mishandled one source's events, using only the CLI. */
 @NeedsProcesses
-@MostlyWaits
 class BadReleaseTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

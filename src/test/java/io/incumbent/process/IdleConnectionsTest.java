@@ -3,7 +3,6 @@ package io.incumbent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** Counts the PostgreSQL connections of idle instances. */
 @NeedsProcesses
-@MostlyWaits
 class IdleConnectionsTest {
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.condition.OS;
  * Tests properties that are specific to the native binary. {@code make test-native} also runs all other process tests
  * against it.
  */
+@Extended
 @NeedsProcesses
 @EnabledOnOs(OS.LINUX)
 class NativeBinaryIT {

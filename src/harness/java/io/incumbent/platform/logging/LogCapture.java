@@ -1,6 +1,6 @@
 package io.incumbent.platform.logging;
 
-import io.incumbent.MostlyWaits.TestClassTracker;
+import io.incumbent.TestClassTracker;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Captures the log messages of one category, formatted as {@code LEVEL message}. Messages from other test classes are
  * ignored.
- *
- * <p>While a capture is open, its category has its own level. Otherwise, it would inherit a level that a concurrent
- * test can change: simulations disable {@code io.incumbent} for the whole JVM.
  */
 public final class LogCapture extends Handler implements AutoCloseable {
 

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.incumbent.MostlyWaits;
 import io.incumbent.api.http.Problem;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.logging.LogCapture;
@@ -46,7 +45,6 @@ import org.jose4j.lang.JoseException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@MostlyWaits
 class AccessRulesTest {
 
     private static final String TOKEN = "old-token-of-24-characters";

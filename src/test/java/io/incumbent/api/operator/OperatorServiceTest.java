@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.api.operator.OperatorService.Command;
 import io.incumbent.api.operator.OperatorService.Outcome;
 import io.incumbent.election.Term;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @NeedsServers
 @Timeout(120)
-@MostlyWaits
 class OperatorServiceTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState.PublicRole;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
 
 @NeedsServers
 @Timeout(120)
-@MostlyWaits
 class LeadershipNotifierTest {
 
     private static final Bid OUR_BID = new Bid("ours", 1);

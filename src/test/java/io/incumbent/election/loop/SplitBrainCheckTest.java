@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.AgroalDataSourceConfiguration.DataSourceImplementation;
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
@@ -45,13 +44,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests split-brain detection, which compares the leader stored in Redis with the one stored in PostgreSQL. */
-@MostlyWaits
 @NeedsServers
-@ResourceLock(value = LogCapture.COORDINATOR_LOG, mode = ResourceAccessMode.READ)
 class SplitBrainCheckTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

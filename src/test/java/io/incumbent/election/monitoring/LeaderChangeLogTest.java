@@ -17,11 +17,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The line that a new leader logs is based on the history in PostgreSQL, so {@code FailoverTest} covers it. */
-@ResourceLock(value = LogCapture.COORDINATOR_LOG, mode = ResourceAccessMode.READ)
 class LeaderChangeLogTest {
 
     private static final Bid OUR_BID = new Bid("web-2", 1);

@@ -2,7 +2,6 @@ package io.incumbent.election.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.TermResponse.Granted;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Verifies that claims, renewals and releases are on disk before they return, regardless of server settings. */
 @Timeout(120)
 @NeedsServers
-@MostlyWaits
 class DurableTermTest {
 
     /** The last write that the server acknowledges before it crashes. */

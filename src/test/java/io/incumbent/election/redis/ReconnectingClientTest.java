@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.Bid;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.stores.NeedsServers;
@@ -29,7 +28,6 @@ import redis.clients.jedis.params.ClientKillParams;
  * node fails.
  */
 @NeedsServers
-@MostlyWaits
 class ReconnectingClientTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
@@ -38,7 +37,6 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Makes a real Redis server reject the lease scripts in various ways, and checks the resulting error messages. */
 @NeedsServers
-@MostlyWaits
 class RedisErrorMessageTest {
 
     private static final RedisKeys KEYS = RedisKeys.of("orders");

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.Bid;
 import io.incumbent.election.loop.NotificationDispatcher;
 import io.incumbent.election.protocol.Event;
@@ -27,8 +26,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import redis.clients.jedis.args.ClientType;
 import redis.clients.jedis.params.ClientKillParams;
 
@@ -37,8 +34,6 @@ import redis.clients.jedis.params.ClientKillParams;
  * tests call the listener's periodic task directly.
  */
 @NeedsServers
-@MostlyWaits
-@ResourceLock(value = LogCapture.COORDINATOR_LOG, mode = ResourceAccessMode.READ)
 class RedisSubscriptionTest {
 
     private static final RedisKeys KEYS = RedisKeys.of("orders");

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.DURATION;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.TestLeadership;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the routing loop handles leadership changes and API server failures. */
 @Timeout(180)
-@MostlyWaits
 @NeedsServers
 class RoutingLoopTest {
 

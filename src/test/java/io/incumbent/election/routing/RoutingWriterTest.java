@@ -2,7 +2,6 @@ package io.incumbent.election.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.Term;
 import io.incumbent.stores.NeedsServers;
 import java.nio.file.Path;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the writer contract against the fake API server. */
 @NeedsServers
-@MostlyWaits
 class RoutingWriterTest extends RoutingWriterContract {
 
     @TempDir

@@ -3,7 +3,6 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.LeadershipState.WaitingFor;
 import io.incumbent.election.handover.UnhealthyLeader;
 import io.incumbent.election.protocol.Role;
@@ -17,13 +16,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests application health checks with two instances on real stores, each monitoring a separate application. */
-@MostlyWaits
 @NeedsServers
-@ResourceLock(value = LogCapture.COORDINATOR_LOG, mode = ResourceAccessMode.READ)
 class ApplicationHealthTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -3,7 +3,6 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.platform.config.TestConfig;
@@ -19,13 +18,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests how a leader chooses its successor during a graceful shutdown, on real stores. */
-@MostlyWaits
 @NeedsServers
-@ResourceLock(value = LogCapture.COORDINATOR_LOG, mode = ResourceAccessMode.READ)
 class GracefulStopTest {
 
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.Slice;
 import io.incumbent.election.FencedResult;
 import io.incumbent.election.LeadershipState.PublicRole;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a standby takes over promptly and safely after the leader steps down. */
-@MostlyWaits
 @NeedsServers
 class HandoverTest {
 

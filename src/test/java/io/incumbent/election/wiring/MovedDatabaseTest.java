@@ -3,7 +3,6 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.postgres.AbandonedSignalsCheck;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.redis.OtherDatabaseGuard;
@@ -20,16 +19,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests instances that use a copied or unrelated database, or a database whose election group was renamed. */
 @Timeout(120)
 @NeedsServers
-@MostlyWaits
-@ResourceLock(value = LogCapture.COORDINATOR_LOG, mode = ResourceAccessMode.READ)
 class MovedDatabaseTest {
 
     private static final String INSERT_SIGNALS = """

@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.Slice;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.Term;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Runs elections between several coordinators in one JVM, on a real PostgreSQL and a real Redis. */
-@MostlyWaits
 @NeedsServers
 class RealElectionTest {
 

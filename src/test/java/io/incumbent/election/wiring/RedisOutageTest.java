@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.Bid;
 import io.incumbent.election.protocol.LeaseResponse.Granted;
 import io.incumbent.election.redis.RedisClients;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that calls to an unresponsive Redis time out, and that the client works again after Redis recovers. */
-@MostlyWaits
 @NeedsServers
 class RedisOutageTest {
 

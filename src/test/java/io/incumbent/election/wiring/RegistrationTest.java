@@ -3,7 +3,6 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.loop.Registrar;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
@@ -20,14 +19,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Verifies that an instance does not bid until it has registered a unique ID. */
 @Timeout(120)
 @NeedsServers
-@MostlyWaits
-@ResourceLock(value = LogCapture.COORDINATOR_LOG, mode = ResourceAccessMode.READ)
 class RegistrationTest {
 
     private static final long SEED = 42;

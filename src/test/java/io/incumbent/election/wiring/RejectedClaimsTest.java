@@ -2,7 +2,6 @@ package io.incumbent.election.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.monitoring.LeaderlessMonitor;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.platform.config.TestConfig;
@@ -11,14 +10,10 @@ import io.incumbent.stores.NeedsServers;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests a database whose row-level security policy lets instances read the leadership row but not write it. */
 @Timeout(120)
 @NeedsServers
-@MostlyWaits
-@ResourceLock(value = LogCapture.COORDINATOR_LOG, mode = ResourceAccessMode.READ)
 class RejectedClaimsTest {
 
     @Test

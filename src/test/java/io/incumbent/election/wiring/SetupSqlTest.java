@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.FencedResult;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.TestConfig;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the scripts in deploy/postgresql grant the application exactly the privileges that it needs. */
 @Timeout(120)
-@MostlyWaits
 @NeedsServers
 class SetupSqlTest {
 

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.loop.SplitBrainLog;
@@ -18,13 +17,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests split-brain detection with real coordinators, both when the stores disagree and when they are consistent. */
-@MostlyWaits
 @NeedsServers
-@ResourceLock(value = LogCapture.COORDINATOR_LOG, mode = ResourceAccessMode.READ)
 class SplitBrainOnRealStoresTest {
 
     private static final String UPSERT_FOREIGN_LEADER = """

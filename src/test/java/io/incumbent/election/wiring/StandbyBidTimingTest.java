@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.RedisCommandLog;
@@ -22,7 +21,6 @@ import redis.clients.jedis.params.ClientKillParams;
  * Tests how soon a standby bids after a release notification, after a missed notification, and while the lease key
  * contains a value that Incumbent did not write.
  */
-@MostlyWaits
 @NeedsServers
 class StandbyBidTimingTest {
 

@@ -3,7 +3,6 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.platform.config.TestConfig;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** Each change of the reported role is an event, and a standby bids several times per second during an outage. */
 @NeedsServers
-@MostlyWaits
 class StandbyRoleTest {
 
     @Test

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.wiring.ElectionTestBed;
 import io.incumbent.platform.config.TestConfig;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests several dispatchers on one queue, each with its own connection pool and four concurrent claims. */
 @Timeout(120)
-@MostlyWaits
 @NeedsServers
 class ConcurrentDispatchersTest {
 

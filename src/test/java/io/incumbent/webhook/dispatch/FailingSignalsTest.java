@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
-import io.incumbent.MostlyWaits;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.HttpReceiver.Reply;
 import io.incumbent.stores.NeedsServers;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * queue.
  */
 @Timeout(180)
-@MostlyWaits
 @NeedsServers
 class FailingSignalsTest {
 

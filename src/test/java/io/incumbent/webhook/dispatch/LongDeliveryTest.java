@@ -5,7 +5,6 @@ import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.Outcome.Completed;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests that a delivery that outlasts a handover, a term, or a database outage is not started a second time. */
 @Timeout(120)
-@MostlyWaits
 @NeedsServers
 class LongDeliveryTest {
 

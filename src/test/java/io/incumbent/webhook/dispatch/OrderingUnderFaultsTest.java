@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.platform.database.connection.LostCommitResponses;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
@@ -40,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * killed, a dispatcher is paused and resumed, and dead letters are retried.
  */
 @Timeout(120)
-@MostlyWaits
 @NeedsServers
 class OrderingUnderFaultsTest {
 

@@ -5,7 +5,6 @@ import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.Slice;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.targets.TargetServer;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests delivery to the built-in HTTP servers of Node.js, Python, and the JDK. */
 @Tag("programs")
-@MostlyWaits
 @NeedsServers
 @Timeout(300)
 class RealTargetsTest {

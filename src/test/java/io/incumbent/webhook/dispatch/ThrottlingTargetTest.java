@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.HttpReceiver.Reply;
 import io.incumbent.process.HttpReceiver.Request;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests delivery to a target that uses Retry-After to throttle either one tenant or all requests. */
 @Timeout(180)
-@MostlyWaits
 @NeedsServers
 class ThrottlingTargetTest {
 

@@ -3,7 +3,6 @@ package io.incumbent.webhook.intake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.wiring.FenceHold.Point;
@@ -40,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(90)
 @NeedsServers
-@MostlyWaits
 class IntakeFaultTest {
 
     private static PostgresServer server;

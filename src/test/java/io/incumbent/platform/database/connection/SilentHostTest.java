@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.TcpProxy;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * second host.
  */
 @NeedsServers
-@MostlyWaits
 class SilentHostTest {
 
     @ParameterizedTest

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
-import io.incumbent.MostlyWaits;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
@@ -26,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests schema migration and validation against a real PostgreSQL server. */
 @Timeout(120)
-@MostlyWaits
 @NeedsServers
 class DatabaseSetupTest {
 

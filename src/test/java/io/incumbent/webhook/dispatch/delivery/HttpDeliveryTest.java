@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.standardwebhooks.Webhook;
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.Term;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.process.HttpReceiver;
@@ -45,7 +44,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests delivery to a real HTTP server, including error responses, timeouts, and dropped connections. */
-@MostlyWaits
 class HttpDeliveryTest {
 
     private static final String SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";

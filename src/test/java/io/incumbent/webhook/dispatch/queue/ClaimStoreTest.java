@@ -5,7 +5,6 @@ import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.LEADER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @NeedsServers
-@MostlyWaits
 class ClaimStoreTest {
 
     private static final Duration LEASE = Duration.ofSeconds(15);

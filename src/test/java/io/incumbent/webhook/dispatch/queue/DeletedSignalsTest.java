@@ -4,7 +4,6 @@ import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.Outcome.Completed;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(60)
 @NeedsServers
-@MostlyWaits
 class DeletedSignalsTest {
 
     private static final Duration LEASE = Duration.ofSeconds(15);

@@ -3,7 +3,6 @@ package io.incumbent.webhook.dispatch.queue;
 import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.ManualRetry.BulkResult;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
 /** Verifies that a manual retry requeues exactly the signals that the operator selects. */
 @Timeout(60)
 @NeedsServers
-@MostlyWaits
 class ManualRetryTest {
 
     private static final Selection ALL_FAILED = Selections.all(Retryable.FAILED);

@@ -4,7 +4,6 @@ import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.ALL;
 import static io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers.LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.Settlement;
@@ -34,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(60)
 @NeedsServers
-@MostlyWaits
 class OutcomeConditionsTest {
 
     private static final Duration LEASE = Duration.ofSeconds(15);

@@ -8,7 +8,6 @@ import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.sendAsyn
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
-import io.incumbent.MostlyWaits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests HTTP connection reuse, including the case where the server closes a connection just as the client reuses it.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@MostlyWaits
 class ConnectionReuseTest {
 
     private static final RawServer.Script ECHO = peer -> {

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.stores.Ports;
 import io.incumbent.webhook.dispatch.delivery.TestDelivery;
 import java.io.IOException;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests URL parsing, DNS resolution, and connection establishment. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@MostlyWaits
 class ConnectionsTest {
 
     private static final RawServer.Script ECHO_ONCE = peer -> peer.respond(peer.readRequest());

@@ -12,7 +12,6 @@ import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.trusting
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.MostlyWaits;
 import io.incumbent.platform.tls.TlsFiles;
 import io.incumbent.webhook.dispatch.delivery.TestDelivery;
 import java.io.DataInputStream;
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests host names that have several addresses or contain an underscore, with and without TLS. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@MostlyWaits
 class HostNamesTest {
 
     private static final String BAD_ADDRESS = "127.0.0.77";

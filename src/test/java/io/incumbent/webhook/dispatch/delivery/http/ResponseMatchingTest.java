@@ -4,7 +4,6 @@ import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
-import io.incumbent.MostlyWaits;
 import io.incumbent.Seeds;
 import java.io.IOException;
 import java.util.Iterator;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Test;
  * <p>The server always finishes sending its extra bytes before the next request. If they arrived later, no client could
  * tell them apart from a real response.
  */
-@MostlyWaits
 class ResponseMatchingTest {
 
     /** How the server handles one request. The correct response echoes the request body. */
