@@ -7,7 +7,7 @@ import io.incumbent.election.store.Notification.HandoverMessage;
 import java.time.Duration;
 import java.util.Optional;
 
-/** An action that the {@link HandoverMachine} asks {@link Handover} to start. */
+/** An action that the {@link HandoverMachine} asks {@link HandoverExecutor} to start. */
 sealed interface HandoverCommand {
 
     /** Makes this instance permanently ineligible as a successor. */
