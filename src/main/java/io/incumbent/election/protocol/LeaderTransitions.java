@@ -71,7 +71,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     /**
      * Renews the lease and the term. While one store is unresponsive, the leader does not renew in the other store.
      * Otherwise, a leader that is partitioned from one store would block failover indefinitely while being unable to
-     * act.
+     * act. A leader that rides through a Redis outage can still act, so it keeps renewing its term.
      *
      * <p>A renewal may take effect even if its response is lost. After its validity period has expired, a leader
      * therefore sends only reads to an unresponsive store, and resumes renewing when it gets a response. Otherwise, on
@@ -85,18 +85,19 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 ? deadlines.callTimeout(role.trustedUntil(), now)
                 : deadlines.timing().callTimeout();
         var unresponsive = role.unresponsive();
+        boolean bothRespond = !unresponsive.any();
+        var renewLease = new AcquireLease(role.bid(), Optional.of(role.record()), timeout);
+        var renewTerm = new RenewTerm(role.bid(), role.record().term(), timeout);
         var commands = new ArrayList<Command>(2);
-        if (unresponsive.redis() || !unresponsive.postgresql()) {
-            commands.add(
-                    trusted || !unresponsive.redis()
-                            ? new AcquireLease(role.bid(), Optional.of(role.record()), timeout)
-                            : new ReadLease(role.bid(), timeout));
+        if (unresponsive.redis()) {
+            commands.add(trusted ? renewLease : new ReadLease(role.bid(), timeout));
+        } else if (bothRespond) {
+            commands.add(renewLease);
         }
-        if (unresponsive.postgresql() || !unresponsive.redis() || ridesThroughRedisOutage()) {
-            commands.add(
-                    trusted || !unresponsive.postgresql()
-                            ? new RenewTerm(role.bid(), role.record().term(), timeout)
-                            : new ReadTerm(role.bid(), timeout));
+        if (unresponsive.postgresql()) {
+            commands.add(trusted ? renewTerm : new ReadTerm(role.bid(), timeout));
+        } else if (bothRespond || ridesThroughRedisOutage()) {
+            commands.add(renewTerm);
         }
         return new Step(
                 role.withRenewalSchedule(deadlines.nextRenewal(now), deadlines.earliestNextRequest(now)),
