@@ -54,15 +54,15 @@ class CoreMutantTest {
                 new CoreMutant(
                         "renews one store while the other is unresponsive",
                         "protocol/LeaderTransitions",
-                        "if (unresponsive.postgresql() || !unresponsive.redis() || ridesThroughRedisOutage())",
+                        "if (bothRespond || ridesThroughRedisOutage())",
                         "if (true)",
                         Invariant.P6_LEADER_AVAILABLE,
                         3_000_088),
                 new CoreMutant(
                         "renews after the validity period has ended",
                         "protocol/LeaderTransitions",
-                        "trusted || !unresponsive.postgresql()",
-                        "true || !unresponsive.postgresql()",
+                        "trusted ? renewTerm",
+                        "true ? renewTerm",
                         Invariant.P6_LEADER_AVAILABLE,
                         59_000_004),
                 new CoreMutant(

@@ -90,7 +90,7 @@ class HandoverEnumerationTest {
                         Invariant.P7_SUCCESSOR_ACCEPTED),
                 arguments(
                         "accepts although it cannot log in",
-                        "handover/Handover",
+                        "handover/HandoverExecutor",
                         "prepared -> onClaimPrepared(request, prepared)",
                         "prepared -> onClaimPrepared(request, true)",
                         Kind.STEP_DOWN,
