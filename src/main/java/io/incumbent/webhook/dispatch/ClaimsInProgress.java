@@ -77,9 +77,9 @@ final class ClaimsInProgress {
         this.schedule = schedule;
         this.reporter = new OutcomeReporter(
                 claims,
-                Dispatcher.DATABASE_BACKOFF,
+                DatabaseCalls.BACKOFF,
                 outageLogs.create("recording delivery outcomes"),
-                Dispatcher.THREADS,
+                DatabaseCalls.THREADS,
                 loops,
                 this::finish,
                 onSettled);
@@ -210,7 +210,7 @@ final class ClaimsInProgress {
                     .filter(task -> !task.isClaimLost() && isExpiring(task, now))
                     .toList();
             if (!expiring.isEmpty() && extensionInProgress.compareAndSet(false, true)) {
-                Dispatcher.THREADS.newThread(() -> extend(expiring)).start();
+                DatabaseCalls.THREADS.newThread(() -> extend(expiring)).start();
             }
         }
         return tasks.isEmpty() ? lease : nextExtensionCheck.remaining(now);

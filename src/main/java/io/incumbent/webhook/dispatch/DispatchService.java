@@ -193,7 +193,7 @@ public class DispatchService {
     private RunningComponents startDispatchers() {
         var dispatchers = routes.stream().map(this::createDispatcher).toList();
         Runnable wakeDispatchers = () -> dispatchers.forEach(Dispatcher::wake);
-        var notifier = new QueueNotifier(connections, Dispatcher.THREADS, loops);
+        var notifier = new QueueNotifier(connections, DatabaseCalls.THREADS, loops);
         wakeup.onSignalsDue(() -> {
             wakeDispatchers.run();
             if (eligibility.otherInstancesMayDeliver()) {
