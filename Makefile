@@ -15,7 +15,7 @@ APPLICATION_INPUTS := $(shell sed -n 's|^COPY \([^-][^ ]*\) /build/.*|\1|p' src/
 SOURCES := $(shell find $(APPLICATION_INPUTS) src clients/java/client/src/main -path src/main/web -prune -o -print)
 
 BENCHMARKS := $(shell sed -n 's|^\([a-z]*\)  *[A-Za-z]*Bench .*|\1|p' scripts/bench)
-BENCH_VARIABLES := BINARY CHANGES ENTRY FAULTS GROUPS IDLE_AFTER KEPT LOADS OTHER_BINARY OTHER_JAR POLICY ROUNDS \
+BENCH_VARIABLES := BINARY CHANGES ENTRY FAULTS GROUPS KEPT LOADS OTHER_BINARY OTHER_JAR POLICY ROUNDS \
 	ROUTING ROWS SECONDS SIGNALS
 BENCH_ARGUMENTS = $(foreach variable,$(BENCH_VARIABLES),$(if $($(variable)),'$(variable)=$($(variable))'))
 

@@ -3,7 +3,9 @@ package io.incumbent.bench;
 import io.incumbent.load.HttpConnection;
 import io.incumbent.process.InstanceProcess;
 import io.incumbent.stores.Ports;
+import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
+import io.incumbent.stores.RedisServer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +22,6 @@ import java.util.function.BooleanSupplier;
 /** The processes of one election group, each of which reports its leadership at {@code /leader}. Not thread-safe. */
 final class BenchGroup implements AutoCloseable {
 
-    private static final Path JAR = Path.of(System.getProperty("incumbent.jar", "target/quarkus-app/quarkus-run.jar"));
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofNanos(500_000);
 
@@ -32,10 +33,6 @@ final class BenchGroup implements AutoCloseable {
     private final List<InstanceProcess> running = new CopyOnWriteArrayList<>();
     private final Map<Integer, HttpConnection> connections = new HashMap<>();
 
-    BenchGroup(ProcessGroup processes, Map<String, String> environment) {
-        this(processes, JAR, List.of(), environment);
-    }
-
     /** Creates a group for any program that listens on {@code QUARKUS_HTTP_PORT}. */
     BenchGroup(ProcessGroup processes, Path program, List<String> arguments, Map<String, String> environment) {
         this.processes = processes;
@@ -43,6 +40,13 @@ final class BenchGroup implements AutoCloseable {
         this.arguments = arguments;
         this.environment = new HashMap<>(environment);
         this.environment.put("INCUMBENT_ELECTION_GROUP", name);
+    }
+
+    static Map<String, String> storeEnvironment(PostgresServer postgres, String database, RedisServer redis) {
+        return Map.of(
+                "INCUMBENT_DATABASE_URL", database,
+                "INCUMBENT_DATABASE_USERNAME", postgres.user(),
+                "INCUMBENT_REDIS_HOSTS", redis.url());
     }
 
     String name() {

@@ -172,7 +172,7 @@ public final class FailoverBench {
             throws IOException {
         var directory = Files.createDirectory(processes.directory().resolve("sockets"));
         var group =
-                createGroup(processes, PROGRAM, GroupBench.storeEnvironment(postgres, postgres.newDatabase(), redis));
+                createGroup(processes, PROGRAM, BenchGroup.storeEnvironment(postgres, postgres.newDatabase(), redis));
         for (int i = 0; i < PROCESSES; i++) {
             group.start(Map.of(
                     "INCUMBENT_APPLICATION_SOCKET",
@@ -184,7 +184,7 @@ public final class FailoverBench {
     private static Election newElection(
             String name, Path program, ProcessGroup processes, PostgresServer postgres, RedisServer redis) {
         var group =
-                createGroup(processes, program, GroupBench.storeEnvironment(postgres, postgres.newDatabase(), redis));
+                createGroup(processes, program, BenchGroup.storeEnvironment(postgres, postgres.newDatabase(), redis));
         return new Election(name, group, _ -> leaseExpiry(redis, "incumbent:{" + group.name() + "}:lease"));
     }
 

@@ -148,7 +148,7 @@ public final class LoadBench {
     }
 
     private BenchInstance start(String authentication, String database) throws Exception {
-        var environment = new HashMap<>(GroupBench.storeEnvironment(postgres, database, redis));
+        var environment = new HashMap<>(BenchGroup.storeEnvironment(postgres, database, redis));
         environment.put("INCUMBENT_SIGNALS_AUTHENTICATION", authentication);
         if (!authentication.equals("none")) {
             environment.put("INCUMBENT_SIGNALS_SECRETS", SECRET);
