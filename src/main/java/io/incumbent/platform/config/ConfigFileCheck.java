@@ -21,8 +21,13 @@ final class ConfigFileCheck {
     private static final Pattern INTENDED_NAME = Pattern.compile(
             "(?i)(?:export\\s+|-D|[-\\s\"'`\\[{\\uFFFD])*+((?:%[\\w,-]+\\.)?[\\w.\\p{Pd}]+(?:\\[\\d+])?)");
 
-    private static final Pattern SWALLOWED_SETTING =
+    /** Matches a line that sets an Incumbent or Quarkus key, with an optional export or profile prefix. */
+    private static final Pattern SETTING_LINE =
             Pattern.compile("(?i)\\W*(export\\s+|[\\w,-]+[._])?(incumbent|quarkus)[._][\\w.-]+\\s*(=|:\\s).*");
+
+    /** Matches a name that seems to run into its secret value, such as {@code incumbent.database.passwordhunter2}. */
+    private static final Pattern NAME_WITH_SECRET = Pattern.compile("(?i).*(password|secret|token)[^s_.-].*");
+
     private static final Pattern QUOTED = Pattern.compile("[\"'\\u201C\\u2018].*[\"'\\u201D\\u2019]");
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w.-]+)}");
     private static final Pattern INLINE_COMMENT = Pattern.compile("\\s#");
@@ -65,14 +70,9 @@ final class ConfigFileCheck {
     }
 
     private void checkEntry(Entry entry) {
-        boolean isProperty = !file.dotEnv() || entry.remark() == Remark.EARLIER_MEANING;
-        for (int i = 1; isProperty && i < entry.lines().size(); i++) {
-            if (SWALLOWED_SETTING.matcher(entry.lines().get(i)).matches()) {
-                var cause = "the backslash at the end of the line makes the next setting part of this value."
-                        + " Remove the backslash, or write a literal backslash as \\\\.";
-                var message = ConfigFile.errorMessage(file.path(), entry.lineNumber() + i - 1, cause);
-                problems.add(new Problem(intendedName(entry.lines().get(i)), true, message));
-            }
+        boolean usesPropertiesSyntax = !file.dotEnv() || entry.remark() == Remark.EARLIER_MEANING;
+        if (usesPropertiesSyntax) {
+            checkContinuationLines(entry);
         }
         var name = intendedName(entry.lines().getFirst());
         if (name.isEmpty() || (file.dotEnv() && environment.containsKey(name))) {
@@ -81,11 +81,29 @@ final class ConfigFileCheck {
         if (isSetting(entry.key())) {
             checkDuplicate(entry);
             checkValue(entry);
-        } else if (referenced.contains(SettingNames.toVariable(entry.key()))) {
+        } else if (isReferenced(entry.key())) {
             checkValue(entry);
         } else {
             checkUnknownName(entry, name);
         }
+    }
+
+    /** Finds settings that have become part of a value, because the previous line ends with a backslash. */
+    private void checkContinuationLines(Entry entry) {
+        for (int i = 1; i < entry.lines().size(); i++) {
+            var line = entry.lines().get(i);
+            if (SETTING_LINE.matcher(line).matches()) {
+                int lineWithBackslash = entry.lineNumber() + i - 1;
+                var cause = "the backslash at the end of the line makes the next setting part of this value."
+                        + " Remove the backslash, or write a literal backslash as \\\\.";
+                var message = ConfigFile.errorMessage(file.path(), lineWithBackslash, cause);
+                problems.add(new Problem(intendedName(line), true, message));
+            }
+        }
+    }
+
+    private boolean isReferenced(String name) {
+        return referenced.contains(SettingNames.toVariable(name));
     }
 
     private boolean isSetting(String key) {
@@ -98,7 +116,8 @@ final class ConfigFileCheck {
     private void checkUnknownName(Entry entry, String name) {
         var baseName = SettingNames.baseName(name);
         var similar = SettingNames.similarKey(name);
-        if (isSetting(name) || referenced.contains(SettingNames.toVariable(name))) {
+        if (isSetting(name) || isReferenced(name)) {
+            // The name is valid, so the characters around it caused the parser to read a different key.
             error(entry, name, describeSyntax(entry));
         } else if (baseName.matches("(?i)incumbent|quarkus") && !file.dotEnv()) {
             error(entry, "", "YAML, JSON and INI sections are not supported. Write one key=value pair per line.");
@@ -108,22 +127,22 @@ final class ConfigFileCheck {
             var hint = SettingNames.hint(name, file.dotEnv()) + (fatal ? "" : SettingNames.caution(name));
             report(entry, similar.orElse(name), fatal, unknownSetting(entry, name) + hint);
         } else if (!file.dotEnv() && SettingNames.isKey("incumbent." + baseName)) {
-            report(
+            warn(
                     entry,
                     name,
-                    false,
                     "%s is ignored. Did you mean incumbent.%s?%s"
                             .formatted(name, baseName, SettingNames.caution(name)));
         }
     }
 
-    /** Omits the name unless a separator follows it, because the name could otherwise include the value. */
+    /** Omits the name if a missing separator may have made the value part of it. */
     private static String unknownSetting(Entry entry, String name) {
-        var separated = Pattern.compile(Pattern.quote(name) + "\\s*[=:]")
-                .matcher(entry.lines().getFirst());
-        return separated.find() && !name.matches("(?i).*(password|secret|token)[^s_.-].*")
-                ? "unknown setting " + name + ". "
-                : "unknown setting. ";
+        boolean hasSeparator = Pattern.compile(Pattern.quote(name) + "\\s*[=:]")
+                .matcher(entry.lines().getFirst())
+                .find();
+        boolean mayIncludeValue =
+                !hasSeparator || NAME_WITH_SECRET.matcher(name).matches();
+        return mayIncludeValue ? "unknown setting. " : "unknown setting " + name + ". ";
     }
 
     private static String describeSyntax(Entry entry) {
@@ -155,18 +174,22 @@ final class ConfigFileCheck {
             describeRemark(entry.remark())
                     .ifPresent(cause ->
                             report(entry, key, entry.remark() == Remark.INVALID, "the value of " + key + cause));
-        } else if (SettingNames.isSecret(key) && refersToUnsetVariable(entry.value())) {
-            report(
-                    entry,
-                    key,
-                    false,
-                    "the value of " + key + " refers to a variable that is not set, so the reference itself is the"
-                            + " secret, which anyone can guess. Set the variable.");
-        } else if (SettingNames.isSecret(key) || !SettingNames.isLiteral(key)) {
-            // A secret or a Quarkus setting may contain these characters on purpose.
-            boolean fatal = !SettingNames.isSecret(key) && (SettingNames.isKey(key) || SettingNames.isVariable(key));
+        } else if (SettingNames.isSecret(key)) {
+            checkSecret(entry);
+        } else if (!SettingNames.isLiteral(key)) {
+            // A Quarkus setting may contain quotes or '#' on purpose, so only an Incumbent setting is rejected.
+            boolean fatal = SettingNames.isKey(key) || SettingNames.isVariable(key);
             describeDecoration(entry).ifPresent(cause -> report(entry, key, fatal, "the value of " + key + cause));
         }
+    }
+
+    /** Only warns, because a secret may contain any characters. */
+    private void checkSecret(Entry entry) {
+        var problem = refersToUnsetVariable(entry.value())
+                ? Optional.of(" refers to a variable that is not set, so the reference itself is the secret, which"
+                        + " anyone can guess. Set the variable.")
+                : describeDecoration(entry);
+        problem.ifPresent(cause -> warn(entry, entry.key(), "the value of " + entry.key() + cause));
     }
 
     private boolean refersToUnsetVariable(String value) {
@@ -208,6 +231,10 @@ final class ConfigFileCheck {
 
     private void error(Entry entry, String name, String cause) {
         report(entry, name, true, cause);
+    }
+
+    private void warn(Entry entry, String name, String cause) {
+        report(entry, name, false, cause);
     }
 
     private void report(Entry entry, String name, boolean fatal, String cause) {

@@ -399,9 +399,10 @@ class IntakeApiTest {
         /** Sends one byte every 100 ms until the server responds. Consumes the first byte of the response. */
         void sendSlowlyUntilResponse() throws IOException {
             socket.setSoTimeout(100);
-            for (boolean responded = false; !responded; ) {
+            while (true) {
                 try {
-                    responded = in.read() != 0;
+                    var _ = in.read();
+                    break;
                 } catch (SocketTimeoutException _) {
                     send(" ");
                 }

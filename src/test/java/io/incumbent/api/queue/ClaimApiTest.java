@@ -176,7 +176,7 @@ class ClaimApiTest {
 
     /**
      * An invalid detail field is sanitized rather than rejected, because rejecting the worker's report would cause the
-     * signal to be processed again.
+     * signal to be processed again. A blank detail is replaced with the default.
      */
     @ParameterizedTest
     @CsvSource(
@@ -186,15 +186,13 @@ class ClaimApiTest {
                 "two\tlines          | two lines",
                 "a\\u0000b\\ud800c\\\\u0000 | a b c\\u0000",
                 "\\ud83d\\ude80\\udc00x | \uD83D\uDE80 x",
-                "\\r\\n              | failed",
+                "\\r\\n              | dead-lettered by the worker",
             })
     void sanitizesInvalidDetailField(String sentDetail, String recordedDetail) {
         report("fail", "{\"token\": \"%s\", \"dead\": true, \"detail\": \"" + sentDetail + "\"}")
                 .statusCode(200);
 
-        assertThat(queue.calls())
-                .containsExactly("settle 3 Dead[cause=worker, detail="
-                        + recordedDetail.replace("failed", "dead-lettered by the worker") + "]");
+        assertThat(queue.calls()).containsExactly("settle 3 Dead[cause=worker, detail=" + recordedDetail + "]");
     }
 
     @Test

@@ -12,6 +12,10 @@ import java.time.Duration;
  * <p>The isolation level is set explicitly, because the database may have a different default. At repeatable read or
  * above, a statement would not see what was committed while the previous statement waited for a lock.
  *
+ * <p>{@code FOR KEY SHARE} locks nothing here, because the queries read no table. It makes a pooler such as Pgpool-II
+ * treat them as writes. A plain {@code SELECT} could be sent to a standby, which would leave the transaction on the
+ * primary without timeouts.
+ *
  * @param limit at least one millisecond, because PostgreSQL interprets zero as no limit
  */
 public record TransactionLimits(Duration limit) {
