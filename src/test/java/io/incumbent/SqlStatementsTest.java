@@ -198,7 +198,8 @@ class SqlStatementsTest {
                 Pattern.compile("(?s)\\s*SELECT.*(pg_advisory_xact_lock|set_config\\([^()]*true\\)|\\) route\\b).*");
 
         assertThat(CONSTANTS)
-                .flatMap(constant -> List.of(constant.statement.toString().split(";", -1)))
+                .flatMap(constant ->
+                        List.of(oneLine(constant.statement.toString()).split(";", -1)))
                 .filteredOn(needsPrimary.asMatchPredicate())
                 .isNotEmpty()
                 .allMatch(sql -> sql.endsWith("FOR KEY SHARE") || sql.endsWith("FOR KEY SHARE OF route"));
@@ -208,9 +209,13 @@ class SqlStatementsTest {
     private static String read(Path path) throws IOException {
         var sql = new StringBuilder();
         for (var file : filesIn(path)) {
-            sql.append(Files.readString(file).replaceAll("-- .*", "").replaceAll("\\s+", " "));
+            sql.append(oneLine(Files.readString(file).replaceAll("(?m)--( .*)?$", "")));
         }
         return sql.toString();
+    }
+
+    private static String oneLine(String sql) {
+        return sql.replaceAll("\\s+", " ").replaceAll("(?<=\\() | (?=[),;])", "");
     }
 
     private static List<Path> filesIn(Path path) throws IOException {

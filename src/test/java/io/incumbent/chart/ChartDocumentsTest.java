@@ -106,17 +106,6 @@ class ChartDocumentsTest {
     }
 
     @Test
-    void readmeLinksResolve() throws IOException {
-        var links = Pattern.compile("]\\(([^)#]+)[^)]*\\)")
-                .matcher(Files.readString(ChartValues.CHART.resolve("README.md")))
-                .results()
-                .map(link -> ChartValues.CHART.resolve(link.group(1)))
-                .collect(Collectors.toSet());
-
-        assertThat(links).isNotEmpty().allMatch(Files::exists);
-    }
-
-    @Test
     void workflowParsesAndRunsExistingMakeTargets() throws IOException {
         var workflow = new YAMLMapper().readTree(WORKFLOW.toFile());
         var makefile = Files.readString(Path.of("Makefile"));

@@ -404,6 +404,7 @@ class ChartOptionsTest {
         var install = "helm install incumbent helm/incumbent ";
         var commands = Document.read(Path.of("docs/kubernetes.md"))
                 .text()
+                .replaceAll(" *\\\\\n *", " ")
                 .lines()
                 .filter(line -> line.startsWith(install + "--set"))
                 .toList();

@@ -2,8 +2,8 @@ package io.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.documentation.Document;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -11,14 +11,19 @@ class CliReferenceTest {
 
     @Test
     void pageMatchesTheHelpText() throws IOException {
-        assertThat(CliReference.PAGE).as("Run make cli-docs").hasContent(CliReference.generate());
+        var generated = new Document(CliReference.PAGE, CliReference.generate());
+
+        assertThat(Document.read(CliReference.PAGE).text())
+                .as("Run make cli-docs")
+                .isEqualTo(generated.text());
     }
 
     @Test
-    void pageListsEveryExitCode() throws IOException {
+    void pageListsEveryExitCode() {
         var codes = Stream.of(Command.values()).flatMap(command -> command.exitCodes().keySet().stream());
 
-        assertThat(codes).allSatisfy(code -> assertThat(Files.readString(CliReference.PAGE))
-                .containsPattern("(?m)^\\| [\\d, ]*\\b%d\\b".formatted(code)));
+        assertThat(codes)
+                .allSatisfy(code -> assertThat(Document.read(CliReference.PAGE).text())
+                        .containsPattern("(?m)^\\| [\\d, ]*\\b%d\\b".formatted(code)));
     }
 }

@@ -23,7 +23,7 @@ final class ConfigDocs {
             # Each line lists a configuration key and its tags, if any. ConfigKeys reads this file.
             """;
 
-    private static final Pattern ROW = Pattern.compile("\\| `(incumbent\\.[^`]+)` \\|.*");
+    private static final Pattern ROW = Pattern.compile("\\| *`(incumbent\\.[^`]+)` *\\|.*");
 
     private ConfigDocs() {}
 

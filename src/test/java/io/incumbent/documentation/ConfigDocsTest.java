@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.incumbent.api.connection.HttpConfig;
 import io.incumbent.election.fence.FenceConfig;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -24,12 +23,11 @@ class ConfigDocsTest {
     @Test
     void generatedFilesAreUpToDate() throws IOException {
         var settings = Settings.declared();
-        var page = Files.readString(ConfigDocs.REFERENCE);
+        var page = Document.read(ConfigDocs.REFERENCE);
 
         assertThat(ConfigDocs.KEY_LIST).as("run `make config-docs`").hasContent(ConfigDocs.generateKeyList(settings));
-        assertThat(ConfigDocs.REFERENCE)
-                .as("run `make config-docs`")
-                .hasContent(ConfigDocs.generateReference(page, settings));
+        var generated = new Document(page.path(), ConfigDocs.generateReference(page.text(), settings));
+        assertThat(page.text()).as("run `make config-docs`").isEqualTo(generated.text());
     }
 
     @Test

@@ -27,8 +27,7 @@ public record CurlCommand(String url, Optional<String> method, Map<String, Strin
     public static List<CurlCommand> findAllIn(Document.Block block) {
         return !block.language().equals("sh")
                 ? List.of()
-                : ShellCommands.split(block.text()).stream()
-                        .filter(words -> words.getFirst().equals("curl"))
+                : ShellCommands.find("curl", block.text()).stream()
                         .map(words -> parse(words.subList(1, words.size()).iterator()))
                         .toList();
     }

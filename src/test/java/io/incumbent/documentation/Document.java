@@ -8,15 +8,23 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A Markdown document, with methods that extract its code blocks, links and anchors. */
+/**
+ * A Markdown document, with methods that extract its code blocks, links and anchors. Their results do not depend on how
+ * paragraphs are wrapped.
+ *
+ * @param text the content, without the padding that aligns table columns
+ */
 public record Document(Path path, String text) {
 
     private static final Pattern CODE_BLOCK =
             Pattern.compile("^```(\\w*)\\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
-    private static final Pattern INLINE_CODE = Pattern.compile("`([^`\\n]+)`");
+    private static final Pattern INLINE_CODE = Pattern.compile("(`+)([^`]+)\\1");
+    private static final Pattern TABLE_ROW = Pattern.compile("^\\|(.*)\\| *$", Pattern.MULTILINE);
     private static final Pattern LINK = Pattern.compile("\\[[^\\]]*]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("^#{1,6} (.+)$", Pattern.MULTILINE);
 
@@ -26,6 +34,16 @@ public record Document(Path path, String text) {
      * @param language the language tag, or empty for a block that is neither run nor parsed
      */
     public record Block(String language, String text) {}
+
+    public Document {
+        text = TABLE_ROW.matcher(text).replaceAll(row -> Matcher.quoteReplacement(withoutPadding(row.group(1))));
+    }
+
+    private static String withoutPadding(String cells) {
+        return Stream.of(cells.split("(?<!\\\\)\\|", -1))
+                .map(cell -> cell.strip().replaceFirst("^:?-+:?$", "-"))
+                .collect(Collectors.joining(" | ", "| ", " |"));
+    }
 
     /** Returns the README, the guides for contributors and all pages in {@code docs}. */
     public static List<Document> all() {
@@ -71,14 +89,25 @@ public record Document(Path path, String text) {
 
     /** Returns the inline code spans. */
     public List<String> inlineCode() {
-        return INLINE_CODE.matcher(prose()).results().map(code -> code.group(1)).toList();
+        return inlineCode(prose());
     }
 
-    /** Returns the commands in all {@code sh} blocks, each split into words. */
-    public List<List<String>> commands() {
-        return blocks("sh")
-                .flatMap(block -> ShellCommands.split(block).stream())
+    private static List<String> inlineCode(String markdown) {
+        return INLINE_CODE
+                .matcher(markdown)
+                .results()
+                .map(code -> code.group(2).replaceAll("\\s+", " "))
                 .toList();
+    }
+
+    /** Returns the inline code in the first column of the table that has the given entry in that column. */
+    public List<String> firstColumnWith(String entry) {
+        return Stream.of(prose().split("\n\n"))
+                .filter(paragraph -> paragraph.startsWith("|"))
+                .map(table -> inlineCode(table.replaceAll(" \\|.*", "")))
+                .filter(column -> column.contains(entry))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(path + " has no table that lists " + entry));
     }
 
     List<String> links() {

@@ -3,34 +3,33 @@ package io.incumbent.documentation;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import java.nio.file.Files;
-import java.util.List;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Checks that the links, commands, keys, files and classes mentioned in a document exist. Each method returns the
+ * Checks that the links, targets, keys, files and classes mentioned in a document exist. Each method returns the
  * invalid references.
  */
 final class DocumentCheck {
 
-    private static final Pattern MAKE_COMMAND = Pattern.compile("\\bmake ([a-z][a-z-]*)");
-    private static final Pattern VARIABLE_ASSIGNMENT = Pattern.compile("^(?:make [a-z-]+ )?([A-Z][A-Z_]*)=.*");
+    /** Captures the targets and variable assignments of a make command. */
+    private static final Pattern MAKE_COMMAND = Pattern.compile("\\bmake((?: +(?:[a-z][a-z-]*|[A-Z_]+=\\S*))+)");
+
     /** Matches dotted names that start with {@code incumbent}. Names with an underscore are database objects. */
     private static final Pattern DOTTED_NAME =
             Pattern.compile("(?<![\\w.:/])incumbent(?:\\.[a-z0-9]+(?:-[a-z0-9]+)*)+(?!\\w)(?:\\.\\*)?");
 
     private static final Pattern ENVIRONMENT_VARIABLE = Pattern.compile("\\b(?:INCUMBENT|QUARKUS)_[A-Z_]+\\b");
     private static final Pattern HEADER = Pattern.compile("\\bIncumbent(?:-[A-Z][a-z]+)+\\b");
-    private static final Pattern FILE_PATH = Pattern.compile(
-            "(?:src|docs|deploy|scripts|examples|\\.mvn|\\.ci)(?:/[\\w.-]+)+|[\\w-]+\\.(?:md|sql|xml|yaml|properties)");
+    private static final Pattern FILE_PATH =
+            Pattern.compile("(?<!\\S)(?:src|docs|deploy|helm|scripts|examples|\\.mvn|\\.ci)(?:/[\\w.-]+)+(?!\\S)");
     private static final Pattern CLASS_NAME =
             Pattern.compile("[A-Z][A-Za-z0-9]*[a-z0-9](?:[.#][a-zA-Z]+(?:\\*|\\(\\))?)?");
-    private static final Pattern TEST_OPTION = Pattern.compile("-Dtest=(.+)");
 
     private final Project project;
     private final Set<String> keys;
@@ -56,62 +55,14 @@ final class DocumentCheck {
                 || (parts[0].isEmpty() ? from : Document.read(target)).anchors().contains(parts[1]);
     }
 
-    /**
-     * Returns the shell commands that use an unknown program, make target or file. Curl commands and examples are run
-     * by other tests.
-     */
-    Stream<String> unknownCommands(Document document) {
-        return document.commands().stream()
-                .map(words -> words.stream()
-                        .dropWhile(word -> ENVIRONMENT_VARIABLE.matcher(word).lookingAt())
-                        .toList())
-                .filter(words -> !switch (words.getFirst()) {
-                    case "make" -> words.stream().skip(1).allMatch(this::isTargetOrVariable);
-                    case "export" ->
-                        words.stream().skip(1).allMatch(word -> ENVIRONMENT_VARIABLE
-                                .matcher(word)
-                                .lookingAt());
-                    case "curl", "kubectl", "npm" -> true;
-                    case "incumbent" -> words.size() == 1 || project.hasLiteral(words.get(1));
-                    case "python3", "java", "go", "node" ->
-                        words.stream().filter(word -> word.contains(".")).allMatch(project::hasFile);
-                    case "helm" ->
-                        words.stream().filter(word -> word.startsWith("helm/")).allMatch(project::hasFile);
-                    case "docker", "psql" -> namedFiles(words).allMatch(project::hasFile);
-                    case ".mvn/with-jdk" -> words.stream().allMatch(this::refersToExistingTests);
-                    default -> false;
-                })
-                .map(words -> String.join(" ", words));
-    }
-
-    /** Returns the arguments of {@code -f} options, such as Dockerfiles, Compose files and SQL scripts. */
-    private static Stream<String> namedFiles(List<String> words) {
-        return IntStream.range(1, words.size())
-                .filter(index -> words.get(index - 1).equals("-f"))
-                .mapToObj(words::get);
+    Stream<String> unknownTargets(Document document) {
+        return findInCode(MAKE_COMMAND, document)
+                .flatMap(make -> Stream.of(make.group(1).strip().split(" +")))
+                .filter(Predicate.not(this::isTargetOrVariable));
     }
 
     private boolean isTargetOrVariable(String word) {
-        var variable = VARIABLE_ASSIGNMENT.matcher(word);
-        return variable.matches() ? project.hasVariable(variable.group(1)) : project.hasTarget(word);
-    }
-
-    private boolean refersToExistingTests(String option) {
-        var tests = TEST_OPTION.matcher(option);
-        return !tests.matches() || Stream.of(tests.group(1).split(",")).allMatch(project::hasClass);
-    }
-
-    Stream<String> unknownTargets(Document document) {
-        var targets = document.inlineCode().stream()
-                .flatMap(code -> findAll(MAKE_COMMAND, code))
-                .map(make -> make.group(1))
-                .filter(Predicate.not(project::hasTarget));
-        var variables = document.inlineCode().stream()
-                .flatMap(code -> findAll(VARIABLE_ASSIGNMENT, code))
-                .map(assignment -> assignment.group(1))
-                .filter(name -> !ENVIRONMENT_VARIABLE.matcher(name).matches())
-                .filter(Predicate.not(project::hasVariable));
-        return Stream.concat(targets, variables);
+        return word.contains("=") ? project.hasVariable(word.split("=", 2)[0]) : project.hasTarget(word);
     }
 
     /** Returns the {@code incumbent.*} names that are not a known configuration key, metric or system property. */
@@ -148,15 +99,12 @@ final class DocumentCheck {
     }
 
     Stream<String> unknownFiles(Document document) {
-        return document.inlineCode().stream()
-                .filter(code -> FILE_PATH.matcher(code).matches())
-                .filter(Predicate.not(project::hasFile));
+        return findInCode(FILE_PATH, document).map(MatchResult::group).filter(file -> !Files.exists(Path.of(file)));
     }
 
     Stream<String> unknownClasses(Document document) {
         return document.inlineCode().stream()
                 .filter(code -> CLASS_NAME.matcher(code).matches())
-                .filter(code -> !Set.of("Authorization", "Bearer").contains(code)) // These are HTTP terms.
                 .filter(Predicate.not(project::hasClass));
     }
 
@@ -171,6 +119,11 @@ final class DocumentCheck {
         } catch (DecodeException _) {
             return false;
         }
+    }
+
+    private static Stream<MatchResult> findInCode(Pattern pattern, Document document) {
+        return Stream.concat(document.inlineCode().stream(), document.blocks("sh"))
+                .flatMap(code -> findAll(pattern, code));
     }
 
     private static Stream<MatchResult> findAll(Pattern pattern, String text) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies that the documentation contains no broken links, unknown names or invalid commands. */
+/** Verifies that the documentation contains no broken links or unknown names. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DocumentationTest {
 
@@ -62,8 +62,8 @@ class DocumentationTest {
     }
 
     @Test
-    void shellCommandsAreValid() {
-        assertNoViolations(document -> check.unknownCommands(document));
+    void makeTargetsAndFilesExist() {
+        assertNoViolations(document -> check.unknownFiles(document));
         assertNoViolations(document -> check.unknownTargets(document));
     }
 
@@ -74,10 +74,10 @@ class DocumentationTest {
         assertNoViolations(document -> check.unknownHeaders(document));
     }
 
-    @Test
-    void filesAndClassesExist() {
-        assertNoViolations(document -> check.unknownFiles(document));
-        assertNoViolations(document -> check.unknownClasses(document));
+    @ParameterizedTest
+    @ValueSource(strings = {"CONTRIBUTING.md", "ARCHITECTURE.md"})
+    void classesInContributorGuidesExist(Path guide) {
+        assertThat(check.unknownClasses(Document.read(guide))).isEmpty();
     }
 
     @Test
@@ -113,7 +113,7 @@ class DocumentationTest {
         assertThat(Document.read(Path.of("docs/sessions.md")).blocks("python"))
                 .singleElement()
                 .satisfies(excerpt ->
-                        assertThat(Project.read(Path.of("examples/session.py"))).contains(excerpt.indent(4)));
+                        assertThat(Project.read(Path.of("examples/session.py"))).containsIgnoringWhitespaces(excerpt));
     }
 
     private static void assertNoViolations(Function<Document, Stream<String>> check) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Looks up the files, classes, make targets and literals that the documentation refers to. */
+/** Looks up the classes, make targets and literals that the documentation refers to. */
 final class Project {
 
     private static final Pattern TARGET = Pattern.compile("^([a-z-]+):", Pattern.MULTILINE);
@@ -22,7 +22,7 @@ final class Project {
     private final String sourceText;
 
     Project() {
-        files = Stream.of(".mvn", ".ci", "deploy", "docs", "scripts", "src")
+        files = Stream.of("scripts", "src")
                 .flatMap(directory -> filesIn(Path.of(directory)))
                 .toList();
         buildScripts = files.stream()
@@ -46,12 +46,6 @@ final class Project {
     /** Returns whether the Makefile or one of its scripts uses a variable with this name. */
     boolean hasVariable(String name) {
         return buildScripts.contains(name + "=") || buildScripts.contains("$(" + name + ")");
-    }
-
-    /** Returns whether a file exists, given its path from the project root or only its name. */
-    boolean hasFile(String name) {
-        return Files.exists(Path.of(name))
-                || (!name.contains("/") && files.stream().anyMatch(file -> file.endsWith(name)));
     }
 
     /** Returns whether a class exists. The name may include a member after {@code .} or {@code #}. */

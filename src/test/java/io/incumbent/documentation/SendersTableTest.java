@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.webhook.intake.source.Provider;
 import io.incumbent.webhook.intake.source.ProviderTable;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -15,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class SendersTableTest {
 
     @Test
-    void listsEveryProviderWithItsRequiredSettings() throws IOException {
-        assertThat(Files.readString(Path.of("docs/webhook-providers.md"))).contains(table());
+    void listsEveryProviderWithItsRequiredSettings() {
+        assertThat(Document.read(Path.of("docs/webhook-providers.md")).text()).contains(table());
     }
 
     static String table() {

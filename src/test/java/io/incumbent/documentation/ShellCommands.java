@@ -18,14 +18,14 @@ final class ShellCommands {
     private ShellCommands() {}
 
     /**
-     * Splits a code block into commands, and each command into words.
+     * Returns the commands in a code block that run the given program, each split into words.
      *
      * @throws IllegalArgumentException if a special character is not quoted or a quote is not closed
      */
-    static List<List<String>> split(String block) {
+    static List<List<String>> find(String program, String block) {
         return block.replace("\\\n", " ")
                 .lines()
-                .filter(line -> !line.isBlank())
+                .filter(line -> line.strip().startsWith(program + " "))
                 .map(ShellCommands::words)
                 .toList();
     }

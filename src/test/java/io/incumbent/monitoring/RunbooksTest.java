@@ -23,7 +23,8 @@ class RunbooksTest {
 
     private static final Pattern SECTION = Pattern.compile("^## (Incumbent\\w+)$", Pattern.MULTILINE);
 
-    private static final Pattern SEVERITY = Pattern.compile("## (\\w+)\n\n\\*\\*Meaning \\((\\w+)\\):");
+    /** Captures the name of an alert and the first severity that its section mentions. */
+    private static final Pattern SEVERITY = Pattern.compile("(?s)## (Incumbent\\w+)\n.*?\\b(critical|warning)\\b");
 
     private static final Pattern METRIC = Pattern.compile("\\bincumbent_[a-z_]+");
 

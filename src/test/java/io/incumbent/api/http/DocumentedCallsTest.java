@@ -44,15 +44,8 @@ class DocumentedCallsTest {
             Pattern.compile("(?:(GET|HEAD|POST) )?(/(?:[a-z][a-z/{}-]*)?)(?:\\?.*)?");
 
     /** File system paths and JSON pointers that look like URL paths. */
-    private static final Set<String> NON_URL_PATHS = Set.of(
-            "/opt/bot/run",
-            "/usr/local",
-            "/usr/local/bin",
-            "/etc/systemd/system/",
-            "/run/incumbent",
-            "/licenses",
-            "/secret",
-            "/a/b");
+    private static final Pattern NON_URL_PATH =
+            Pattern.compile("/(bin|dev|etc|home|opt|proc|run|srv|tmp|usr|var|licenses|secret|a)(/.*)?");
 
     /** The management port used in the documentation. */
     private static final int MANAGEMENT_PORT = 9000;
@@ -121,7 +114,7 @@ class DocumentedCallsTest {
         var providerTable = Files.readString(Path.of("src/main/resources/senders.properties"));
 
         assertThat(documentedCalls(Document.all())
-                        .filter(call -> !NON_URL_PATHS.contains(call) && !providerTable.contains(call))
+                        .filter(call -> !NON_URL_PATH.matcher(call).matches() && !providerTable.contains(call))
                         .filter(call -> !isServed(call, operations, paths)))
                 .isEmpty();
     }

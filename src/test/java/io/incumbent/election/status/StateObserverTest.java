@@ -2,6 +2,7 @@ package io.incumbent.election.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.documentation.Document;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState;
@@ -11,8 +12,6 @@ import io.incumbent.election.Term;
 import io.incumbent.election.status.StateObserver.Revision;
 import io.incumbent.election.status.StateObserver.Snapshot;
 import io.incumbent.platform.logging.OutageLog;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -93,14 +92,8 @@ class StateObserverTest {
     }
 
     @Test
-    void documentedWaitCodesMatchEnum() throws IOException {
-        var documented = Files.readString(Path.of("docs/runbooks.md"))
-                .split("### waitingFor codes", 2)[1]
-                .split("\n##", 2)[0]
-                .lines()
-                .filter(line -> line.startsWith("| `"))
-                .flatMap(line ->
-                        Stream.of(line.split("\\|", 3)[1].replaceAll("[` ]", "").split(",", -1)));
+    void documentedWaitCodesMatchEnum() {
+        var documented = Document.read(Path.of("docs/runbooks.md")).firstColumnWith("redis_unreachable");
 
         assertThat(documented)
                 .containsExactlyInAnyOrderElementsOf(

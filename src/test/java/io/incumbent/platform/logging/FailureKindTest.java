@@ -13,7 +13,6 @@ import java.security.cert.CertificateException;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -22,15 +21,9 @@ import org.junit.jupiter.api.Test;
 
 class FailureKindTest {
 
-    private static final Pattern CODE = Pattern.compile("`([a-z-]+)`");
-
     @Test
     void troubleshootingGuideListsExactlyTheKnownCodes() {
-        var table = Document.read(Path.of("docs/runbooks.md")).text().split("\n\\| Code \\| Meaning \\|\n", 2)[1];
-        var documented = table.lines()
-                .takeWhile(line -> line.startsWith("|"))
-                .flatMap(row -> CODE.matcher(row.split("\\|", 3)[1]).results())
-                .map(code -> code.group(1));
+        var documented = Document.read(Path.of("docs/runbooks.md")).firstColumnWith("timeout");
 
         assertThat(documented)
                 .containsExactlyInAnyOrderElementsOf(Stream.of(RedisFailure.values(), PostgresFailure.values())
