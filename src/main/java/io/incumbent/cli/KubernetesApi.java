@@ -7,21 +7,19 @@ import io.incumbent.cli.http.HttpResult;
 import io.incumbent.platform.kubernetes.ApiException;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.tls.TlsMaterial;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Sends the two Kubernetes API requests that the smoke tests need, using the service account of their pod.
@@ -59,17 +57,9 @@ record KubernetesApi(URI base, String namespace, ServiceAccount account, HttpCon
     /** Returns a socket factory that trusts only the cluster's CA. */
     private static SSLSocketFactory socketFactoryTrusting(byte[] caCertificates)
             throws IOException, GeneralSecurityException {
-        var trustStore = KeyStore.getInstance(KeyStore.getDefaultType());
-        trustStore.load(null, null);
-        for (var certificate : CertificateFactory.getInstance("X.509")
-                .generateCertificates(new ByteArrayInputStream(caCertificates))) {
-            trustStore.setCertificateEntry("ca" + trustStore.size(), certificate);
-        }
-        var trustManagerFactory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trustManagerFactory.init(trustStore);
-        var context = SSLContext.getInstance("TLS");
-        context.init(null, trustManagerFactory.getTrustManagers(), null);
-        return context.getSocketFactory();
+        var cas =
+                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(caCertificates));
+        return TlsMaterial.trusting(cas).sslContext().getSocketFactory();
     }
 
     /**

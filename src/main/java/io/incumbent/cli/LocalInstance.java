@@ -148,10 +148,11 @@ final class LocalInstance {
             // An instance that has just frozen still has a recent heartbeat in PostgreSQL.
             return HttpConnector.isTimeout(e) ? Optional.of(false) : Optional.empty();
         }
-        var data = response.json().at("/checks/0/data");
-        if (!data.has("trustedForMillis")) {
+        var health = Listener.healthData(response);
+        if (health.isEmpty()) {
             return response.isAccessDenied() || response.isIncumbentProblem() ? Optional.of(false) : Optional.empty();
         }
+        var data = health.get();
         // Compare only a configured group, because a container's health check lacks the instance's --group option.
         boolean isOtherGroup = setting(GROUP_KEY)
                 .filter(group ->

@@ -76,7 +76,7 @@ public final class InstanceTls {
         return "https".equalsIgnoreCase(url.getScheme());
     }
 
-    private static boolean isOnThisHost(URI url) throws IOException {
+    public static boolean isOnThisHost(URI url) throws IOException {
         var address = InetAddress.getByName(url.toURL().getHost());
         return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     }

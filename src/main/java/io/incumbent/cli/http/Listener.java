@@ -8,7 +8,7 @@ import java.util.Optional;
 /** What listens at a URL, judging by its response to {@code GET /leadership} without a token. */
 public sealed interface Listener {
 
-    /** An instance of the expected group, and its response. Only this kind of listener may receive a token. */
+    /** An instance and its response. Only an instance of the expected group may receive a token. */
     record Instance(JsonNode leadership) implements Listener {
 
         public String id() {
@@ -33,13 +33,25 @@ public sealed interface Listener {
         INSTANCE_ERROR
     }
 
+    /** Returns the instance, of any group, that sent a response to {@code GET /leadership}. */
+    static Optional<Instance> instance(HttpResult response) {
+        var json = response.json();
+        boolean isInstance = json.has("role")
+                && json.has("trustedForMillis")
+                && json.path("group").isTextual();
+        return isInstance ? Optional.of(new Instance(json)) : Optional.empty();
+    }
+
+    /** Returns the data in a response to {@code GET /q/health/group/instance}, if an instance sent it. */
+    static Optional<JsonNode> healthData(HttpResult response) {
+        return Optional.of(response.json().at("/checks/0/data")).filter(data -> data.has("trustedForMillis"));
+    }
+
     /** Classifies a response. If no group is expected, an instance of any group is accepted. */
     static Listener of(URI url, HttpResult response, Optional<String> expectedGroup) {
-        var json = response.json();
-        if (json.has("role")
-                && json.has("trustedForMillis")
-                && json.path("group").isTextual()) {
-            var instance = new Instance(json);
+        var found = instance(response);
+        if (found.isPresent()) {
+            var instance = found.get();
             return expectedGroup.filter(name -> !name.equals(instance.group())).isEmpty()
                     ? instance
                     : new Unusable(
@@ -55,7 +67,8 @@ public sealed interface Listener {
                             .formatted(
                                     url,
                                     response.status(),
-                                    LogText.oneLine(json.path("detail").asText())));
+                                    LogText.oneLine(
+                                            response.json().path("detail").asText())));
         }
         if (response.isAccessDenied()) {
             return new Unusable(

@@ -25,7 +25,7 @@ final class KeyStores {
 
     private KeyStores() {}
 
-    static X509ExtendedTrustManager trustManager(Collection<X509Certificate> cas)
+    static X509ExtendedTrustManager trustManager(Collection<? extends Certificate> cas)
             throws GeneralSecurityException, IOException {
         var store = emptyStore();
         for (var ca : cas) {

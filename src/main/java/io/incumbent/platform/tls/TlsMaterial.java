@@ -5,6 +5,8 @@ import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.util.Collection;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -18,6 +20,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param keyManager the client certificate and its key, if configured
  */
 public record TlsMaterial(X509ExtendedTrustManager trustManager, Optional<X509ExtendedKeyManager> keyManager) {
+
+    /** Returns the material of a client that trusts only the given CAs and presents no certificate. */
+    public static TlsMaterial trusting(Collection<? extends Certificate> cas)
+            throws GeneralSecurityException, IOException {
+        return new TlsMaterial(KeyStores.trustManager(cas), Optional.empty());
+    }
 
     /** Configures a Vert.x client. This does not enable TLS or host name verification. */
     public void applyTo(ClientOptionsBase options) {
