@@ -128,6 +128,6 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
     }
 
     private String explain(Exception failure) {
-        return DatabaseErrorMessage.withoutRetryPhrase(errors.explain(failure)).text();
+        return errors.explain(failure).withoutRetry().text();
     }
 }

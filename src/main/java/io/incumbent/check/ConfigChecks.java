@@ -36,8 +36,8 @@ public final class ConfigChecks {
     public static List<Result> environment(
             Map<String, String> environment, Optional<String> error, List<String> warnings) {
         var results = new ArrayList<Result>();
-        error.ifPresent(message -> results.add(Result.of(ENVIRONMENT, Status.FAILED, message, DEFAULT_FIX)));
-        warnings.forEach(message -> results.add(Result.of(ENVIRONMENT, Status.WARNING, message, DEFAULT_FIX)));
+        error.ifPresent(message -> results.add(Result.ofText(ENVIRONMENT, Status.FAILED, message, DEFAULT_FIX)));
+        warnings.forEach(message -> results.add(Result.ofText(ENVIRONMENT, Status.WARNING, message, DEFAULT_FIX)));
         if (results.isEmpty()) {
             results.add(Result.ok(ENVIRONMENT, "All INCUMBENT_ variables are known."));
         }
@@ -52,10 +52,10 @@ public final class ConfigChecks {
             return warnings.isEmpty()
                     ? List.of(Result.ok(FILES, "No setting is ignored or misread."))
                     : warnings.stream()
-                            .map(warning -> Result.of(FILES, Status.WARNING, warning, DEFAULT_FIX))
+                            .map(warning -> Result.ofText(FILES, Status.WARNING, warning, DEFAULT_FIX))
                             .toList();
         } catch (IllegalArgumentException | NoSuchElementException | ConfigurationException e) {
-            return List.of(Result.of(FILES, Status.FAILED, String.valueOf(e.getMessage()), DEFAULT_FIX));
+            return List.of(Result.ofText(FILES, Status.FAILED, String.valueOf(e.getMessage()), DEFAULT_FIX));
         }
     }
 
@@ -64,13 +64,13 @@ public final class ConfigChecks {
         return warnings.isEmpty()
                 ? List.of(Result.ok(SETTINGS, "All settings are valid."))
                 : warnings.stream()
-                        .map(warning -> Result.of(SETTINGS, Status.WARNING, warning, DEFAULT_FIX))
+                        .map(warning -> Result.ofText(SETTINGS, Status.WARNING, warning, DEFAULT_FIX))
                         .toList();
     }
 
     /** Reports the error that prevented Quarkus from starting. */
     public static Result invalidSettings(String error) {
-        return Result.of(SETTINGS, Status.FAILED, error, DEFAULT_FIX);
+        return Result.ofText(SETTINGS, Status.FAILED, error, DEFAULT_FIX);
     }
 
     /** Returns the results of the checks that need a valid configuration. */

@@ -25,7 +25,7 @@ final class EndpointChecks {
             var proxy = probe.route().proxy();
             var problem = probe.connect();
             if (problem.isPresent()) {
-                return Result.of(
+                return Result.ofText(
                         name,
                         Status.FAILED,
                         target.name() + ": " + problem.get(),
@@ -90,7 +90,7 @@ final class EndpointChecks {
                     ? Result.ok(name, "Loaded the key set (keys: " + keys + ").")
                     : Result.failed(name, "The key set contains no usable keys.", fix);
         } catch (IOException e) {
-            return Result.of(name, Status.FAILED, String.valueOf(e.getMessage()), fix);
+            return Result.ofText(name, Status.FAILED, String.valueOf(e.getMessage()), fix);
         }
     }
 

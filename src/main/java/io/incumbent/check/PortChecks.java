@@ -92,7 +92,7 @@ public class PortChecks {
     private static Check invalidTls(String name, ConfigurationException error) {
         return new SingleCheck(
                 name,
-                () -> Result.of(
+                () -> Result.ofText(
                         name,
                         Result.Status.FAILED,
                         String.valueOf(error.getMessage()),

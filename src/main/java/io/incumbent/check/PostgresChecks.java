@@ -10,7 +10,7 @@ import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.schema.SchemaInspection;
 import io.incumbent.platform.database.schema.SchemaVersion;
 import io.incumbent.platform.database.schema.SchemaVersion.Compatibility;
-import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -102,13 +102,12 @@ final class PostgresChecks implements Check {
     }
 
     static Result failure(String name, Exception error, DatabaseErrorMessage errors) {
-        var message = error instanceof SearchPath.MismatchException
-                ? LogMessage.of(String.valueOf(error.getMessage()))
-                : errors.explain(error);
+        var message =
+                error instanceof SearchPath.MismatchException mismatch ? mismatch.diagnosis() : errors.explain(error);
         return Result.of(name, Status.FAILED, message);
     }
 
-    private static List<Result> okUnless(String name, Optional<LogMessage> problem, Status status, String okMessage) {
+    private static List<Result> okUnless(String name, Optional<Diagnosis> problem, Status status, String okMessage) {
         return List.of(problem.map(message -> Result.of(name, status, message)).orElse(Result.ok(name, okMessage)));
     }
 
@@ -191,7 +190,7 @@ final class PostgresChecks implements Check {
 
         private Result pendingMigrations(SchemaVersion version) {
             var message = "Migrations are pending (schema version: %s, required: %d)."
-                    .formatted(version.message().fields().get("found"), SchemaVersion.REQUIRED_VERSION);
+                    .formatted(version.message().details().fields().get("found"), SchemaVersion.REQUIRED_VERSION);
             return schema.migratesAtStartup()
                     ? Result.ok(SCHEMA, message + " An instance applies them when it starts.")
                     : Result.failed(SCHEMA, message, "Run `incumbent migrate` as the owner of the schema.");
@@ -252,7 +251,7 @@ final class PostgresChecks implements Check {
         }
 
         /** Migrations use the direct URL, which can have its own user. */
-        private Optional<LogMessage> findMigrationPrivilegeProblem() throws SQLException {
+        private Optional<Diagnosis> findMigrationPrivilegeProblem() throws SQLException {
             if (directConnections.isEmpty()) {
                 return schema.findMigrationPrivilegeProblem(connection);
             }

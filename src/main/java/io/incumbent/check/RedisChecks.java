@@ -137,24 +137,23 @@ final class RedisChecks implements Check {
             results.add(unavailable(
                     commands.denied(),
                     "The user may not run these commands on the group's keys or channel",
-                    Result.of(PERMISSIONS, Status.FAILED, LeaseInspection.PERMISSION_ADVICE, "")
-                            .fix()));
+                    LeaseInspection.PERMISSION_ADVICE));
         }
         if (!commands.unknown().isEmpty()) {
             results.add(unavailable(
                     commands.unknown(),
                     "The server has disabled these commands",
-                    Optional.of("Remove their rename-command lines from the Redis configuration, and restrict them"
-                            + " with an ACL instead.")));
+                    "Remove their rename-command lines from the Redis configuration, and restrict them"
+                            + " with an ACL instead."));
         }
         return results.isEmpty()
                 ? List.of(Result.ok(PERMISSIONS, "The user may use the group's keys and channel."))
                 : results;
     }
 
-    private static Result unavailable(List<String> commands, String problem, Optional<String> fix) {
+    private static Result unavailable(List<String> commands, String problem, String fix) {
         var status = OPTIONAL_COMMANDS.containsAll(commands) ? Status.WARNING : Status.FAILED;
-        return new Result(PERMISSIONS, status, problem + ": " + String.join(", ", commands) + ".", fix);
+        return new Result(PERMISSIONS, status, problem + ": " + String.join(", ", commands) + ".", Optional.of(fix));
     }
 
     /** Evaluates the output of {@code INFO}. */

@@ -1,6 +1,6 @@
 package io.incumbent.check;
 
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.LogMessage;
 import java.util.Locale;
 import java.util.Optional;
@@ -50,18 +50,21 @@ public record Result(String name, Status status, String message, Optional<String
         return new Result(name, Status.FAILED, message, Optional.of(fix));
     }
 
-    /** Converts a message that an instance would log. */
-    static Result of(String name, Status status, LogMessage problem) {
-        return of(name, status, DatabaseErrorMessage.withoutRetryPhrase(problem).text(), DEFAULT_FIX);
+    /** Reports a problem that an instance would log. */
+    static Result of(String name, Status status, Diagnosis diagnosis) {
+        var message = LogMessage.of(diagnosis.problem()).append(diagnosis.details());
+        var fix = LogMessage.of(diagnosis.fix().isEmpty() ? DEFAULT_FIX : diagnosis.fix());
+        return new Result(name, status, message.text(), Optional.of(fix.text()));
     }
 
     /**
-     * Converts a message whose first sentence states the problem, and whose other sentences give advice. Any fields at
-     * the end describe the problem.
+     * Reports a problem that is available only as text, such as an exception or a warning from the startup of Quarkus.
+     * The first sentence and any trailing fields become the message, and the other sentences become the fix. All of the
+     * text is shown, so its wording affects only the layout.
      *
      * @param defaultFix the fix to use if the message gives no advice
      */
-    static Result of(String name, Status status, String text, String defaultFix) {
+    static Result ofText(String name, Status status, String text, String defaultFix) {
         var proseAndFields = START_OF_FIELDS.split(text, 2);
         var problemAndAdvice = END_OF_SENTENCE.split(proseAndFields[0], 2);
         var message = problemAndAdvice[0] + (proseAndFields.length > 1 ? " " + proseAndFields[1] : "");

@@ -40,7 +40,7 @@ class RoutingCheck implements Check {
                     name(),
                     "The settings are complete. Access to the Kubernetes API and its permissions are not tested."));
         } catch (ConfigurationException e) {
-            results.accept(Result.of(
+            results.accept(Result.ofText(
                     name(), Status.FAILED, String.valueOf(e.getMessage()), "See docs/kubernetes.md#routing-modes."));
         }
     }

@@ -21,7 +21,7 @@ record SocketCheck(Path path) implements Check {
             SocketFile.validate(path);
             results.accept(Result.ok(name(), "The path is usable. Whether another instance uses it is not checked."));
         } catch (ConfigurationException e) {
-            results.accept(Result.of(name(), Result.Status.FAILED, Causes.message(e), "Choose another path."));
+            results.accept(Result.ofText(name(), Result.Status.FAILED, Causes.message(e), "Choose another path."));
         }
     }
 }

@@ -4,10 +4,10 @@ import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.routing.InstanceHealth;
 import io.incumbent.metrics.MetricsSnapshots;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.PoolStates;
 import io.incumbent.platform.database.schema.DatabaseLocation;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.webhook.dispatch.queue.DeadSignals;
 import io.smallrye.common.annotation.NonBlocking;
@@ -124,7 +124,7 @@ class StatusResource {
         var message = unresponsiveFor
                 .filter(_ -> status.ready())
                 .map(duration -> "No successful response from PostgreSQL for " + DurationText.of(duration))
-                .orElse(DatabaseErrorMessage.redact(status.message()));
+                .orElse(status.publicMessage());
         var json = new JsonObject()
                 .put("status", up ? "UP" : "DOWN")
                 .put("state", status.state().name())
@@ -132,7 +132,7 @@ class StatusResource {
                 .put("message", message)
                 .put("since", status.since().toString())
                 .put("attempts", status.attempts())
-                .put("lastError", status.lastError().map(DatabaseErrorMessage::redact))
+                .put("lastError", status.lastError().map(Diagnosis::publicText))
                 .put("silentForMillis", unresponsiveFor)
                 .put("postgresql", leadership.state().stores().postgresql())
                 .put("pools", pools.pools());

@@ -1,6 +1,6 @@
 /**
  * Transfers leadership gracefully from a running leader to a standby. Start with
- * {@link io.incumbent.election.handover.Handover}, which is the entry point and describes the protocol. All decisions are
+ * {@link io.incumbent.election.handover.Handover}, which describes the protocol. All decisions are
  * made by {@link io.incumbent.election.handover.HandoverMachine}, a pure state machine that moves through the phases in
  * {@link io.incumbent.election.handover.Phase}. {@link io.incumbent.election.handover.Search} chooses the successor,
  * {@link io.incumbent.election.handover.Nominee} is the successor's side, and

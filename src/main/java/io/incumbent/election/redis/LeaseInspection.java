@@ -10,7 +10,9 @@ import java.util.Optional;
 public final class LeaseInspection {
 
     /** Says how to grant the permissions that Incumbent needs. */
-    public static final String PERMISSION_ADVICE = RedisFailure.RIGHTS_MISSING.advice;
+    public static final String PERMISSION_ADVICE = "Grant them with `ACL SETUSER <user> ~incumbent:* &incumbent:* +eval"
+            + " +get +set +type +pttl +del +hget +hset +hmget +publish +subscribe"
+            + " +hello +info +select +asking`";
 
     /**
      * Tests each command against the ACL without running it, and returns the denied and the unknown commands. Redis 7.0

@@ -1,9 +1,9 @@
 package io.incumbent.election.redis;
 
 import io.incumbent.platform.logging.Causes;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.FailureKind;
 import io.incumbent.platform.logging.FailureMessage;
-import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.UrlCredentials;
 import jakarta.inject.Singleton;
@@ -44,7 +44,7 @@ public class RedisErrorMessage implements FailureMessage {
     }
 
     @Override
-    public LogMessage explain(Throwable cause) {
+    public Diagnosis explain(Throwable cause) {
         var errors = Causes.of(cause).filter(candidate -> !isWrapper(candidate)).toList();
         var error = errors.stream()
                 .flatMap(candidate -> Optional.ofNullable(candidate.getMessage()).stream())
@@ -53,7 +53,7 @@ public class RedisErrorMessage implements FailureMessage {
         // Redis repeats the first 128 bytes of an unknown command, which can be a part of a password.
         var text =
                 LogText.detail(LogText.withoutCredentials(error.replaceFirst("(?s), with args beginning with:.*", "")));
-        return LogMessage.of(advice(cause))
+        return diagnose(cause)
                 .with("key", "incumbent.redis.hosts")
                 .with("value", hosts)
                 .withQuoted("error", text);
@@ -65,42 +65,42 @@ public class RedisErrorMessage implements FailureMessage {
                 && error.getCause() != null;
     }
 
-    private String advice(Throwable cause) {
-        var kind = RedisFailure.of(cause);
+    private Diagnosis diagnose(Throwable cause) {
         if (Causes.anyMatch(cause, RedisErrorMessage::isSentinelLoginFailure)) {
-            return "Sentinel authentication failed. If the Sentinels do not use the same username and password as"
-                    + " Redis, set incumbent.redis.sentinel-password and, for an ACL user,"
-                    + " incumbent.redis.sentinel-username.";
+            return Diagnosis.of(
+                    "Sentinel authentication failed.",
+                    "If the Sentinels do not use the same username and password as Redis, set"
+                            + " incumbent.redis.sentinel-password and, for an ACL user,"
+                            + " incumbent.redis.sentinel-username.");
         }
+        var kind = RedisFailure.of(cause);
         if (kind == RedisFailure.PASSWORD_REFUSED && passwordInAddress) {
-            return advice(kind) + ". If the password in the URL belongs to a Sentinel, move it to"
-                    + " incumbent.redis.sentinel-password.";
+            return Diagnosis.of(
+                    "Redis rejected the username or password in the URL.",
+                    "A password in the URL takes precedence over " + passwordKey
+                            + ". Remove the password from the URL and use that setting instead. If the password in"
+                            + " the URL belongs to a Sentinel, move it to incumbent.redis.sentinel-password.");
         }
+        var general = kind.diagnosis.withFix(kind.diagnosis.fix().replace("PASSWORD_KEY", passwordKey));
+        return furtherAdvice(kind, cause).map(general::withAdvice).orElse(general);
+    }
+
+    private Optional<String> furtherAdvice(RedisFailure kind, Throwable cause) {
         if (kind == RedisFailure.TLS_FAILED || kind == RedisFailure.CERTIFICATE_UNTRUSTED) {
-            return advice(kind) + "."
-                    + RedisTls.SETTINGS.advice(cause).map(" "::concat).orElse("");
+            return RedisTls.SETTINGS.advice(cause);
         }
         if (kind == RedisFailure.UNREACHABLE && hosts.equals(DEFAULT_HOSTS)) {
-            return advice(kind) + ". To run without Redis, set incumbent.election.lease-store=postgresql.";
+            return Optional.of("To run without Redis, set incumbent.election.lease-store=postgresql.");
         }
-        return advice(kind) + ".";
+        if (kind == RedisFailure.TIMEOUT && tls) {
+            return Optional.of("Also check that this port supports TLS, because the URL uses rediss://.");
+        }
+        return Optional.empty();
     }
 
     private static boolean isSentinelLoginFailure(Throwable error) {
         var message = Causes.message(error);
         return message.contains(SentinelClient.LOOKUP_FAILED)
                 && (message.contains("WRONGPASS") || message.contains("NOAUTH"));
-    }
-
-    private String advice(RedisFailure kind) {
-        var advice = kind.advice.replace("PASSWORD_KEY", passwordKey);
-        if (kind == RedisFailure.TIMEOUT && tls) {
-            return advice + ". Also check that this port supports TLS, because the URL uses rediss://";
-        }
-        return kind == RedisFailure.PASSWORD_REFUSED && passwordInAddress
-                ? "Redis rejected the username or password in the URL. A password in the URL takes precedence"
-                        + " over "
-                        + passwordKey + ". Remove the password from the URL and use that setting instead"
-                : advice;
     }
 }

@@ -1,7 +1,7 @@
 package io.incumbent.election.redis;
 
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
 import io.vertx.mutiny.redis.client.RedisAPI;
 import jakarta.inject.Singleton;
 import java.time.temporal.ChronoUnit;
@@ -23,7 +23,7 @@ public class RedisEvictionCheck {
     private static final Log LOG = Log.of(RedisEvictionCheck.class);
 
     private final Optional<RedisAPI> redis;
-    private volatile Optional<LogMessage> lastWarning = Optional.empty();
+    private volatile Optional<Diagnosis> lastWarning = Optional.empty();
 
     public RedisEvictionCheck(Optional<RedisClient> redis) {
         this.redis = redis.map(RedisClient::commands);
@@ -36,7 +36,7 @@ public class RedisEvictionCheck {
         var currentWarning = redis.flatMap(
                 api -> warningFor(api.infoAndAwait(List.of("memory")).toString()));
         if (!currentWarning.equals(lastWarning)) {
-            currentWarning.ifPresent(LOG::warn);
+            currentWarning.ifPresent(warning -> LOG.warn(warning.toLogMessage()));
             lastWarning = currentWarning;
         }
     }
@@ -45,14 +45,15 @@ public class RedisEvictionCheck {
      * Returns the warning for the output of {@code INFO memory}, or empty if Redis never evicts keys or does not report
      * its policy.
      */
-    public static Optional<LogMessage> warningFor(String memoryInfo) {
+    public static Optional<Diagnosis> warningFor(String memoryInfo) {
         var maxMemory = parseField(memoryInfo, "maxmemory").orElse("0");
         return parseField(memoryInfo, "maxmemory_policy")
                 .filter(policy -> !policy.equals("noeviction") && !maxMemory.equals("0"))
-                .map(policy -> LogMessage.of("Redis may evict the lease. Under this eviction policy, Redis can"
-                                + " delete keys that have a TTL, including the lease, when it runs out of"
-                                + " memory. Set maxmemory-policy to noeviction in Redis, or use a separate server if"
-                                + " this one is also a cache.")
+                .map(policy -> Diagnosis.of(
+                                "Redis may evict the lease.",
+                                "Under this eviction policy, Redis can delete keys that have a TTL, including the"
+                                        + " lease, when it runs out of memory. Set maxmemory-policy to noeviction in"
+                                        + " Redis, or use a separate server if this one is also a cache.")
                         .with("key", "maxmemory-policy")
                         .with("value", policy)
                         .with("maxmemory", maxMemory));

@@ -2,6 +2,7 @@ package io.incumbent.election.redis;
 
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogRateLimiter;
@@ -77,6 +78,7 @@ public final class RedisRecordLog {
             case OTHER_DATABASE -> {
                 if (repeatLimit.shouldLog("database")) {
                     LOG.error(otherDatabaseMessage(keys)
+                            .toLogMessage()
                             .with("key", "incumbent.election.group")
                             .with("value", identity.group())
                             .with("instance", identity.instance())
@@ -101,14 +103,14 @@ public final class RedisRecordLog {
     }
 
     /** Explains a lease that an instance with another database holds. */
-    public static LogMessage otherDatabaseMessage(RedisKeys keys) {
-        return LogMessage.of("this group and Redis server are also used with another database."
-                + " This instance cannot become the leader while the other instance keeps"
-                + " renewing the lease. If two services share the group and Redis server,"
-                + " configure a different group or Redis server for one of them. If this is a"
-                + " single service whose database was restored or copied, restart the instances"
-                + " that still use the old ID from the database_identity table. Then wait for"
-                + " the lease to expire, or run `DEL " + keys.lease()
-                + "` in Redis to remove it immediately.");
+    public static Diagnosis otherDatabaseMessage(RedisKeys keys) {
+        return Diagnosis.of(
+                "this group and Redis server are also used with another database.",
+                "This instance cannot become the leader while the other instance keeps renewing the"
+                        + " lease. If two services share the group and Redis server, configure a different"
+                        + " group or Redis server for one of them. If this is a single service whose database"
+                        + " was restored or copied, restart the instances that still use the old ID from the"
+                        + " database_identity table. Then wait for the lease to expire, or run `DEL " + keys.lease()
+                        + "` in Redis to remove it immediately.");
     }
 }

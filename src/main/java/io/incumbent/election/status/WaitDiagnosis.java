@@ -13,7 +13,6 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.Wait.Code;
 import io.incumbent.election.store.ActiveCommands.Pause;
 import io.incumbent.election.store.StoreCalls.Store;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.OutageLog;
@@ -126,9 +125,7 @@ public final class WaitDiagnosis implements TransitionListener {
         if (!joined && !(role instanceof Role.Stopped)) {
             return database.isReady()
                     ? indefiniteWait(Code.REGISTRATION, "this instance is registering its ID in PostgreSQL")
-                    : indefiniteWait(
-                            Code.DATABASE,
-                            DatabaseErrorMessage.redact(database.status().message()));
+                    : indefiniteWait(Code.DATABASE, database.status().publicMessage());
         }
         return switch (role) {
             case Role.Leader leader ->

@@ -59,7 +59,8 @@ public final class TimeLimitedCalls implements StoreCalls {
                     new OutageLog(
                             LOG,
                             message::kind,
-                            e -> LogMessage.of(store.failureMessage).append(message.explain(e)),
+                            e -> LogMessage.of(store.failureMessage)
+                                    .append(message.explain(e).toLogMessage()),
                             store.recoveryMessage,
                             minOutage,
                             clock));

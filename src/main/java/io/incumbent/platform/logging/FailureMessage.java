@@ -6,5 +6,5 @@ public interface FailureMessage {
     FailureKind kind(Throwable error);
 
     /** Returns a message that says what failed and how to fix it. The message never contains a secret. */
-    LogMessage explain(Throwable error);
+    Diagnosis explain(Throwable error);
 }

@@ -57,11 +57,6 @@ public final class LogMessage {
         return new LogMessage(text + suffix.text, merged);
     }
 
-    /** Returns a copy with every occurrence of a phrase removed from the text. The fields are unchanged. */
-    public LogMessage withoutPhrase(String phrase) {
-        return new LogMessage(text.replace(phrase, ""), fields);
-    }
-
     /** Returns the complete message, including its fields, as a single line. */
     public String text() {
         return sanitize(text);

@@ -116,7 +116,8 @@ public class DispatchService {
         this.maintenance = maintenance;
         // Registration requires a working database, so isRegistered also implies that the database is ready.
         this.eligibility = new DispatchEligibility(leadership, config.workers(), identity::isRegistered);
-        this.outageLogs = new OutageLogs(error -> DatabaseErrorMessage.withoutRetryPhrase(errorMessage.explain(error)));
+        this.outageLogs = new OutageLogs(
+                error -> errorMessage.explain(error).withoutRetry().toLogMessage());
         this.config = config;
         this.identity = identity;
         this.ticker = ticker;

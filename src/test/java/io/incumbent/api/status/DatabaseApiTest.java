@@ -13,6 +13,7 @@ import io.incumbent.platform.database.connection.PoolState;
 import io.incumbent.platform.database.schema.DatabaseStatus;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
 import io.incumbent.platform.database.schema.DatabaseStatus.MigrationProgress;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.stores.NeedsServers;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -99,7 +100,7 @@ class DatabaseApiTest {
                 "migration 2 of 2: 2 signals",
                 SINCE,
                 4,
-                Optional.of("database unreachable")));
+                Optional.of(Diagnosis.of("database unreachable", ""))));
 
         var body = get("/health/db").statusCode(503).extract().asString();
 
@@ -116,11 +117,11 @@ class DatabaseApiTest {
 
     @Test
     void omitsHostAndUserNamesFromErrors() {
-        var line =
-                "PostgreSQL rejected the user; retrying. Check the user. key=incumbent.database.username value=trader"
-                        + " error=\"FATAL: role 'trader' does not exist at db.internal\" state=28000";
+        var error = Diagnosis.ofRetried("PostgreSQL rejected the user.", "Check the user.")
+                .withQuoted("error", "FATAL: role 'trader' does not exist at db.internal")
+                .withPublicDetails(" (state=28000)");
         health.setDatabaseStatus(
-                new DatabaseStatus(DatabaseState.ERROR, Optional.empty(), line, SINCE, 1, Optional.of(line)));
+                new DatabaseStatus(DatabaseState.ERROR, Optional.empty(), error.text(), SINCE, 1, Optional.of(error)));
 
         get("/health/db")
                 .body("message", is("PostgreSQL rejected the user; retrying. Check the user (state=28000)"))

@@ -9,10 +9,10 @@ import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.DatabaseConfig;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.FailureKind;
 import io.incumbent.platform.logging.FailureMessage;
 import io.incumbent.platform.logging.LogCapture;
-import io.incumbent.platform.logging.LogMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -120,7 +120,7 @@ class TimeLimitedCallsTest {
         }
 
         @Override
-        public LogMessage explain(Throwable error) {
+        public Diagnosis explain(Throwable error) {
             throw new NoClassDefFoundError("x");
         }
     }

@@ -48,9 +48,9 @@ class LogMessageTest {
 
     @Test
     void addingFieldDoesNotModifyOriginalMessage() {
-        var original = LogMessage.of("failed; retrying").with("a", 1);
+        var original = LogMessage.of("failed").with("a", 1);
 
-        assertThat(original.withoutPhrase("; retrying").with("b", 2).text()).isEqualTo("failed a=1 b=2");
-        assertThat(original).isEqualTo(LogMessage.of("failed; retrying").with("a", 1));
+        assertThat(original.with("b", 2).text()).isEqualTo("failed a=1 b=2");
+        assertThat(original).isEqualTo(LogMessage.of("failed").with("a", 1));
     }
 }

@@ -4,16 +4,15 @@ import static java.util.stream.Collectors.joining;
 
 import io.incumbent.platform.config.DataSourceUrl;
 import io.incumbent.platform.logging.Causes;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.FailureKind;
 import io.incumbent.platform.logging.FailureMessage;
-import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.postgresql.util.PSQLState;
@@ -22,12 +21,7 @@ import org.postgresql.util.PSQLState;
 @Singleton
 public final class DatabaseErrorMessage implements FailureMessage {
 
-    /** Matches the setting and the cause that {@link #explain} appends, and captures the SQL state. */
-    private static final Pattern DETAILS_PATTERN =
-            Pattern.compile("\\. key=\\S+ value=[^\"]* error=\"[^\"]*\"(?: (state=\\w+))?");
-
     private static final String INVALID_URL = "(invalid)";
-    private static final String RETRYING_PHRASE = "; retrying";
 
     private final DatabaseConfig config;
 
@@ -58,30 +52,32 @@ public final class DatabaseErrorMessage implements FailureMessage {
 
     /** Returns a message that never contains a password. */
     @Override
-    public LogMessage explain(Throwable error) {
+    public Diagnosis explain(Throwable error) {
         var sqlError = PostgresFailure.innermostSqlError(error);
         var kind = PostgresFailure.of(error);
         var advice = LoginError.find(error)
-                .map(LoginError::advice)
-                .or(() -> PostgresSslFactory.NAMES.advice(error).map(text -> text.replaceFirst("\\.$", "")))
-                .orElse(kind.advice);
+                .map(login -> login.advice() + ".")
+                .or(() -> PostgresSslFactory.NAMES.advice(error))
+                .orElse(kind.advice + ".");
         var message = explain(kind, advice, describeCause(error), urlsOf(error));
         return sqlError.map(SQLException::getSQLState)
-                .map(state -> message.with("state", state))
+                .map(state -> message.with("state", state).withPublicDetails(" (state=" + state + ")"))
                 .orElse(message);
     }
 
     /** Explains a problem of a known kind, such as one that the schema validation found. */
-    public LogMessage explain(PostgresFailure kind, String problem) {
-        return explain(kind, kind.advice, problem, urlsInService);
+    public Diagnosis explain(PostgresFailure kind, String problem) {
+        return explain(kind, kind.advice + ".", problem, urlsInService);
     }
 
-    private LogMessage explain(PostgresFailure kind, String advice, String problem, List<DataSourceUrl> urls) {
+    private Diagnosis explain(PostgresFailure kind, String advice, String problem, List<DataSourceUrl> urls) {
         var setting = relevantSetting(kind, urls);
-        return LogMessage.of(kind.summary + RETRYING_PHRASE + ". " + advice + ".")
+        // The details contain hostnames, usernames and database names, which only operators may see.
+        return Diagnosis.ofRetried(kind.summary + ".", advice)
                 .with("key", setting.key())
                 .with("value", setting.value())
-                .withQuoted("error", problem);
+                .withQuoted("error", problem)
+                .withPublicDetails("");
     }
 
     /**
@@ -95,16 +91,6 @@ public final class DatabaseErrorMessage implements FailureMessage {
                 || PostgresFailure.innermostSqlError(error)
                         .filter(SqlStates::isTransient)
                         .isPresent();
-    }
-
-    /** Removes hostnames, usernames and database names from a message, because only operators may see them. */
-    public static String redact(String line) {
-        return DETAILS_PATTERN.matcher(line).replaceFirst(match -> match.group(1) == null ? "" : " ($1)");
-    }
-
-    /** Removes the "retrying" phrase from a message, for commands that exit instead of retrying. */
-    public static LogMessage withoutRetryPhrase(LogMessage message) {
-        return message.withoutPhrase(RETRYING_PHRASE);
     }
 
     private record Setting(String key, String value) {}

@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.connection;
 
+import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -29,8 +30,15 @@ public record SearchPath(Optional<String> schema) {
     public static final class MismatchException extends SQLException {
         private static final long serialVersionUID = 1L;
 
-        MismatchException(String message) {
-            super(message, SqlStates.INVALID_SCHEMA_NAME);
+        private final transient Diagnosis diagnosis;
+
+        MismatchException(Diagnosis diagnosis) {
+            super(diagnosis.text(), SqlStates.INVALID_SCHEMA_NAME);
+            this.diagnosis = diagnosis;
+        }
+
+        public Diagnosis diagnosis() {
+            return diagnosis;
         }
     }
 
@@ -44,9 +52,11 @@ public record SearchPath(Optional<String> schema) {
         var statement = SET_UNLESS_POOLED.with("backend_pid", backendPid).with("schema", name);
         var session = statement.queryOne(connection, row -> new Session(row.getString("path"), row.getString("role")));
         if (!session.path().replace("\"", "").equals(name)) {
-            throw new MismatchException("cannot apply incumbent.schema.name through a connection pooler or proxy,"
-                    + " because its clients may share sessions. Run `ALTER ROLE " + session.role()
-                    + " SET search_path = " + name + "`, and then make the pooler reconnect to PostgreSQL");
+            throw new MismatchException(Diagnosis.of(
+                    "cannot apply incumbent.schema.name through a connection pooler or proxy,"
+                            + " because its clients may share sessions.",
+                    "Run `ALTER ROLE " + session.role() + " SET search_path = " + name
+                            + "`, and then make the pooler reconnect to PostgreSQL"));
         }
     }
 

@@ -9,8 +9,8 @@ import io.incumbent.platform.database.connection.SearchPath;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
 import io.incumbent.platform.database.schema.SchemaVersion.Compatibility;
 import io.incumbent.platform.logging.Causes;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Backoff;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
@@ -136,14 +136,15 @@ public final class DatabaseSetup implements DatabaseReadiness {
         var backoff = new Backoff(config.initialBackoff(), config.maxBackoff(), ThreadLocalRandom.current());
         for (int attempt = 1; ; attempt++) {
             status.markConnecting(attempt);
-            var problem = attemptSetup(lockTimeouts.forAttempt(attempt));
-            if (isReady() || isStopped()) {
+            var failure = attemptSetup(lockTimeouts.forAttempt(attempt));
+            if (failure.isEmpty() || isStopped()) {
                 return;
             }
+            var problem = failure.get();
             // A user is waiting for the result of `incumbent migrate`, so it retries only transient errors.
             boolean isFatal = runMode == RunMode.MIGRATE && !problem.isTransient();
             boolean isLastAttempt = isPastDeadline() || isFatal;
-            var message = isFatal ? DatabaseErrorMessage.withoutRetryPhrase(problem.message()) : problem.message();
+            var message = isFatal ? problem.message().withoutRetry() : problem.message();
             status.markFailed(message, problem.isTransient() && !isLastAttempt);
             if (isLastAttempt || awaitStop(backoff.delayAfter(attempt))) {
                 return;
@@ -157,25 +158,37 @@ public final class DatabaseSetup implements DatabaseReadiness {
      * @param isTransient whether the problem may resolve without operator action, for example because the database is
      *     still starting
      */
-    private record Problem(LogMessage message, boolean isTransient) {}
+    private record Problem(Diagnosis message, boolean isTransient) {
 
-    private Problem attemptSetup(Duration lockTimeout) throws InterruptedException {
-        try (var connection = directConnections.open()) {
-            connection.setNetworkTimeout(Runnable::run, Math.toIntExact(NETWORK_TIMEOUT.toMillis()));
-            return new Problem(setUp(connection, lockTimeout).orElse(LogMessage.of("")), false);
-        } catch (SetupException e) {
-            return new Problem(e.problem(), false);
-        } catch (SQLException | RuntimeException e) {
-            return Causes.of(e)
-                    .filter(SearchPath.MismatchException.class::isInstance)
-                    .findFirst()
-                    .map(mismatch -> new Problem(LogMessage.of(Causes.message(mismatch)), false))
-                    .orElseGet(() -> new Problem(errorMessage.explain(e), errorMessage.isTransient(e)));
+        static Problem permanent(Diagnosis message) {
+            return new Problem(message, false);
         }
     }
 
+    /** Returns why the attempt failed, or empty if the database is ready. */
+    private Optional<Problem> attemptSetup(Duration lockTimeout) throws InterruptedException {
+        try (var connection = directConnections.open()) {
+            connection.setNetworkTimeout(Runnable::run, Math.toIntExact(NETWORK_TIMEOUT.toMillis()));
+            return setUp(connection, lockTimeout).map(Problem::permanent);
+        } catch (SetupException e) {
+            return Optional.of(Problem.permanent(e.problem()));
+        } catch (SQLException | RuntimeException e) {
+            // A failure to close the connection does not undo a successful setup.
+            return isReady() ? Optional.empty() : Optional.of(classify(e));
+        }
+    }
+
+    private Problem classify(Exception error) {
+        for (var cause : Causes.of(error).toList()) {
+            if (cause instanceof SearchPath.MismatchException mismatch) {
+                return Problem.permanent(mismatch.diagnosis());
+            }
+        }
+        return new Problem(errorMessage.explain(error), errorMessage.isTransient(error));
+    }
+
     /** Returns why the database cannot be used, or empty if it is ready. */
-    private Optional<LogMessage> setUp(Connection connection, Duration lockTimeout)
+    private Optional<Diagnosis> setUp(Connection connection, Duration lockTimeout)
             throws SQLException, SetupException, InterruptedException {
         trafficPoolProbe.check();
         // Behind a pooler, session timeouts would affect other clients.
@@ -203,7 +216,8 @@ public final class DatabaseSetup implements DatabaseReadiness {
             connection.setAutoCommit(true);
             if (waitReason.isPresent()) {
                 status.markWaiting(
-                        shouldMigrate ? DatabaseState.ACQUIRING_LOCK : DatabaseState.CHECKING_SCHEMA, waitReason.get());
+                        shouldMigrate ? DatabaseState.ACQUIRING_LOCK : DatabaseState.CHECKING_SCHEMA,
+                        waitReason.get().toLogMessage());
                 if (isPastDeadline() || awaitStop(pollDelay.delayAfter(1))) {
                     return waitReason;
                 }
@@ -233,7 +247,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
         return done;
     }
 
-    private Optional<LogMessage> validate(Connection connection, SchemaVersion version)
+    private Optional<Diagnosis> validate(Connection connection, SchemaVersion version)
             throws SQLException, SetupException {
         status.advanceTo(DatabaseState.VALIDATING, "validating the schema");
         var problem = SchemaCheck.findProblem(connection, errorMessage);

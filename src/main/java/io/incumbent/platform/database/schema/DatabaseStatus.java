@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.schema;
 
+import io.incumbent.platform.logging.Diagnosis;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -16,7 +17,7 @@ public record DatabaseStatus(
         String message,
         Instant since,
         int attempts,
-        Optional<String> lastError) {
+        Optional<Diagnosis> lastError) {
 
     /** The stages of the database setup. */
     public enum DatabaseState {
@@ -40,6 +41,12 @@ public record DatabaseStatus(
      * @param migration the version and name of the current migration, or of the last one when all are done
      */
     public record MigrationProgress(int done, int total, String migration) {}
+
+    /** Returns the message for unauthenticated clients. Between attempts, the message is the last error. */
+    public String publicMessage() {
+        boolean showsLastError = state == DatabaseState.CONNECTING || state == DatabaseState.ERROR;
+        return showsLastError ? lastError.map(Diagnosis::publicText).orElse(message) : message;
+    }
 
     public boolean ready() {
         return state == DatabaseState.READY;

@@ -2,8 +2,8 @@ package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.config.Resources;
 import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -48,19 +48,20 @@ final class Grants {
      * @param isInstance false for {@code incumbent migrate}, whose user is usually not the user of the instances
      */
     static void warnAboutUnrelatedRoles(Connection connection, boolean isInstance) throws SQLException {
-        findUnrelatedAccess(connection, isInstance).ifPresent(LOG::warn);
+        findUnrelatedAccess(connection, isInstance).ifPresent(warning -> LOG.warn(warning.toLogMessage()));
     }
 
     /** Returns a message if unrelated roles can read or write the tables. */
-    static Optional<LogMessage> findUnrelatedAccess(Connection connection, boolean isInstance) throws SQLException {
+    static Optional<Diagnosis> findUnrelatedAccess(Connection connection, boolean isInstance) throws SQLException {
         var expectedRoles = isInstance ? List.<String>of() : instanceRoles(connection);
         var query = SELECT_UNRELATED_ACCESS.with("expected_roles", expectedRoles.toArray(String[]::new));
-        return query.queryFirst(
-                connection, row -> LogMessage.of("other roles can read or write Incumbent's tables, which contain the"
-                                + " terms and the webhook bodies. Unless this is intended, run `REVOKE ALL ON "
+        return query.queryFirst(connection, row -> Diagnosis.of(
+                        "other roles can read or write Incumbent's tables, which contain the terms and the"
+                                + " webhook bodies.",
+                        "Unless this is intended, run `REVOKE ALL ON "
                                 + row.getString("tables") + " FROM " + row.getString("roles")
                                 + "` as the table owner.")
-                        .withQuoted("roles", row.getString("roles")));
+                .withQuoted("roles", row.getString("roles")));
     }
 
     private static List<String> instanceRoles(Connection connection) throws SQLException {

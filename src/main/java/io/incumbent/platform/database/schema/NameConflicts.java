@@ -2,7 +2,7 @@ package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.config.Resources;
 import io.incumbent.platform.database.connection.SqlStatement;
-import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -43,7 +43,7 @@ final class NameConflicts {
                     ? "Rename those objects, or move Incumbent's tables to a dedicated schema (see docs/database.md)."
                     : "Set incumbent.schema.name to a dedicated schema, such as incumbent, or rename those objects.";
             throw new SetupException(
-                    LogMessage.of("cannot migrate, because other objects have names that Incumbent needs. " + fix)
+                    Diagnosis.of("cannot migrate, because other objects have names that Incumbent needs.", fix)
                             .with("schema", location.schema())
                             .withQuoted("conflicts", String.join(", ", conflicts)));
         }

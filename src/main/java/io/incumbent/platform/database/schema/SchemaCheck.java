@@ -4,8 +4,8 @@ import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.PostgresFailure;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -28,12 +28,14 @@ final class SchemaCheck {
     private SchemaCheck() {}
 
     /** Returns a message that says what is missing and how to fix it, or empty if nothing is missing. */
-    static Optional<LogMessage> findProblem(Connection connection, DatabaseErrorMessage errorMessage)
+    static Optional<Diagnosis> findProblem(Connection connection, DatabaseErrorMessage errorMessage)
             throws SQLException {
         return SELECT_MISSING.queryFirst(connection, row -> switch (row.getInt("kind")) {
             case MISSING_OBJECTS ->
-                LogMessage.of("the schema is missing objects that this release needs. If it was changed"
-                                + " manually, restore them. If a newer release changed it, run that release.")
+                Diagnosis.of(
+                                "the schema is missing objects that this release needs.",
+                                "If it was changed manually, restore them. If a newer release changed it, run that"
+                                        + " release.")
                         .withQuoted("missing", row.getString("parts"));
             case MISSING_PRIVILEGES ->
                 errorMessage.explain(PostgresFailure.RIGHTS_MISSING, "missing " + row.getString("parts"));
@@ -43,17 +45,17 @@ final class SchemaCheck {
 
     /** Warns if the server may lose committed transactions, because all guarantees depend on durable commits. */
     static void warnUnlessDurable(Connection connection) throws SQLException {
-        findDurabilityProblems(connection).forEach(LOG::warn);
+        findDurabilityProblems(connection).forEach(warning -> LOG.warn(warning.toLogMessage()));
     }
 
     /** Returns a message for each server setting that lets PostgreSQL lose committed transactions. */
-    static List<LogMessage> findDurabilityProblems(Connection connection) throws SQLException {
+    static List<Diagnosis> findDurabilityProblems(Connection connection) throws SQLException {
         return Sql.query(connection, SELECT_DISABLED_DURABILITY_SETTINGS, row -> row.getString(1)).stream()
-                .map(setting -> LogMessage.of(
-                                "PostgreSQL may lose committed transactions. If its host crashes, terms and"
-                                        + " accepted signals may be lost and tables may be corrupted. Remove the"
-                                        + " setting from the server command line if it is set there, then run"
-                                        + " `ALTER SYSTEM SET "
+                .map(setting -> Diagnosis.of(
+                                "PostgreSQL may lose committed transactions.",
+                                "If its host crashes, terms and accepted signals may be lost and tables may be"
+                                        + " corrupted. Remove the setting from the server command line if it is set"
+                                        + " there, then run `ALTER SYSTEM SET "
                                         + setting
                                         + " = on; SELECT pg_reload_conf()`.")
                         .with("key", setting)

@@ -3,7 +3,7 @@ package io.incumbent.platform.database.schema;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.flywaydb.core.api.configuration.Configuration;
 
 /**
  * Runs the checks of {@link DatabaseSetup} without changing the database. Each method takes a connection in autocommit
- * mode, and each returned message includes the fix.
+ * mode.
  */
 public final class SchemaInspection {
 
@@ -62,7 +62,7 @@ public final class SchemaInspection {
     }
 
     /** Returns why the tables do not belong in the selected schema. */
-    public Optional<LogMessage> findLocationProblem(Connection connection) throws SQLException {
+    public Optional<Diagnosis> findLocationProblem(Connection connection) throws SQLException {
         var location = SchemaLocation.read(connection, config);
         try {
             if (!config.allowMultiple()) {
@@ -78,7 +78,7 @@ public final class SchemaInspection {
     }
 
     /** Returns the objects whose names the pending migrations need. */
-    public Optional<LogMessage> findNameConflicts(Connection connection) throws SQLException {
+    public Optional<Diagnosis> findNameConflicts(Connection connection) throws SQLException {
         var location = SchemaLocation.read(connection, config);
         if (!SchemaLocation.exists(connection, location.schema())) {
             return Optional.empty();
@@ -97,7 +97,7 @@ public final class SchemaInspection {
     }
 
     /** Returns why the user cannot apply migrations. */
-    public Optional<LogMessage> findMigrationPrivilegeProblem(Connection connection) throws SQLException {
+    public Optional<Diagnosis> findMigrationPrivilegeProblem(Connection connection) throws SQLException {
         var location = SchemaLocation.read(connection, config);
         try {
             if (!SchemaLocation.exists(connection, location.schema())) {
@@ -109,21 +109,22 @@ public final class SchemaInspection {
         return Sql.queryFirst(
                 connection,
                 SELECT_MISSING_MIGRATION_PRIVILEGE,
-                row -> LogMessage.of("the database user cannot apply the migrations. Grant the missing privilege, or"
-                                + " run `incumbent migrate` as the owner of the schema and set"
-                                + " incumbent.schema.mode=external.")
+                row -> Diagnosis.of(
+                                "the database user cannot apply the migrations.",
+                                "Grant the missing privilege, or run `incumbent migrate` as the owner of the schema"
+                                        + " and set incumbent.schema.mode=external.")
                         .withQuoted("missing", row.getString(1)),
                 location.schema(),
                 SchemaVersion.HISTORY_TABLE);
     }
 
     /** Returns the objects, privileges or policies that are missing from a migrated schema. */
-    public Optional<LogMessage> findAccessProblem(Connection connection) throws SQLException {
+    public Optional<Diagnosis> findAccessProblem(Connection connection) throws SQLException {
         return SchemaCheck.findProblem(connection, errorMessage);
     }
 
     /** Returns the other roles that can access the tables, or that will be able to once the tables are created. */
-    public Optional<LogMessage> findExposure(Connection connection) throws SQLException {
+    public Optional<Diagnosis> findExposure(Connection connection) throws SQLException {
         var location = SchemaLocation.read(connection, config);
         if (location.installed()) {
             return Grants.findUnrelatedAccess(connection, true);
@@ -131,16 +132,17 @@ public final class SchemaInspection {
         return Sql.queryFirst(
                 connection,
                 SELECT_DEFAULT_GRANTEES,
-                row -> LogMessage.of("default privileges will give other roles access to Incumbent's tables. Set"
-                                + " incumbent.schema.name to a dedicated schema, such as incumbent, or remove the"
-                                + " grants with `ALTER DEFAULT PRIVILEGES`.")
+                row -> Diagnosis.of(
+                                "default privileges will give other roles access to Incumbent's tables.",
+                                "Set incumbent.schema.name to a dedicated schema, such as incumbent, or remove the"
+                                        + " grants with `ALTER DEFAULT PRIVILEGES`.")
                         .with("schema", location.schema())
                         .withQuoted("roles", row.getString(1)),
                 location.schema());
     }
 
     /** Returns the server settings that let PostgreSQL lose committed transactions. */
-    public List<LogMessage> findDurabilityProblems(Connection connection) throws SQLException {
+    public List<Diagnosis> findDurabilityProblems(Connection connection) throws SQLException {
         return SchemaCheck.findDurabilityProblems(connection);
     }
 }

@@ -2,7 +2,7 @@ package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
-import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -56,11 +56,12 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
     /** Fails if migrating would add a second installation. The caller holds the schema lock, which spans schemas. */
     void requireNoOtherInstallation() throws SetupException {
         if (!installed && !others.isEmpty()) {
-            throw new SetupException(LogMessage.of("Incumbent is already installed in another schema of this database."
-                            + " New tables would restart the terms and leave the stored signals undelivered. Set"
-                            + " incumbent.schema.name to the existing schema, or move its tables (see"
-                            + " docs/database.md). For an independent installation with other election groups, set"
-                            + " incumbent.schema.allow-multiple=true.")
+            throw new SetupException(Diagnosis.of(
+                            "Incumbent is already installed in another schema of this database.",
+                            "New tables would restart the terms and leave the stored signals undelivered. Set"
+                                    + " incumbent.schema.name to the existing schema, or move its tables (see"
+                                    + " docs/database.md). For an independent installation with other election groups,"
+                                    + " set incumbent.schema.allow-multiple=true.")
                     .with("schema", schema)
                     .with("existing", others.getFirst().schema()));
         }
@@ -75,9 +76,10 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
         for (var other : others) {
             var hasGroup = HAS_GROUP.replace("{schema}", other.quotedSchema());
             if (other.readable() && Sql.queryOne(connection, hasGroup, row -> row.getBoolean(1), group, group)) {
-                throw new SetupException(LogMessage.of("the election group already uses another schema of this"
-                                + " database. Set incumbent.schema.name to the existing schema, or choose another"
-                                + " incumbent.election.group.")
+                throw new SetupException(Diagnosis.of(
+                                "the election group already uses another schema of this database.",
+                                "Set incumbent.schema.name to the existing schema, or choose another"
+                                        + " incumbent.election.group.")
                         .with("group", group)
                         .with("schema", schema)
                         .with("existing", other.schema()));
@@ -99,9 +101,10 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
     void requireCreatePrivilege(Connection connection) throws SQLException, SetupException {
         var mayCreate = "SELECT has_database_privilege(current_database(), 'CREATE')";
         if (!Sql.queryOne(connection, mayCreate, row -> row.getBoolean(1))) {
-            throw new SetupException(LogMessage.of("the schema does not exist, and the database user cannot create it."
-                            + " Check the name, or have an administrator run `CREATE SCHEMA " + schema
-                            + " AUTHORIZATION <user>`.")
+            throw new SetupException(Diagnosis.of(
+                            "the schema does not exist, and the database user cannot create it.",
+                            "Check the name, or have an administrator run `CREATE SCHEMA " + schema
+                                    + " AUTHORIZATION <user>`.")
                     .with("key", "incumbent.schema.name")
                     .with("value", schema));
         }

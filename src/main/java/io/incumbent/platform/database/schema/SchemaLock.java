@@ -2,7 +2,7 @@ package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
-import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -79,10 +79,10 @@ final class SchemaLock {
      * Tries to acquire the lock for the current transaction, or for the session in autocommit mode. Returns empty on
      * success, and otherwise a message that names the holder.
      */
-    static Optional<LogMessage> tryLock(Connection connection, String instance) throws SQLException {
-        Sql.RowMapper<Optional<LogMessage>> holderMapper = row -> row.getBoolean("granted")
+    static Optional<Diagnosis> tryLock(Connection connection, String instance) throws SQLException {
+        Sql.RowMapper<Optional<Diagnosis>> holderMapper = row -> row.getBoolean("granted")
                 ? Optional.empty()
-                : Optional.of(LogMessage.of("waiting for the schema lock held by")
+                : Optional.of(Diagnosis.of("waiting for the schema lock held by", "")
                         .with("pid", row.getString("pid"))
                         .withQuoted("application", row.getString("application_name")));
         return TRY_LOCK.with("key", LOCK_KEY)

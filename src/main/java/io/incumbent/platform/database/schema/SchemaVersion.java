@@ -2,6 +2,7 @@ package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStates;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.LogMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,7 +20,7 @@ import org.flywaydb.core.api.MigrationVersion;
  *
  * @param message describes both versions and how to resolve a mismatch. It is empty if the schema is current.
  */
-public record SchemaVersion(Compatibility compatibility, LogMessage message) {
+public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
 
     /** The version of the latest migration in this release. */
     public static final int REQUIRED_VERSION = 14;
@@ -77,7 +78,7 @@ public record SchemaVersion(Compatibility compatibility, LogMessage message) {
                     applied.getLast(), programVersion, queryStrings(connection, SELECT_MIN_COMPATIBLE_RELEASES));
         }
         if (applied.size() == REQUIRED_VERSION) {
-            return new SchemaVersion(Compatibility.CURRENT, LogMessage.of(""));
+            return new SchemaVersion(Compatibility.CURRENT, Diagnosis.of("", ""));
         }
         return behind(applied.isEmpty() ? "none" : applied.getLast());
     }
@@ -97,8 +98,10 @@ public record SchemaVersion(Compatibility compatibility, LogMessage message) {
     private static SchemaVersion behind(String foundVersion) {
         return new SchemaVersion(
                 Compatibility.BEHIND,
-                LogMessage.of("waiting for the schema to be migrated. Run `incumbent migrate`, or set"
-                                + " the user's search_path to the schema that contains the tables.")
+                Diagnosis.of(
+                                "waiting for the schema to be migrated.",
+                                "Run `incumbent migrate`, or set the user's search_path to the schema that contains"
+                                        + " the tables.")
                         .with("found", foundVersion)
                         .with("needed", REQUIRED_VERSION));
     }
@@ -126,14 +129,16 @@ public record SchemaVersion(Compatibility compatibility, LogMessage message) {
                 : minRelease
                         .map("This release cannot use it safely. Run release %s or later"::formatted)
                         .orElse("It does not record which releases are compatible. Run the release that migrated it");
+        var details = LogMessage.of("")
+                .with("found", foundVersion)
+                .with("needed", REQUIRED_VERSION)
+                .with("program", programVersion)
+                .append(" works-with-from="
+                        + minRelease.map(MigrationVersion::toString).orElse("unknown"));
         return new SchemaVersion(
                 usable ? Compatibility.NEWER : Compatibility.TOO_NEW,
-                LogMessage.of("the schema is newer than this release. " + advice + ".")
-                        .with("found", foundVersion)
-                        .with("needed", REQUIRED_VERSION)
-                        .with("program", programVersion)
-                        .append(" works-with-from="
-                                + minRelease.map(MigrationVersion::toString).orElse("unknown")));
+                Diagnosis.of("the schema is newer than this release.", advice + ".")
+                        .withDetails(details));
     }
 
     /** Parses a version for numeric comparison. A snapshot or release candidate counts as the final release. */

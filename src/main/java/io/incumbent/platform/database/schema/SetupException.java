@@ -1,19 +1,19 @@
 package io.incumbent.platform.database.schema;
 
-import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.Diagnosis;
 
 /** Ends a setup attempt because of a problem that an operator must fix. */
 final class SetupException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final transient LogMessage problem;
+    private final transient Diagnosis problem;
 
-    SetupException(LogMessage problem) {
+    SetupException(Diagnosis problem) {
         super(problem.text());
         this.problem = problem;
     }
 
-    LogMessage problem() {
+    Diagnosis problem() {
         return problem;
     }
 }

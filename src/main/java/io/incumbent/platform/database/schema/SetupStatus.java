@@ -2,6 +2,7 @@ package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
 import io.incumbent.platform.database.schema.DatabaseStatus.MigrationProgress;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import java.time.Instant;
@@ -16,7 +17,7 @@ final class SetupStatus {
     private volatile DatabaseStatus status = new DatabaseStatus(
             DatabaseState.UNINITIALIZED, Optional.empty(), "setup has not started", Instant.now(), 0, Optional.empty());
     private Optional<MigrationProgress> progress = Optional.empty();
-    private Optional<String> lastError = Optional.empty();
+    private Optional<Diagnosis> lastError = Optional.empty();
     private int attempts;
     private DatabaseState furthestState = DatabaseState.UNINITIALIZED;
     private String lastLoggedText = "";
@@ -27,7 +28,7 @@ final class SetupStatus {
 
     void markConnecting(int attempt) {
         attempts = attempt;
-        advanceTo(DatabaseState.CONNECTING, lastError.orElse("connecting"));
+        advanceTo(DatabaseState.CONNECTING, lastError.map(Diagnosis::text).orElse("connecting"));
     }
 
     /** Advances to a setup step. A step is logged only once, even if retries reach it again. */
@@ -65,10 +66,10 @@ final class SetupStatus {
      *
      * @param isTransient whether the error may resolve without intervention
      */
-    void markFailed(LogMessage error, boolean isTransient) {
-        lastError = Optional.of(error.text());
+    void markFailed(Diagnosis error, boolean isTransient) {
+        lastError = Optional.of(error);
         transitionTo(isTransient ? DatabaseState.CONNECTING : DatabaseState.ERROR, error.text());
-        logIfChanged(Level.WARN, error);
+        logIfChanged(Level.WARN, error.toLogMessage());
     }
 
     private void transitionTo(DatabaseState state, String message) {

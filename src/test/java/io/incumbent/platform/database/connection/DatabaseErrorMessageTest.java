@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.agroal.api.configuration.AgroalDataSourceConfiguration.DataSourceImplementation;
 import io.incumbent.election.wiring.TestCoordinator;
 import io.incumbent.platform.config.TestConfig;
-import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -116,17 +116,15 @@ class DatabaseErrorMessageTest {
 
     @Test
     void redactedMessageOmitsConnectionDetails() {
-        assertThat(DatabaseErrorMessage.redact(explainState("08006").text()))
+        assertThat(explainState("08006").diagnosis().publicText())
                 .isEqualTo("PostgreSQL is unreachable; retrying. Check the host and port (state=08006)");
-        assertThat(DatabaseErrorMessage.redact(explainState(null).text()))
+        assertThat(explainState(null).diagnosis().publicText())
                 .isEqualTo("PostgreSQL is unreachable; retrying. Check the host and port");
     }
 
     @Test
     void withoutRetryRemovesRetryNoticeFromMessage() {
-        assertThat(DatabaseErrorMessage.withoutRetryPhrase(
-                                LogMessage.of(explainState("08006").text()))
-                        .text())
+        assertThat(explainState("08006").diagnosis().withoutRetry().text())
                 .startsWith("PostgreSQL is unreachable. Check the host and port. key=");
     }
 
@@ -276,10 +274,14 @@ class DatabaseErrorMessageTest {
 
     private static Explanation explain(String url, String user, Exception error) {
         var errorMessage = errorMessageFor(url, user);
-        return new Explanation(errorMessage.explain(error).text(), errorMessage.isTransient(error));
+        return new Explanation(errorMessage.explain(error), errorMessage.isTransient(error));
     }
 
-    private record Explanation(String text, boolean isTransient) {}
+    private record Explanation(Diagnosis diagnosis, boolean isTransient) {
+        String text() {
+            return diagnosis.text();
+        }
+    }
 
     private static DatabaseErrorMessage errorMessageFor(String url, String user) {
         return new DatabaseErrorMessage(TestConfig.of(

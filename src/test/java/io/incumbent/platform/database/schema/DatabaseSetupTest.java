@@ -183,7 +183,7 @@ class DatabaseSetupTest {
         try (var run = SetupRun.start(SetupRun.SELF_MIGRATING, url)) {
             await().until(() -> run.status().state() == DatabaseState.ERROR);
             await().untilAsserted(() -> assertThat(run.status().attempts()).isGreaterThan(2));
-            assertThat(run.status().lastError().orElseThrow()).contains("no views");
+            assertThat(run.status().lastError().orElseThrow().text()).contains("no views");
             assertThat(SchemaSnapshot.columns(url)).isEmpty();
             assertThat(SchemaSnapshot.appliedVersions(url)).isEmpty();
 
@@ -237,7 +237,7 @@ class DatabaseSetupTest {
                 url, "ALTER TABLE leadership RENAME COLUMN bid TO bet", "DROP INDEX leadership_history_open");
         try (var run = SetupRun.start(SetupRun.SELF_MIGRATING, url)) {
             await().until(() -> run.status().state() == DatabaseState.ERROR);
-            assertThat(run.status().lastError().orElseThrow())
+            assertThat(run.status().lastError().orElseThrow().text())
                     .contains("the schema is missing objects", "leadership.bid", "index leadership_history_open");
 
             PostgresServer.execute(
@@ -260,7 +260,7 @@ class DatabaseSetupTest {
                 "GRANT INSERT, UPDATE ON leadership TO reader");
         try (var run = SetupRun.start(SetupRun.SELF_MIGRATING, url, "reader", "run")) {
             await().until(() -> run.status().state() == DatabaseState.ERROR);
-            assertThat(run.status().lastError().orElseThrow())
+            assertThat(run.status().lastError().orElseThrow().text())
                     .contains(
                             "value=reader",
                             "INSERT on leadership_history",

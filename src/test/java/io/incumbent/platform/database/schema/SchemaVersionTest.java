@@ -56,13 +56,13 @@ class SchemaVersionTest {
     })
     void acceptsVersionThatMeetsEveryMinimum(String programVersion, String minimumReleases, String highestRecorded) {
         assertThat(SchemaVersion.ofNewerSchema("9", programVersion, List.of(minimumReleases.split(" "))))
-                .isEqualTo(new SchemaVersion(
-                        Compatibility.NEWER,
-                        LogMessage.of("the schema is newer than this release. The two are still compatible.")
-                                .with("found", 9)
-                                .with("needed", SchemaVersion.REQUIRED_VERSION)
-                                .with("program", programVersion)
-                                .append(" works-with-from=" + highestRecorded)));
+                .returns(Compatibility.NEWER, SchemaVersion::compatibility)
+                .extracting(version -> version.message().toLogMessage())
+                .isEqualTo(LogMessage.of("the schema is newer than this release. The two are still compatible.")
+                        .with("found", 9)
+                        .with("needed", SchemaVersion.REQUIRED_VERSION)
+                        .with("program", programVersion)
+                        .append(" works-with-from=" + highestRecorded));
     }
 
     @ParameterizedTest
