@@ -17,7 +17,8 @@ import org.awaitility.core.ConditionFactory;
  *
  * <p>If {@code KUBE_TOOL} is set, it names a wrapper program with four subcommands: {@code exec} runs a command against
  * the cluster, {@code node N} runs a command on node N, {@code cut N} disconnects that node, and {@code mend N}
- * reconnects it.
+ * reconnects it. CI also uses {@code build}, {@code up}, {@code load}, {@code down}, and {@code env}, which prints a
+ * shell command that adds Helm to the PATH.
  */
 public final class Cluster {
 
