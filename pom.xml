@@ -45,10 +45,10 @@
     <standardwebhooks.version>1.1.0</standardwebhooks.version>
 
     <!-- test.jvm: most test code runs only briefly, so the C2 compiler would use a third of this JVM's CPU time
-           for no gain.
+           for no gain. The initial sizes avoid full collections, which pause all concurrent tests.
          enable-native-access: tests read a Linux clock through native code, which the application's manifest allows.
          add-opens: without it, Quarkus starts another JVM to attach an agent. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=1g</test.jvm>
     <argLine>${test.jvm} --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang.invoke=ALL-UNNAMED</argLine>
 
     <!-- Test output, including server logs, goes to target/surefire-reports. -->
@@ -63,7 +63,6 @@
     <test.concurrent>false</test.concurrent>
     <test.threads>1</test.threads>
     <test.junit>
-      junit.jupiter.extensions.autodetection.enabled = true
       junit.jupiter.execution.parallel.enabled = ${test.concurrent}
       junit.jupiter.execution.parallel.mode.default = same_thread
       junit.jupiter.execution.parallel.mode.classes.default = concurrent

@@ -143,7 +143,8 @@ public final class PostgresServer implements AutoCloseable {
     private String newDatabase(String options) {
         var name = "t" + UUID.randomUUID().toString().replace("-", "");
         try {
-            createDatabase(name + options);
+            // Copying files takes less than half of the CPU time, but its checkpoints would affect durability tests.
+            createDatabase(name + options + (shared ? " STRATEGY FILE_COPY" : ""));
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * because an installation takes a minute.
  */
 @NeedsCluster
+@Isolated("It drains and partitions nodes")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReleaseTest {
 
@@ -72,7 +74,7 @@ class ReleaseTest {
 
         assertThat(output.succeeded()).as(output.combinedOutput()).isFalse();
         assertThat(routedRelease.namespace().kubectl("logs", "job/" + release.name() + "-migrate"))
-                .contains("incumbent migrate failed", "incumbent.database.password")
+                .contains("incumbent.database.password")
                 .doesNotContain("wrong-password");
         assertThat(release.pods()).extracting(Pod::name).isEqualTo(before);
     }

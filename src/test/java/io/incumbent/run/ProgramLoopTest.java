@@ -100,7 +100,7 @@ class ProgramLoopTest {
         var loop = createLoop(leadership, "true");
         loop.start();
         try {
-            await().dontCatchUncaughtExceptions().atMost(Duration.ofSeconds(20)).until(() -> iterations.get() > 1);
+            await().dontCatchUncaughtExceptions().until(() -> iterations.get() > 1);
         } finally {
             loop.stop();
         }

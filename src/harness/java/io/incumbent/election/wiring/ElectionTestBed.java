@@ -1,7 +1,6 @@
 package io.incumbent.election.wiring;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs several coordinators in this JVM against a real PostgreSQL and Redis, and inspects the stores' contents. */
 public final class ElectionTestBed implements AutoCloseable {
 
-    /** The current leader according to PostgreSQL. */
+    /** The holder of the latest term according to PostgreSQL. */
     record StoredLeader(String instance, long term) {}
 
     /** A leader and the term in which it was observed. */
@@ -126,7 +126,6 @@ public final class ElectionTestBed implements AutoCloseable {
         return await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(5, MILLISECONDS)
-                .atMost(30, SECONDS)
                 .until(this::leaders, found -> found.size() == 1)
                 .getFirst();
     }
@@ -136,7 +135,6 @@ public final class ElectionTestBed implements AutoCloseable {
         return await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(1, MILLISECONDS)
-                .atMost(30, SECONDS)
                 .until(
                         () -> leaders().stream()
                                 .flatMap(leader -> leader.term().map(term -> new ObservedLeader(leader, term)).stream())
@@ -145,16 +143,26 @@ public final class ElectionTestBed implements AutoCloseable {
                 .getFirst();
     }
 
-    /** Asserts that {@code leader} remains the only leader for the given duration. */
-    void assertRemainsLeader(TestCoordinator leader, Duration duration) {
-        var start = System.nanoTime();
-        await().pollInSameThread()
-                .pollInterval(5, MILLISECONDS)
-                .atMost(duration.plusSeconds(30))
-                .until(() -> {
-                    assertThat(leaders()).containsExactly(leader);
-                    return System.nanoTime() - start > duration.toNanos();
-                });
+    /**
+     * Waits until the leader has extended its validity period twice, and asserts that it remains the only leader. The
+     * second renewal is certain to have started after this call.
+     */
+    void awaitRenewals(TestCoordinator leader) {
+        for (int renewal = 0; renewal < 2; renewal++) {
+            var previous = new AtomicReference<>(leader.state().trustedFor());
+            await("a renewal").pollInSameThread().until(() -> {
+                assertThat(leaders()).containsExactly(leader);
+                var remaining = leader.state().trustedFor();
+                return remaining.compareTo(previous.getAndSet(remaining)) > 0;
+            });
+        }
+    }
+
+    /** Returns the number of instances that are subscribed to release notifications. */
+    long subscriberCount() {
+        var channel = keys().channel();
+        return redis.withClient(
+                jedis -> Long.parseLong(jedis.pubsubNumSub(channel).get(channel)));
     }
 
     /** Returns the lease value, which starts with the holder's bid, or an empty string if the lease is free. */
@@ -164,9 +172,7 @@ public final class ElectionTestBed implements AutoCloseable {
     }
 
     StoredLeader storedLeader() {
-        return query(
-                        "SELECT instance, term FROM leadership WHERE released_at IS NULL",
-                        row -> new StoredLeader(row.getString(1), row.getLong(2)))
+        return query("SELECT instance, term FROM leadership", row -> new StoredLeader(row.getString(1), row.getLong(2)))
                 .getFirst();
     }
 

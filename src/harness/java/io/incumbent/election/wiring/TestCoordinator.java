@@ -261,7 +261,7 @@ public final class TestCoordinator implements AutoCloseable {
             return AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
                     .dataSourceImplementation(kind)
                     .connectionPoolConfiguration(pool -> pool.maxSize(size)
-                            .acquisitionTimeout(Duration.ofSeconds(1))
+                            .acquisitionTimeout(Duration.ofSeconds(5))
                             .exceptionSorter(new PostgreSQLExceptionSorter())
                             .connectionValidator(ConnectionValidator.sqlValidator("SELECT 1", 1))
                             .connectionFactoryConfiguration(factory -> factory.jdbcUrl(url)

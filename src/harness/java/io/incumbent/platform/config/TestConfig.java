@@ -9,7 +9,7 @@ import java.util.Map;
 /** Builds configuration mappings from key-value pairs, the same way the application does. */
 public final class TestConfig {
 
-    /** Short timings with a one-second TTL, so that a test spans many TTLs. */
+    /** A one-second TTL. A busy machine can end such a term at any time, so the test must tolerate that. */
     public static final Map<String, String> QUICK = Map.of(
             "incumbent.election.ttl", "1s",
             "incumbent.election.renew-interval", "300ms",
@@ -23,6 +23,14 @@ public final class TestConfig {
             "incumbent.election.ttl", "10m",
             "incumbent.election.renew-interval", "5s",
             "incumbent.election.call-timeout", "5s");
+
+    /** Like {@link #STABLE}, for tests that wait for renewals, polls or call timeouts. Any single call may time out. */
+    public static final Map<String, String> STABLE_AND_FREQUENT =
+            merged(STABLE, Map.of("incumbent.election.renew-interval", "1s", "incumbent.election.call-timeout", "1s"));
+
+    /** No renewal or poll is due during a test, so any reaction of an instance must have another cause. */
+    public static final Map<String, String> WITHOUT_RENEWALS =
+            merged(STABLE, Map.of("incumbent.election.renew-interval", "4m", "incumbent.election.call-timeout", "30s"));
 
     /** The default production timings, for overriding {@link #QUICK}. */
     public static final Map<String, String> DEFAULT = defaults();

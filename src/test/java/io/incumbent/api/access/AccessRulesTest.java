@@ -26,7 +26,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -202,7 +201,6 @@ class AccessRulesTest {
                     .isEmpty();
             servedKey.set(secondKey);
             Awaitility.await("the new key is fetched")
-                    .atMost(Duration.ofMinutes(1))
                     .until(() -> !access.permissions(signJwt(secondKey, deployer, "incumbent", 5))
                             .isEmpty());
         } finally {
@@ -222,8 +220,7 @@ class AccessRulesTest {
 
         Files.writeString(file, new JsonWebKeySet(oldKey, newKey).toJson());
 
-        Awaitility.await("the new key is read").atMost(Duration.ofMinutes(1)).until(() -> !access.permissions(
-                        signJwt(newKey, "x", "incumbent", 5))
+        Awaitility.await("the new key is read").until(() -> !access.permissions(signJwt(newKey, "x", "incumbent", 5))
                 .isEmpty());
         assertThat(access.permissions(signJwt(oldKey, "x", "incumbent", 5))).isNotEmpty();
     }
@@ -241,8 +238,7 @@ class AccessRulesTest {
                         "incumbent.access.audience", "incumbent",
                         "incumbent.access.viewers", "group:everybody",
                         "incumbent.access.operators", "group:sre,user:alice,user:everybody"));
-        Awaitility.await("the key is loaded").atMost(Duration.ofMinutes(1)).until(() -> access.permissions(
-                        signJwt(key, "alice", "incumbent", 5))
+        Awaitility.await("the key is loaded").until(() -> access.permissions(signJwt(key, "alice", "incumbent", 5))
                 .contains(OPERATE));
 
         for (var subject : List.of("sre", "group:sre", "user:alice")) {
@@ -276,14 +272,12 @@ class AccessRulesTest {
                             "incumbent.access.issuer", "https://issuer",
                             "incumbent.access.audience", "incumbent",
                             "incumbent.access.viewers", "everybody"));
-            log.awaitLine("Set incumbent.access.ca");
+            log.awaitLine("incumbent.access.ca");
 
             Files.writeString(ca, Files.readString(CertificateFiles.file("here.crt")));
 
-            Awaitility.await("the keys are loaded")
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> !access.permissions(signJwt(key, "x", "incumbent", 5))
-                            .isEmpty());
+            Awaitility.await("the keys are loaded").until(() -> !access.permissions(signJwt(key, "x", "incumbent", 5))
+                    .isEmpty());
         } finally {
             server.stop(0);
         }

@@ -7,7 +7,6 @@ import io.incumbent.platform.logging.LogCapture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,7 +89,6 @@ class GroupsClaimTest {
         var identities = identityProvider(claim, operators);
         var authorization = List.of("Bearer " + sign(JwtClaims.parse(claims)));
         return Awaitility.await("the key is loaded")
-                .atMost(Duration.ofMinutes(1))
                 .until(() -> identities.identify(authorization).getRoles(), roles -> !roles.isEmpty());
     }
 

@@ -19,7 +19,6 @@ import io.vertx.core.http.HttpVersion;
 import jakarta.inject.Inject;
 import java.net.SocketException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -118,12 +117,12 @@ class ServerConnectionsTest {
                     .toCompletionStage()
                     .toCompletableFuture();
 
-            assertThat(status.get(20, TimeUnit.SECONDS)).isEqualTo(503);
-            goaway.get(20, TimeUnit.SECONDS);
-            closed.get(20, TimeUnit.SECONDS);
+            assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(503);
+            goaway.get(60, TimeUnit.SECONDS);
+            closed.get(60, TimeUnit.SECONDS);
         } finally {
             client.close();
-            vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+            vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
         }
     }
 
@@ -134,7 +133,7 @@ class ServerConnectionsTest {
     @Test
     void servesHttp2RequestThatRacesWithGoaway() {
         loseLeadership();
-        await().atMost(Duration.ofSeconds(40)).until(() -> {
+        await().until(() -> {
             try (var sender = new Http2Sender(uri)) {
                 sender.post(1);
                 assertThat(sender.awaitFrame(Http2Sender.GOAWAY, 0)).isTrue();

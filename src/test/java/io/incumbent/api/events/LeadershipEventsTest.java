@@ -125,23 +125,21 @@ class LeadershipEventsTest {
         try (var _ = new EventClient(uri);
                 var activeClient = new EventClient(uri)) {
             // Send more than the socket buffers on both ends can hold.
-            await().atMost(Duration.ofSeconds(50))
-                    .pollInterval(Duration.ofMillis(1))
-                    .until(() -> {
-                        for (int term = 1; term <= 20; term++) {
-                            leadership.becomeLeader(term);
-                        }
-                        while (!Objects.equals(activeClient.nextEvent().data().getLong("term"), 20L)) {
-                            // Read until this client has caught up.
-                        }
-                        return droppedStreamCount() > before;
-                    });
+            await().pollInterval(Duration.ofMillis(1)).until(() -> {
+                for (int term = 1; term <= 20; term++) {
+                    leadership.becomeLeader(term);
+                }
+                while (!Objects.equals(activeClient.nextEvent().data().getLong("term"), 20L)) {
+                    // Read until this client has caught up.
+                }
+                return droppedStreamCount() > before;
+            });
 
             assertThat(droppedStreamCount())
                     .as("the active client is not dropped")
                     .isEqualTo(before + 1);
         }
-        await().atMost(Duration.ofSeconds(20)).until(() -> openStreamCount() == 0);
+        await().until(() -> openStreamCount() == 0);
     }
 
     @Test
@@ -163,7 +161,7 @@ class LeadershipEventsTest {
                 client.close();
             }
         }
-        await().atMost(Duration.ofSeconds(20)).until(() -> openStreamCount() == 0);
+        await().until(() -> openStreamCount() == 0);
     }
 
     /** The server must end the stream, because an open stream would delay the shutdown. */

@@ -47,16 +47,16 @@ class EarlyRejectionTest {
                         request.setChunked(true).sendHead();
                     });
 
-            assertThat(reset.get(20, TimeUnit.SECONDS)).isInstanceOf(StreamResetException.class);
+            assertThat(reset.get(60, TimeUnit.SECONDS)).isInstanceOf(StreamResetException.class);
             var nextRequestStatus = client.request(HttpMethod.GET, server.uri().getPort(), "127.0.0.1", "/")
                     .compose(request -> request.send())
                     .map(response -> response.statusCode())
                     .toCompletionStage()
                     .toCompletableFuture();
-            assertThat(nextRequestStatus.get(20, TimeUnit.SECONDS)).isEqualTo(200);
+            assertThat(nextRequestStatus.get(60, TimeUnit.SECONDS)).isEqualTo(200);
             assertThat(closed).isNotDone();
         } finally {
-            vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+            vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
         }
     }
 }

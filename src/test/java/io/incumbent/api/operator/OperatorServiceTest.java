@@ -35,11 +35,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class OperatorServiceTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     /** No test waits for a lease to expire, so the timeouts are long enough to outlast a stalled machine. */
     private final ElectionTestBed testBed = new ElectionTestBed(TestConfig.merged(
-            TestConfig.DEFAULT,
+            TestConfig.STABLE,
             Map.of("incumbent.election.renew-interval", "2s", "incumbent.election.call-timeout", "2s")));
 
     private final AtomicLong clockOffsetNanos = new AtomicLong();
@@ -52,11 +50,13 @@ class OperatorServiceTest {
     @Test
     void keepsLeaderWhenStepDownIsRejected() {
         var onlyInstance = startCluster(1);
+        var term = onlyInstance.term().orElseThrow();
 
         assertThat(stepDown(onlyInstance, Optional.empty())).isInstanceOf(Outcome.Rejected.class);
         assertThat(stepDown(onlyInstance, Optional.of(999L)))
-                .isEqualTo(new Outcome.Rejected("no-such-term", "Term 999 does not exist. The current term is 1."));
-        assertThat(onlyInstance.leadership().term()).contains(new Term(1));
+                .isInstanceOfSatisfying(Outcome.Rejected.class, rejected -> assertThat(rejected.toString())
+                        .contains("no-such-term", "999"));
+        assertThat(onlyInstance.term()).contains(term);
     }
 
     @Test
@@ -69,15 +69,14 @@ class OperatorServiceTest {
         var results = List.of(
                 supplyAsync(() -> stepDown(leader, term, Duration.ofMinutes(10)), Thread::startVirtualThread),
                 supplyAsync(() -> stepDown(leader, term, Duration.ZERO), Thread::startVirtualThread));
-        await("both commands are stored").atMost(TIMEOUT).until(() -> LeadershipStoreFixture.rows(
-                        testBed.url(), "SELECT count(*) FROM leadership_orders")
-                .equals(List.of("2")));
+        await("both commands are stored")
+                .until(() -> LeadershipStoreFixture.rows(testBed.url(), "SELECT count(*) FROM leadership_orders")
+                        .equals(List.of("2")));
         drainAllowed.countDown();
 
         assertThat(results).extracting(CompletableFuture::join).allMatch(Outcome.Done.class::isInstance);
         assertThat(testBed.awaitLeader()).isNotEqualTo(leader);
         await("the former leader is in its cooldown")
-                .atMost(TIMEOUT)
                 .until(() -> !leader.leadership().state().allowedByOperator());
     }
 
@@ -87,9 +86,9 @@ class OperatorServiceTest {
         stepDown(leader, Optional.empty(), Duration.ofSeconds(3));
 
         for (var candidacy : List.of("ineligible", "standing")) {
-            await(candidacy).atMost(TIMEOUT).until(() -> LeadershipStoreFixture.rows(
-                            testBed.url(), "SELECT instance, candidacy FROM instances")
-                    .contains(leader.identity().instance() + " " + candidacy));
+            await(candidacy)
+                    .until(() -> LeadershipStoreFixture.rows(testBed.url(), "SELECT instance, candidacy FROM instances")
+                            .contains(leader.identity().instance() + " " + candidacy));
         }
     }
 
@@ -106,7 +105,7 @@ class OperatorServiceTest {
 
         assertThat(result.join()).isInstanceOf(Outcome.InProgress.class);
         drainAllowed.countDown();
-        await("the leader steps down after draining").atMost(TIMEOUT).until(() -> testBed.awaitLeader() != leader);
+        await("the leader steps down after draining").until(() -> testBed.awaitLeader() != leader);
     }
 
     @Test
@@ -118,12 +117,12 @@ class OperatorServiceTest {
                     fenced,
                     "SELECT pg_advisory_lock_shared(hashtextextended('default', 'leadership'::regclass::oid::bigint))");
             var original = supplyAsync(() -> stepDown(leader, term), Thread::startVirtualThread);
-            await("the term is released").atMost(TIMEOUT).until(() -> LeadershipStoreFixture.rows(
+            await("the term is released").until(() -> LeadershipStoreFixture.rows(
                             testBed.url(), "SELECT term FROM leadership WHERE released_at IS NULL")
                     .isEmpty());
             var repeated = supplyAsync(() -> stepDown(leader, term), Thread::startVirtualThread);
 
-            await("both requests time out").atMost(TIMEOUT).until(() -> {
+            await("both requests time out").until(() -> {
                 clockOffsetNanos.addAndGet(Duration.ofSeconds(10).toNanos());
                 return original.isDone() && repeated.isDone();
             });
@@ -142,7 +141,7 @@ class OperatorServiceTest {
         var result = supplyAsync(() -> stepDown(leader, Optional.empty()), Thread::startVirtualThread);
         drainStarted.await();
 
-        await("the connection is terminated").atMost(TIMEOUT).until(() -> LeadershipStoreFixture.rows(
+        await("the connection is terminated").until(() -> LeadershipStoreFixture.rows(
                         testBed.url(),
                         "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity"
                                 + " WHERE query LIKE 'SELECT refused%'")
@@ -157,8 +156,7 @@ class OperatorServiceTest {
         var former = startCluster(2);
         var id = Optional.of(former.identity().instance());
         stepDown(former, Optional.empty(), Duration.ofHours(1));
-        await("the cooldown applies").atMost(TIMEOUT).until(() -> !former.state()
-                .allowedByOperator());
+        await("the cooldown applies").until(() -> !former.state().allowedByOperator());
         var service =
                 PostgresOperatorService.outsideElection(former.connections(), former.identity(), System::nanoTime);
 
@@ -223,7 +221,7 @@ class OperatorServiceTest {
     private TestCoordinator startCluster(int count) {
         testBed.start(count);
         var leader = testBed.awaitLeader();
-        await("the other instances are standbys").atMost(TIMEOUT).until(() -> LeadershipStoreFixture.rows(
+        await("the other instances are standbys").until(() -> LeadershipStoreFixture.rows(
                         testBed.url(), "SELECT count(*) FROM instances WHERE may_take_over")
                 .equals(List.of(Integer.toString(count - 1))));
         return leader;

@@ -135,7 +135,7 @@ class FenceTest {
             lock.execute("UPDATE leadership SET term = term + 1, bid = 'b/1', instance = 'b'");
             claim.commit();
 
-            assertThat(blockedWrite.get(10, TimeUnit.SECONDS))
+            assertThat(blockedWrite.get(60, TimeUnit.SECONDS))
                     .isEqualTo(new FencedResult.LostLeadership<Integer>(term));
             assertThat(countInsertedRows()).isZero();
         }
@@ -197,8 +197,8 @@ class FenceTest {
                 .isInstanceOf(TermResponse.Rejected.class);
         finishSignal.countDown();
 
-        assertThat(work.get(5, TimeUnit.SECONDS)).isInstanceOf(FencedResult.Committed.class);
-        assertThat(claim.get(5, TimeUnit.SECONDS)).isInstanceOf(Granted.class);
+        assertThat(work.get(60, TimeUnit.SECONDS)).isInstanceOf(FencedResult.Committed.class);
+        assertThat(claim.get(60, TimeUnit.SECONDS)).isInstanceOf(Granted.class);
         assertThat(fencedInsert()).isEqualTo(new FencedResult.LostLeadership<Integer>(term));
         assertThat(countInsertedRows()).isEqualTo(1);
         assertThat(store.rows(
@@ -221,7 +221,7 @@ class FenceTest {
             statement.execute("UPDATE leadership SET term = term + 1, bid = 'b/1', instance = 'b'");
             claim.commit();
 
-            assertThat(blockedWrite.get(10, TimeUnit.SECONDS))
+            assertThat(blockedWrite.get(60, TimeUnit.SECONDS))
                     .isEqualTo(new FencedResult.LostLeadership<Integer>(term));
             assertThat(countInsertedRows()).isZero();
         } finally {
@@ -258,10 +258,7 @@ class FenceTest {
 
         // The test resumes the transaction only after the claim succeeds. Without the fence timeout, the claim and the
         // transaction would wait for each other forever.
-        await().pollDelay(Duration.ZERO)
-                .atMost(Duration.ofSeconds(30))
-                .ignoreExceptions()
-                .until(() -> b.claim(1) instanceof Granted);
+        await().pollDelay(Duration.ZERO).ignoreExceptions().until(() -> b.claim(1) instanceof Granted);
         resumeSignal.countDown();
 
         assertThat(paused)

@@ -39,8 +39,8 @@ final class ReplicatedFenceFixture implements AutoCloseable {
     void awaitReplay() {
         var position = store.rows("SELECT pg_switch_wal()").getFirst();
         var query = "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position);
-        await().atMost(Duration.ofMinutes(1)).until(() -> LeadershipStoreFixture.rows(standby.url(store.url), query)
-                .contains("t"));
+        await().until(() ->
+                LeadershipStoreFixture.rows(standby.url(store.url), query).contains("t"));
     }
 
     /** Runs the work in Incumbent's own fence, on a connection to the given URL. */

@@ -62,7 +62,7 @@ class ElectionLoopTest {
         });
         loop.start();
         try {
-            await().dontCatchUncaughtExceptions().atMost(Duration.ofSeconds(20)).until(() -> iterations.get() > 1);
+            await().dontCatchUncaughtExceptions().until(() -> iterations.get() > 1);
         } finally {
             loop.close();
         }

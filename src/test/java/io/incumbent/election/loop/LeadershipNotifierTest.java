@@ -1,6 +1,5 @@
 package io.incumbent.election.loop;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +13,6 @@ import io.incumbent.election.wiring.ElectionTestBed;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.stores.NeedsServers;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -89,15 +87,15 @@ class LeadershipNotifierTest {
             testBed.redis().pause();
             testBed.postgres().pause();
             try {
-                await().atMost(60, SECONDS).until(() -> instance.term().isEmpty());
+                await().until(() -> instance.term().isEmpty());
 
                 // Neither store responds, so only the timer can trigger this notification.
-                await().atMost(Duration.ofSeconds(60)).until(() -> roles.contains(PublicRole.UNVERIFIED));
+                await().until(() -> roles.contains(PublicRole.UNVERIFIED));
             } finally {
                 testBed.postgres().resume();
                 testBed.redis().resume();
             }
-            await().atMost(60, SECONDS).until(() -> roles.getLast() == PublicRole.LEADER);
+            await().until(() -> roles.getLast() == PublicRole.LEADER);
         }
     }
 }

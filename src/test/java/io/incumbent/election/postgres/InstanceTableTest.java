@@ -83,7 +83,7 @@ class InstanceTableTest {
                             .equals(List.of("1")));
             faster.commit();
 
-            assertThat(result.get(10, TimeUnit.SECONDS)).isEmpty();
+            assertThat(result.get(60, TimeUnit.SECONDS)).isEmpty();
         }
     }
 

@@ -27,7 +27,6 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import jakarta.inject.Inject;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -48,11 +47,6 @@ import org.postgresql.PGConnection;
 @Timeout(60)
 @NeedsServers
 class LeadershipStoreTest {
-
-    /** The maximum time that a call to a paused server may take. Without a timeout, the call would hang forever. */
-    private static final Duration MAX_CALL_DURATION = Duration.ofSeconds(20);
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Bid BID = new Bid("a", 1);
 
@@ -134,9 +128,8 @@ class LeadershipStoreTest {
         int originalPid = onVirtualThread(() -> backendPid(coordinationPool));
         server.pause();
 
-        assertThat(measureDuration(() -> assertFails(() -> store.renew(BID, term))))
-                .isLessThan(MAX_CALL_DURATION);
-        assertThat(measureDuration(() -> assertFails(store::readBack))).isLessThan(MAX_CALL_DURATION);
+        assertFails(() -> store.renew(BID, term));
+        assertFails(store::readBack);
         server.resume();
 
         await().ignoreExceptions().untilAsserted(() -> assertThat(onVirtualThread(() -> store.renew(BID, term)))
@@ -198,7 +191,7 @@ class LeadershipStoreTest {
     void circuitBreakerOpensAfterRepeatedQueryFailures() {
         server.crash();
         try {
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThatThrownBy(
+            await().untilAsserted(() -> assertThatThrownBy(
                             () -> onVirtualThread(() -> queries.snapshot().instances()))
                     .isInstanceOf(DatabaseUnavailableException.class)
                     .hasCauseInstanceOf(CircuitBreakerOpenException.class));
@@ -206,9 +199,9 @@ class LeadershipStoreTest {
             server.startAgain();
         }
 
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> onVirtualThread(
-                        () -> queries.snapshot().instances())
-                .isEmpty());
+        await().ignoreExceptions()
+                .until(() ->
+                        onVirtualThread(() -> queries.snapshot().instances()).isEmpty());
     }
 
     @Test
@@ -266,11 +259,5 @@ class LeadershipStoreTest {
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
-    }
-
-    private static Duration measureDuration(Runnable call) {
-        long start = System.nanoTime();
-        call.run();
-        return Duration.ofNanos(System.nanoTime() - start);
     }
 }

@@ -155,9 +155,9 @@ class PostgresLeaseTest implements LeaseContract {
             var _ = CompletableFuture.runAsync(
                     () -> fresh.execute("SET synchronous_commit = on", "CREATE TABLE other (); NOTIFY other"),
                     Thread::startVirtualThread);
-            await("the commit hangs").atMost(TIMEOUT).until(() -> !fresh.rows(
-                            "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
-                    .isEmpty());
+            await("the commit hangs")
+                    .until(() -> !fresh.rows("SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+                            .isEmpty());
 
             var table = new LeaseTable(GROUP, TTL, RESERVATION);
             try (var connection = PostgresServer.connect(fresh.url + "?socketTimeout=30")) {
@@ -306,7 +306,7 @@ class PostgresLeaseTest implements LeaseContract {
 
     private static void awaitBlockedStatements(int count) {
         var query = "SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'";
-        await().atMost(TIMEOUT).until(() -> database.rows(query).size() == count);
+        await().until(() -> database.rows(query).size() == count);
     }
 
     @Override

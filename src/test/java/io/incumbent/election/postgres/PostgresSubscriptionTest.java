@@ -140,7 +140,7 @@ class PostgresSubscriptionTest {
     }
 
     private void pollUntilReceived(int count) {
-        await().atMost(TIMEOUT).until(() -> {
+        await().until(() -> {
             runSubscription();
             return received.size() >= count;
         });

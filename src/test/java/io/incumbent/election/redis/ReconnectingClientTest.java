@@ -1,6 +1,5 @@
 package io.incumbent.election.redis;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -55,7 +54,7 @@ class ReconnectingClientTest {
                 return admin.configSet("maxclients", "100");
             });
 
-            await().atMost(60, SECONDS).until(() -> !pingFails(redis));
+            await().until(() -> !pingFails(redis));
         }
     }
 
@@ -78,7 +77,7 @@ class ReconnectingClientTest {
                 return admin.clientKill(ClientKillParams.clientKillParams().skipMe(ClientKillParams.SkipMe.YES));
             });
 
-            await().atMost(60, SECONDS).until(() -> !pingFails(redis));
+            await().until(() -> !pingFails(redis));
         }
     }
 
@@ -109,7 +108,7 @@ class ReconnectingClientTest {
             nodes.getLast()
                     .withClient(replica ->
                             replica.clusterFailover(redis.clients.jedis.args.ClusterFailoverOption.TAKEOVER));
-            await().atMost(60, SECONDS).ignoreExceptions().until(() -> tryRenew(lease));
+            await().ignoreExceptions().until(() -> tryRenew(lease));
         } finally {
             nodes.forEach(RedisServer::close);
         }
@@ -132,14 +131,13 @@ class ReconnectingClientTest {
             nodes.get(i).withClient(jedis -> jedis.clusterAddSlots(slots));
         }
         nodes.forEach(node -> nodes.getFirst().withClient(jedis -> jedis.clusterMeet("127.0.0.1", node.port())));
-        await().atMost(60, SECONDS).until(() -> nodes.stream()
+        await().until(() -> nodes.stream()
                 .allMatch(node -> node.withClient(Jedis::clusterInfo).contains("cluster_state:ok")
                         && node.withClient(Jedis::clusterInfo).contains("cluster_known_nodes:4")));
         var id = nodes.get(owner).withClient(Jedis::clusterMyId);
         nodes.getLast().withClient(jedis -> jedis.clusterReplicate(id));
-        await().atMost(60, SECONDS).until(() -> nodes.getLast()
-                .withClient(jedis -> jedis.info("replication"))
-                .contains("master_link_status:up"));
+        await().until(() ->
+                nodes.getLast().withClient(jedis -> jedis.info("replication")).contains("master_link_status:up"));
         return owner;
     }
 

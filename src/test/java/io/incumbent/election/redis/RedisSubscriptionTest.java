@@ -1,6 +1,5 @@
 package io.incumbent.election.redis;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -174,7 +173,7 @@ class RedisSubscriptionTest {
     }
 
     private void awaitSubscribed() {
-        await().atMost(60, SECONDS).pollInterval(Duration.ofMillis(5)).until(() -> {
+        await().pollInterval(Duration.ofMillis(5)).until(() -> {
             runIfDue();
             return subscriberCount() == 1;
         });

@@ -14,7 +14,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /**
  * Forwards a local TCP port to the cluster's API server through {@code kubectl proxy}, which listens on a Unix socket.
@@ -42,7 +41,7 @@ final class ApiRelay implements AutoCloseable {
         var socket = directory.resolve("api.sock");
         var proxy = cluster.startInBackground(
                 directory.resolve("proxy.log"), "kubectl", "--kubeconfig=" + file, "proxy", "--unix-socket=" + socket);
-        Cluster.await("kubectl proxy").atMost(Duration.ofMinutes(1)).until(() -> Files.exists(socket));
+        Cluster.await("kubectl proxy").until(() -> Files.exists(socket));
         var listener = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         var relay = new ApiRelay(listener, socket, proxy);
         Thread.startVirtualThread(relay::accept);

@@ -81,16 +81,16 @@ class RoutingLoopTest {
         started.start();
         loop = Optional.of(started);
         // Wait for the initial read of the slice, so that injected faults affect only later requests.
-        await().atMost(TIMEOUT).until(() -> !api.requests().isEmpty());
+        await().until(() -> !api.requests().isEmpty());
         return started;
     }
 
     private void awaitRouted(long term) {
-        await().atMost(TIMEOUT).until(() -> api.find("endpointslices", SLICE_NAME)
+        await().until(() -> api.find("endpointslices", SLICE_NAME)
                 .flatMap(LeaderSlice::termOf)
                 .filter(routedTerm -> routedTerm.number() == term)
                 .isPresent());
-        await().atMost(TIMEOUT).until(() -> routingGaugeValue() == 1);
+        await().until(() -> routingGaugeValue() == 1);
     }
 
     private double routingGaugeValue() {
@@ -262,7 +262,7 @@ class RoutingLoopTest {
         api.acceptOnlyToken("second");
 
         leadership.becomeLeader(7);
-        await().atMost(TIMEOUT).until(() -> failureCount("token-refused") > 0);
+        await().until(() -> failureCount("token-refused") > 0);
         assertThat(routingGaugeValue()).isZero();
         api.mountToken("second");
 
@@ -317,8 +317,7 @@ class RoutingLoopTest {
         awaitRouted(7);
         leadership.becomeStandby("web-1-0badcafe", "web-1", 8);
 
-        await().atMost(TIMEOUT)
-                .until(() ->
-                        api.requests().stream().filter("POST events"::equals).count() == 2);
+        await().until(() ->
+                api.requests().stream().filter("POST events"::equals).count() == 2);
     }
 }

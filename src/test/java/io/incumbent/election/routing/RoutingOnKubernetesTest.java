@@ -126,7 +126,6 @@ class RoutingOnKubernetesTest extends RoutingWriterContract {
 
         Cluster.await("both events").atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
                         cluster.kubectl().kubectl("events", "--for=pod/a"))
-                .contains(
-                        "LeadershipGained", "LeadershipLost", "a-1c9e04ab became the leader of group orders (term 5)"));
+                .contains("LeadershipGained", "LeadershipLost", "a-1c9e04ab", "orders", "term 5"));
     }
 }

@@ -30,7 +30,7 @@ class GracefulStopTest {
 
     @BeforeAll
     static void setUp() {
-        testBed = new ElectionTestBed(TestConfig.DEFAULT);
+        testBed = new ElectionTestBed(TestConfig.STABLE);
     }
 
     @AfterEach
@@ -52,8 +52,8 @@ class GracefulStopTest {
             leader.stop(Duration.ZERO, Optional.of(LONG_TIMEOUT));
 
             assertThat(log.lines())
-                    .contains("INFO stepping down successor="
-                            + testBed.awaitLeader().name());
+                    .anyMatch(line ->
+                            line.endsWith("successor=" + testBed.awaitLeader().name()));
         }
     }
 
@@ -149,7 +149,7 @@ class GracefulStopTest {
         try (var log = new LogCapture(Handover.class)) {
             leader.stop(Duration.ZERO, Optional.empty());
 
-            assertThat(log.lines()).containsExactly("INFO stepping down successor=none");
+            assertThat(log.lines()).singleElement().asString().endsWith("successor=none");
         }
     }
 

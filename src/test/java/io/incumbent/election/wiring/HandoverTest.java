@@ -26,22 +26,15 @@ class HandoverTest {
     private static final int ROUNDS = Slice.all() ? 50 : 10;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** Settings with a very long renew interval, so that a prompt takeover must be caused by a notification. */
-    private static final Map<String, String> SLOW_RENEWAL = Map.of(
-            "incumbent.election.ttl", "200s",
-            "incumbent.election.renew-interval", "60s",
-            "incumbent.election.margin", "1s",
-            "incumbent.election.call-timeout", "10s");
-
     /** Generous timeouts, so that fenced work is not aborted on a slow machine. */
     private static final Map<String, String> LONG_TIMEOUTS = TestConfig.merged(
-            TestConfig.DEFAULT, Map.of("incumbent.election.drain-timeout", "8s", "incumbent.fence.limit", "8s"));
+            TestConfig.STABLE, Map.of("incumbent.election.drain-timeout", "8s", "incumbent.fence.limit", "8s"));
 
     private static ElectionTestBed testBed;
 
     @BeforeAll
     static void setUp() {
-        testBed = new ElectionTestBed(TestConfig.QUICK);
+        testBed = new ElectionTestBed(TestConfig.STABLE_AND_FREQUENT);
     }
 
     @AfterEach
@@ -57,11 +50,11 @@ class HandoverTest {
     /** This test does not check the handover latency. Use {@code make bench NAME=failover} to measure it. */
     @Test
     void releaseNotificationTriggersTakeoverBeforeNextPoll() {
-        testBed.start(3, SLOW_RENEWAL);
-        await("all instances are subscribed").atMost(TIMEOUT).until(() -> subscriberCount() == 3);
+        testBed.start(3, TestConfig.WITHOUT_RENEWALS);
+        await("all instances are subscribed").atMost(TIMEOUT).until(() -> testBed.subscriberCount() == 3);
 
         for (int round = 0; round < ROUNDS; round++) {
-            testBed.start(1, SLOW_RENEWAL);
+            testBed.start(1, TestConfig.WITHOUT_RENEWALS);
             var leader = testBed.awaitLeader();
             var term = leader.term().orElseThrow();
 
@@ -104,7 +97,7 @@ class HandoverTest {
 
     @Test
     void stuckWorkBlocksTakeoverUntilFenceTimeout() throws Exception {
-        testBed.start(2);
+        testBed.start(2, Map.of("incumbent.election.drain-timeout", "500ms"));
         var leader = testBed.awaitLeader();
         var term = leader.term().orElseThrow();
         var workStarted = new CountDownLatch(1);
@@ -129,11 +122,5 @@ class HandoverTest {
                 .isEqualTo(new FencedResult.Committed<>(7, next.term().orElseThrow()));
         allowFinish.countDown();
         await().atMost(TIMEOUT).until(work::isCompletedExceptionally);
-    }
-
-    private static long subscriberCount() {
-        var channel = testBed.keys().channel();
-        return testBed.redis()
-                .withClient(jedis -> Long.parseLong(jedis.pubsubNumSub(channel).get(channel)));
     }
 }

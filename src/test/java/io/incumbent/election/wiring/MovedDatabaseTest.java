@@ -13,6 +13,7 @@ import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,7 +42,8 @@ class MovedDatabaseTest {
 
     @BeforeAll
     static void start() {
-        testBed = new ElectionTestBed(TestConfig.QUICK);
+        testBed = new ElectionTestBed(
+                TestConfig.merged(TestConfig.STABLE_AND_FREQUENT, Map.of("incumbent.election.ttl", "5s")));
     }
 
     @AfterAll

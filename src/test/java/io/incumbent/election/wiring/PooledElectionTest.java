@@ -95,7 +95,7 @@ class PooledElectionTest {
         testBed.start(1, settings);
         var leader = testBed.awaitLeader();
         var standby = testBed.start(1, settings).getLast();
-        await().atMost(60, SECONDS).until(() -> standby.state().leader().isPresent());
+        await().until(() -> standby.state().leader().isPresent());
 
         leader.stop(Duration.ZERO, Optional.of(Duration.ofMinutes(1)));
 
@@ -123,12 +123,12 @@ class PooledElectionTest {
         workStarted.await();
 
         leader.stepDown();
-        await().atMost(60, SECONDS).until(() -> leader.term().isEmpty());
+        await().until(() -> leader.term().isEmpty());
         var next = testBed.awaitLeader();
 
         assertThat(next.term().orElseThrow()).isGreaterThan(term);
         allowFinish.countDown();
-        await().atMost(60, SECONDS).until(work::isCompletedExceptionally);
+        await().until(work::isCompletedExceptionally);
     }
 
     /**
@@ -144,7 +144,6 @@ class PooledElectionTest {
             var viaStandby = LeadershipStoreFixture.at(standbyBouncer.url(store.url) + "?prepareThreshold=0");
 
             await().ignoreExceptions() // The replica may not have the database yet.
-                    .atMost(60, SECONDS)
                     .until(
                             () -> viaStandby.instance("a").readBack(),
                             response -> response instanceof VerifyResponse.Failed);

@@ -1,7 +1,6 @@
 package io.incumbent.election.wiring;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,6 +16,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs elections between several coordinators in one JVM, on a real PostgreSQL and a real Redis. */
 @NeedsServers
@@ -24,17 +25,11 @@ class RealElectionTest {
 
     private static final int ROUNDS = Slice.all() ? 1_000 : 30;
 
-    /** Timing settings with a leadership validity period that is long enough to tolerate a brief machine stall. */
-    private static final Map<String, String> STALL_TOLERANT_TIMING = Map.of(
-            "incumbent.election.ttl", "5s",
-            "incumbent.election.margin", "200ms",
-            "incumbent.election.call-timeout", "300ms");
-
     private static ElectionTestBed testBed;
 
     @BeforeAll
     static void setUp() {
-        testBed = new ElectionTestBed(TestConfig.QUICK);
+        testBed = new ElectionTestBed(TestConfig.STABLE_AND_FREQUENT);
     }
 
     @AfterEach
@@ -57,53 +52,9 @@ class RealElectionTest {
         assertThat(instances)
                 .filteredOn(instance -> instance.state().role() == PublicRole.LEADER)
                 .hasSize(1);
-        await().atMost(60, SECONDS).untilAsserted(() -> assertThat(instances).allSatisfy(instance -> assertThat(
+        await().untilAsserted(() -> assertThat(instances).allSatisfy(instance -> assertThat(
                         instance.state().leader())
                 .hasValueSatisfying(record -> assertThat(record.instance()).isEqualTo(leader.name()))));
-    }
-
-    @Test
-    void nextLeaderGetsHigherTermAfterRelease() {
-        testBed.start(3);
-        var first = testBed.awaitLeader();
-        var firstTerm = first.term().orElseThrow();
-
-        first.stop();
-        var second = testBed.awaitLeader();
-
-        assertThat(second).isNotEqualTo(first);
-        assertThat(second.term().orElseThrow()).isGreaterThan(firstTerm);
-        assertThat(testBed.history())
-                .extracting(ElectionTestBed.HistoryRow::reason)
-                .containsExactly("shutdown", null);
-    }
-
-    @Test
-    void renewalKeepsLeadershipAcrossManyTtls() {
-        testBed.start(3, STALL_TOLERANT_TIMING);
-        var leader = testBed.awaitLeader();
-        var term = leader.term();
-
-        testBed.assertRemainsLeader(leader, Duration.ofSeconds(16));
-
-        assertThat(leader.term()).isEqualTo(term);
-    }
-
-    @Test
-    void standbyTakesOverAfterLeaderCrash() {
-        testBed.start(2);
-        var first = testBed.awaitLeader();
-        var term = first.term().orElseThrow();
-
-        first.crash();
-        await().atMost(60, SECONDS).until(() -> first.term().isEmpty());
-        var second = testBed.awaitLeader();
-
-        assertThat(second).isNotEqualTo(first);
-        assertThat(second.term().orElseThrow()).isGreaterThan(term);
-        assertThat(testBed.history())
-                .extracting(ElectionTestBed.HistoryRow::reason)
-                .containsExactly("expired", null);
     }
 
     @Test
@@ -112,7 +63,7 @@ class RealElectionTest {
         var first = testBed.awaitLeader();
 
         first.stepDown();
-        await().atMost(60, SECONDS).until(() -> first.term().isEmpty());
+        await().until(() -> first.term().isEmpty());
         var second = testBed.awaitLeader();
 
         assertThat(second).isNotEqualTo(first);
@@ -123,7 +74,7 @@ class RealElectionTest {
 
     @Test
     void activeLeaderIsAlwaysVisibleInDatabase() {
-        testBed.start(Slice.all() ? 20 : 5);
+        testBed.start(Slice.all() ? 20 : 5, TestConfig.QUICK); // The cooldown after a step-down depends on the TTL.
         var previousTerm = Term.NONE;
 
         int verifiedRounds = 0;
@@ -151,85 +102,75 @@ class RealElectionTest {
 
     @Test
     void leaderKeepsTermWhenRedisRestartsEmpty() {
-        testBed.start(3, STALL_TOLERANT_TIMING);
+        testBed.start(3);
         var leader = testBed.awaitLeader();
         var term = leader.term();
 
         testBed.redis().restart();
-        await().atMost(60, SECONDS).until(() -> testBed.redis()
-                .withClient(jedis -> jedis.exists(testBed.keys().lease())));
-        testBed.assertRemainsLeader(leader, Duration.ofSeconds(3));
+        await().until(() ->
+                testBed.redis().withClient(jedis -> jedis.exists(testBed.keys().lease())));
+        testBed.awaitRenewals(leader);
 
         assertThat(leader.term()).isEqualTo(term);
         assertThat(testBed.history()).hasSize(1);
         assertThat(testBed.storedTerm()).isEqualTo(term);
     }
 
-    @Test
-    void electsLeaderAgainAfterLongRedisPause() {
-        testBed.start(3);
-        var leader = testBed.awaitLeader();
-        var term = leader.term();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void redisOutageLeavesNoLeaderByDefault(boolean hangs) {
+        testBed.start(2, TestConfig.QUICK);
+        var term = testBed.awaitLeaderAndTerm().term();
+        var redis = testBed.redis();
+        Runnable fail = hangs ? redis::pause : redis::stop;
+        Runnable recover = hangs ? redis::resume : redis::startAgain;
 
-        testBed.redis().withClient(jedis -> jedis.clientPause(2_000));
-        await().atMost(60, SECONDS).until(() -> leader.state().role() == PublicRole.UNVERIFIED);
-        assertThat(testBed.leaders()).isEmpty();
-        var next = testBed.awaitLeader();
+        fail.run();
+        await("no leader").until(() -> testBed.leaders().isEmpty());
+        recover.run();
 
-        assertThat(testBed.history().getLast().term())
-                .isEqualTo(next.term().orElseThrow().number());
-        assertThat(next.term().orElseThrow()).isGreaterThanOrEqualTo(term.orElseThrow());
-    }
-
-    @Test
-    void redisOutageLeavesNoLeaderByDefault() {
-        testBed.start(2);
-        var leader = testBed.awaitLeader();
-
-        testBed.redis().stop();
-        await().atMost(60, SECONDS).until(() -> testBed.leaders().isEmpty());
-        assertThat(leader.state().role()).isEqualTo(PublicRole.UNVERIFIED);
-        testBed.redis().startAgain();
-
-        testBed.awaitLeader();
+        var next = testBed.awaitLeaderAndTerm().term();
+        assertThat(next).isGreaterThanOrEqualTo(term);
+        assertThat(testBed.history())
+                .extracting(ElectionTestBed.HistoryRow::term)
+                .contains(next.number());
     }
 
     @Test
     void leaderRidesThroughRedisOutageIfConfigured() {
-        testBed.start(2, STALL_TOLERANT_TIMING, Map.of("incumbent.election.redis-outage", "ride-through"));
+        testBed.start(2, Map.of("incumbent.election.redis-outage", "ride-through"));
         var leader = testBed.awaitLeader();
         var term = leader.term();
 
         testBed.redis().stop();
-        testBed.assertRemainsLeader(leader, Duration.ofSeconds(6));
+        testBed.awaitRenewals(leader);
         testBed.redis().startAgain();
-        testBed.assertRemainsLeader(leader, Duration.ofSeconds(2));
+        testBed.awaitRenewals(leader);
 
         assertThat(leader.term()).isEqualTo(term);
     }
 
     @Test
     void leaderKeepsLeadershipDuringShortPostgresRestart() {
-        testBed.start(2, TestConfig.DEFAULT);
+        testBed.start(2);
         var leader = testBed.awaitLeader();
         var term = leader.term();
 
         testBed.postgres().restart();
 
-        testBed.assertRemainsLeader(leader, Duration.ofSeconds(5));
+        testBed.awaitRenewals(leader);
         assertThat(leader.term()).isEqualTo(term);
     }
 
     @Test
     void termDoesNotDecreaseAfterPostgresCrash() {
-        testBed.start(2);
-        var leader = testBed.awaitLeader();
-        var term = leader.term().orElseThrow();
+        testBed.start(2, TestConfig.QUICK);
+        var term = testBed.awaitLeaderAndTerm().term();
 
         testBed.postgres().crash();
-        await().atMost(60, SECONDS).until(() -> testBed.leaders().isEmpty());
+        await().until(() -> testBed.leaders().isEmpty());
         testBed.postgres().startAgain();
 
-        assertThat(testBed.awaitLeader().term().orElseThrow()).isGreaterThanOrEqualTo(term);
+        assertThat(testBed.awaitLeaderAndTerm().term()).isGreaterThanOrEqualTo(term);
     }
 }

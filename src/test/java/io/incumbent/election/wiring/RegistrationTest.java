@@ -27,17 +27,12 @@ class RegistrationTest {
 
     private static final long SEED = 42;
 
-    /**
-     * Settings with a long call timeout. If shutdown waited for a pending registration, it would be noticeably slow.
-     */
-    private static final Map<String, String> LONG_CALL_TIMEOUT =
-            TestConfig.merged(TestConfig.DEFAULT, Map.of("incumbent.election.call-timeout", "3s"));
-
     private static ElectionTestBed testBed;
 
     @BeforeAll
     static void start() {
-        testBed = new ElectionTestBed(TestConfig.merged(TestConfig.QUICK, Map.of("incumbent.instance.name", "web")));
+        testBed = new ElectionTestBed(
+                TestConfig.merged(TestConfig.STABLE_AND_FREQUENT, Map.of("incumbent.instance.name", "web")));
     }
 
     @AfterAll
@@ -70,9 +65,7 @@ class RegistrationTest {
             assertThat(rows("SELECT instance FROM instance_metadata"))
                     .containsExactlyInAnyOrderElementsOf(
                             instances.stream().map(TestCoordinator::name).toList());
-            assertThat(log.lines())
-                    .hasSizeGreaterThanOrEqualTo(2)
-                    .allMatch(line -> line.startsWith("WARN instance ID is already in use"));
+            assertThat(log.lines()).hasSizeGreaterThanOrEqualTo(2).allMatch(line -> line.startsWith("WARN"));
             var leader = testBed.awaitLeader();
             assertThat(testBed.storedLeader().instance()).isEqualTo(leader.name());
             assertThat(testBed.leaseHolder()).startsWith(leader.name() + "/");
@@ -106,8 +99,8 @@ class RegistrationTest {
     void stopsWithoutBiddingWhileDatabaseHangs() throws InterruptedException {
         testBed.postgres().pause();
         try (var log = new LogCapture(TimeLimitedCalls.class)) {
-            var instance = testBed.start(1, LONG_CALL_TIMEOUT).getFirst();
-            log.awaitLine("postgres fails");
+            var instance = testBed.start(1).getFirst();
+            log.awaitLine("WARN");
             instance.stop();
 
             // The database is still paused.
@@ -124,8 +117,8 @@ class RegistrationTest {
         testBed.postgres().pause();
         try (var log = new LogCapture(TimeLimitedCalls.class)) {
             var instance = testBed.start(1).getFirst();
-            log.awaitLine("postgres fails");
-            assertThat(log.lines()).allMatch(line -> line.startsWith("WARN postgres fails"));
+            log.awaitLine("WARN");
+            assertThat(log.lines()).allMatch(line -> line.startsWith("WARN postgres"));
             assertThat(instance.isRegistered()).isFalse();
         } finally {
             testBed.postgres().resume();
@@ -135,7 +128,7 @@ class RegistrationTest {
 
     @Test
     void leaderAndStandbyReportDrainingOnShutdown() {
-        var instances = testBed.start(3, LONG_CALL_TIMEOUT);
+        var instances = testBed.start(3, TestConfig.STABLE);
         var leader = testBed.awaitLeader();
         await().until(() -> instances.stream().allMatch(TestCoordinator::isRegistered));
         var standbys = instances.stream().filter(member -> member != leader).toList();

@@ -1,6 +1,5 @@
 package io.incumbent.election.wiring;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -251,7 +250,8 @@ class SetupSqlTest {
         var vertx = Vertx.vertx();
         try (var redis = RedisServer.start()) {
             for (int i = 0; i < 3; i++) {
-                members.add(new TestCoordinator(url, redis, vertx, new SimpleMeterRegistry(), TestConfig.QUICK));
+                members.add(new TestCoordinator(
+                        url, redis, vertx, new SimpleMeterRegistry(), TestConfig.STABLE_AND_FREQUENT));
             }
             var first = awaitLeader(members);
             assertThat(first.runFenced((connection, term) -> 7)).isInstanceOf(FencedResult.Committed.class);
@@ -266,8 +266,7 @@ class SetupSqlTest {
     }
 
     private static TestCoordinator awaitLeader(List<TestCoordinator> members) {
-        return await().atMost(60, SECONDS)
-                .until(
+        return await().until(
                         () -> members.stream()
                                 .filter(member -> member.term().isPresent())
                                 .toList(),

@@ -1,6 +1,5 @@
 package io.incumbent.election.wiring;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,7 +64,8 @@ class SplitBrainOnRealStoresTest {
             assertThat(leaseBid()).isNotEqualTo(bid);
 
             assertThat(log.lines()).anySatisfy(line -> assertThat(line)
-                    .startsWith("ERROR <<<<< split brain redis=" + bid + " redisTerm=" + term + " postgres=foreign/1"));
+                    .startsWith("ERROR")
+                    .contains("redis=" + bid + " redisTerm=" + term + " postgres=foreign/1"));
         }
         assertThat(testBed.history())
                 .singleElement()
@@ -77,11 +77,7 @@ class SplitBrainOnRealStoresTest {
     @Test
     void confirmsTermOnlyWhileHeldInPostgres() throws InterruptedException {
         // No renewal is due during the test, so only the confirmation can make the leader step down.
-        var leader = testBed.start(
-                        1,
-                        TestConfig.STABLE,
-                        Map.of("incumbent.election.renew-interval", "4m", "incumbent.election.call-timeout", "30s"))
-                .getFirst();
+        var leader = testBed.start(1, TestConfig.WITHOUT_RENEWALS).getFirst();
         var term = testBed.awaitLeaderAndTerm().term();
 
         assertThat(isConfirmed(leader, term)).isTrue();
@@ -113,10 +109,9 @@ class SplitBrainOnRealStoresTest {
         var members = testBed.start(3);
 
         for (int round = 0; round < 20; round++) {
-            var leader = testBed.awaitLeader();
-            var term = leader.term();
-            leader.stepDown();
-            await().pollInterval(1, MILLISECONDS).until(() -> !leader.term().equals(term));
+            var observed = testBed.awaitLeaderAndTerm();
+            observed.leader().stepDown();
+            await().until(() -> !observed.leader().term().equals(Optional.of(observed.term())));
         }
         testBed.awaitLeader();
 

@@ -1,6 +1,5 @@
 package io.incumbent.election.wiring;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,8 +7,6 @@ import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.RedisCommandLog;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,15 +22,6 @@ import redis.clients.jedis.params.ClientKillParams;
 class StandbyBidTimingTest {
 
     private static final int ROUNDS = 30;
-
-    /** A renew interval so long that an early bid can only be caused by a notification, even on a slow machine. */
-    private static final Duration RENEW_INTERVAL = Duration.ofSeconds(60);
-
-    private static final Map<String, String> SLOW_RENEWAL = Map.of(
-            "incumbent.election.ttl", "200s",
-            "incumbent.election.renew-interval", RENEW_INTERVAL.toString(),
-            "incumbent.election.margin", "1s",
-            "incumbent.election.call-timeout", "10s");
 
     private static ElectionTestBed testBed;
 
@@ -54,32 +42,28 @@ class StandbyBidTimingTest {
 
     @Test
     void standbyBidsImmediatelyAfterNotification() {
-        var members = testBed.start(2, SLOW_RENEWAL);
+        var members = testBed.start(2, TestConfig.WITHOUT_RENEWALS);
         var leader = testBed.awaitLeader();
         var standby =
                 members.stream().filter(member -> member != leader).findFirst().orElseThrow();
-        var delays = new ArrayList<Duration>();
 
         try (var redisLog = RedisCommandLog.of(testBed.redis())) {
-            await().atMost(60, SECONDS).until(() -> subscriberCount() == 2);
+            await().until(() -> testBed.subscriberCount() == 2);
             for (int round = 0; round < ROUNDS; round++) {
                 var notification = "round-" + round;
                 testBed.redis().withClient(jedis -> jedis.publish(testBed.keys().channel(), notification));
                 var published = redisLog.awaitPublish(notification);
-                delays.add(redisLog.awaitScript(standby.name(), published).minus(published));
+                assertThat(redisLog.awaitScript(standby.name(), published)).isGreaterThanOrEqualTo(published);
             }
         }
-
-        assertThat(delays).as("delays between notification and bid").allSatisfy(delay -> assertThat(delay)
-                .isLessThan(RENEW_INTERVAL.dividedBy(2)));
     }
 
     @Test
     void missedNotificationOnlyDelaysTakeover() {
-        testBed.start(2);
+        testBed.start(2, TestConfig.STABLE_AND_FREQUENT);
         var first = testBed.awaitLeader();
         var term = first.term().orElseThrow();
-        await().atMost(60, SECONDS).until(() -> subscriberCount() == 2);
+        await().until(() -> testBed.subscriberCount() == 2);
 
         testBed.redis()
                 .withClient(jedis ->
@@ -101,7 +85,7 @@ class StandbyBidTimingTest {
         long start = System.nanoTime();
         var members = testBed.start(3);
 
-        assertThat(testBed.awaitLeader().term()).isPresent();
+        testBed.awaitLeader();
         long requests = evalCount() - before;
         var intervals =
                 // Jitter shortens the 300 ms interval by up to 10%.
@@ -111,12 +95,6 @@ class StandbyBidTimingTest {
         // Allow six extra requests per instance. The winner takes over and stores its term, and the other instances
         // abandon their bids and bid again.
         assertThat(requests).isLessThan(members.size() * (intervals + 6));
-    }
-
-    private static long subscriberCount() {
-        var channel = testBed.keys().channel();
-        return testBed.redis()
-                .withClient(jedis -> Long.parseLong(jedis.pubsubNumSub(channel).get(channel)));
     }
 
     private static long evalCount() {

@@ -7,7 +7,6 @@ import io.incumbent.election.LeadershipState;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
-import java.time.Duration;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +23,6 @@ class StandbyRoleTest {
             standby.notifier().subscribe(() -> states.add(standby.state()));
 
             await("several election steps during the outage")
-                    .atMost(Duration.ofMinutes(1))
                     .until(() -> states.stream()
                                     .filter(StandbyRoleTest::reportsOutage)
                                     .count()

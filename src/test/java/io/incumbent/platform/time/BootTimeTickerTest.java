@@ -1,7 +1,6 @@
 package io.incumbent.platform.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,10 +40,11 @@ class BootTimeTickerTest {
     /** {@code /proc/uptime} also uses {@code CLOCK_BOOTTIME}, which keeps counting while the system is suspended. */
     @Test
     void matchesKernelUptime() throws IOException {
+        double before = ticker.nanos() / 1e9;
         var uptime =
                 Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0]);
 
-        assertThat(ticker.nanos() / 1e9).isCloseTo(uptime, within(1.0));
+        assertThat(uptime).isBetween(before - 0.02, ticker.nanos() / 1e9); // The file rounds down to 10 ms.
     }
 
     @Test

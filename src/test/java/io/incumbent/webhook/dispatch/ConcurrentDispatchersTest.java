@@ -82,7 +82,7 @@ class ConcurrentDispatchersTest {
                 queue.insertSignals(20_000);
                 dispatcherOne.wake();
                 dispatcherTwo.wake();
-                await().atMost(Duration.ofSeconds(60)).until(() -> deliveryCounts.size() > 3_000);
+                await().until(() -> deliveryCounts.size() > 3_000);
                 testBed.awaitLeader().stepDown();
 
                 awaitAllCompleted(queue, 20_000);

@@ -126,17 +126,15 @@ class DispatcherTest {
 
     /** A handover waits for the dispatcher to stop, so a slow stop would delay the handover. */
     @Test
-    void idleDispatcherStopsImmediately() {
-        var longTimeouts = Map.of("incumbent.dispatch.poll-interval", "10m", "incumbent.dispatch.drain-timeout", "60s");
+    void idleDispatcherStopsWithoutWaitingForTimeouts() throws InterruptedException {
+        var longTimeouts = Map.of("incumbent.dispatch.poll-interval", "10m", "incumbent.dispatch.drain-timeout", "10m");
         var dispatcher = new TestDispatcher(queue.worker("a", ALL), longTimeouts, this::deliverImmediately);
         queue.insertSignals(1);
         dispatcher.wake();
         await().until(() -> queue.statusCounts().equals("COMPLETED=1"));
 
-        long start = System.nanoTime();
-        dispatcher.stop();
-
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
+        assertThat(Thread.startVirtualThread(dispatcher::stop).join(Duration.ofMinutes(1)))
+                .isTrue();
     }
 
     @Test

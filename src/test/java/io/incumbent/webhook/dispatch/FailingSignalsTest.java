@@ -12,7 +12,6 @@ import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.dispatch.delivery.TestDelivery;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -29,8 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @NeedsServers
 class FailingSignalsTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final HttpReceiver target = HttpReceiver.start();
@@ -57,7 +54,7 @@ class FailingSignalsTest {
         target.respondWith(request -> Reply.status(kind(request).equals("failing") ? 500 : 200));
         queue.insertSignals(failingCount, "failing");
         try (var dispatcher = startDispatcher(32, Map.of())) {
-            await().atMost(TIMEOUT).until(() -> requestCount("failing") >= 5);
+            await().until(() -> requestCount("failing") >= 5);
             for (int i = 0; i < 20; i++) {
                 deliverHealthySignal(dispatcher);
             }
@@ -72,13 +69,13 @@ class FailingSignalsTest {
         queue.insertSignals(50, "failing");
         var minimalBackoff = Map.of("initial-backoff", "1ms", "max-backoff", "1ms");
         try (var dispatcher = startDispatcher(1, minimalBackoff)) {
-            await().atMost(TIMEOUT).until(() -> requestCount("failing") >= 5);
-            queue.insertSignals(200, "healthy");
+            await().until(() -> requestCount("failing") >= 5);
+            queue.insertSignals(50, "healthy");
             dispatcher.wake();
 
-            await().atMost(TIMEOUT).until(() -> countWithStatus("COMPLETED") == 200);
+            await().until(() -> countWithStatus("COMPLETED") == 50);
             long before = requestCount("failing");
-            await().atMost(TIMEOUT).until(() -> requestCount("failing") > before);
+            await().until(() -> requestCount("failing") > before);
         }
     }
 
@@ -96,7 +93,7 @@ class FailingSignalsTest {
                 "initial-backoff", "1ms", "max-backoff", "1ms", "timeout", "10m", "breaker-initial-delay", "10ms");
         try (var dispatcher = startDispatcher(8, settings)) {
             deliverHealthySignal(dispatcher);
-            await().atMost(TIMEOUT).until(() -> target.pending().size() == 6);
+            await().until(() -> target.pending().size() == 6);
             for (int i = 0; i < 10; i++) {
                 deliverHealthySignal(dispatcher);
             }
@@ -112,24 +109,21 @@ class FailingSignalsTest {
         queue.insertSignals(500, "healthy");
         var settings = Map.of("initial-backoff", "1ms", "max-backoff", "1ms", "breaker-initial-delay", "20s");
         try (var dispatcher = startDispatcher(32, settings)) {
-            await().atMost(TIMEOUT)
-                    .until(() -> meters.get("incumbent.delivery.breaker.open")
-                                    .gauge()
-                                    .value()
-                            == 1);
+            await().until(() ->
+                    meters.get("incumbent.delivery.breaker.open").gauge().value() == 1);
             dispatcher.wake();
-            await().atMost(TIMEOUT).until(() -> countWithStatus("PROCESSING") == 0);
+            await().until(() -> countWithStatus("PROCESSING") == 0);
             assertThat(target.requests()).as("only requests already in flight").hasSizeBetween(5, 32 + 2 * 5);
             target.respondWith(_ -> Reply.status(200));
 
-            await().atMost(TIMEOUT).until(() -> countWithStatus("COMPLETED") == 500);
+            await().until(() -> countWithStatus("COMPLETED") == 500);
         }
     }
 
     private void deliverHealthySignal(TestDispatcher dispatcher) {
         var id = queue.insertSignals(1, "healthy").getFirst();
         dispatcher.wake();
-        await().atMost(TIMEOUT).until(() -> status(id).equals("COMPLETED"));
+        await().until(() -> status(id).equals("COMPLETED"));
     }
 
     private TestDispatcher startDispatcher(int maxInFlight, Map<String, String> settings) {

@@ -81,7 +81,7 @@ class IntakeFaultTest {
         var stored = leader.rows("SELECT id FROM signals");
         pause.release();
 
-        assertThat(response.get(20, TimeUnit.SECONDS))
+        assertThat(response.get(60, TimeUnit.SECONDS))
                 .isEqualTo(
                         point == Point.BEFORE_FENCE ? new Rejected(RejectReason.LOST_LEADERSHIP) : new Unavailable());
         assertThat(leader.rows("SELECT id FROM signals")).isEqualTo(stored).isEmpty();
@@ -125,7 +125,7 @@ class IntakeFaultTest {
             assertThat(waiting).noneMatch(response -> response.isDone());
             lockHolder.rollback();
             for (var response : waiting) {
-                assertThat(response.get(10, TimeUnit.SECONDS)).isInstanceOf(Accepted.class);
+                assertThat(response.get(60, TimeUnit.SECONDS)).isInstanceOf(Accepted.class);
             }
         }
         assertThat(fixture.sendAndWait("later", "{}")).isInstanceOf(Accepted.class);
@@ -239,10 +239,10 @@ class IntakeFaultTest {
                     fixture.send("bad", "{\"x\": \"" + HexFormat.of().formatHex(randomBytes) + "\"}");
             lockHolder.rollback();
 
-            assertThat(invalidResponse.get(20, TimeUnit.SECONDS))
+            assertThat(invalidResponse.get(60, TimeUnit.SECONDS))
                     .isEqualTo(new InvalidRequest.Malformed(
                             "The database rejected a value in this signal (SQLSTATE 54000)."));
-            assertThat(List.of(first.get(20, TimeUnit.SECONDS), validResponse.get(20, TimeUnit.SECONDS)))
+            assertThat(List.of(first.get(60, TimeUnit.SECONDS), validResponse.get(60, TimeUnit.SECONDS)))
                     .hasOnlyElementsOfType(Accepted.class);
         }
     }
@@ -257,7 +257,7 @@ class IntakeFaultTest {
             var responses = IntStream.range(0, 300)
                     .mapToObj(i -> fixture.send("k" + i, "{}"))
                     .toList();
-            responses.get(200).get(20, TimeUnit.SECONDS);
+            responses.get(200).get(60, TimeUnit.SECONDS);
             responses.stream()
                     .filter(response -> response.isDone())
                     .forEach(response -> accepted.add(id(response.join())));
@@ -287,7 +287,7 @@ class IntakeFaultTest {
             server.startAgain();
         }
         assertThat(results).isEqualTo(List.of(new Unavailable()));
-        await().atMost(Duration.ofSeconds(60)).until(() -> fixture.sendAndWait("meanwhile", "{}") instanceof Accepted);
+        await().until(() -> fixture.sendAndWait("meanwhile", "{}") instanceof Accepted);
         assertThat(fixture.sendAndWait("before", "{}")).isInstanceOf(Duplicate.class);
     }
 

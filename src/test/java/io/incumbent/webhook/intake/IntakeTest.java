@@ -415,9 +415,9 @@ class IntakeTest {
             var invalidResponse = fixture.send("bad", "{}");
             lockHolder.rollback();
 
-            assertThat(first.get(10, TimeUnit.SECONDS)).isInstanceOf(Accepted.class);
-            assertThat(invalidResponse.get(10, TimeUnit.SECONDS)).isInstanceOf(InvalidRequest.Malformed.class);
-            assertThat(validResponses).allSatisfy(response -> assertThat(response.get(10, TimeUnit.SECONDS))
+            assertThat(first.get(60, TimeUnit.SECONDS)).isInstanceOf(Accepted.class);
+            assertThat(invalidResponse.get(60, TimeUnit.SECONDS)).isInstanceOf(InvalidRequest.Malformed.class);
+            assertThat(validResponses).allSatisfy(response -> assertThat(response.get(60, TimeUnit.SECONDS))
                     .isInstanceOf(Accepted.class));
             assertThat(fixture.meters.get("incumbent.signals.group").summary().max())
                     .isEqualTo(11);

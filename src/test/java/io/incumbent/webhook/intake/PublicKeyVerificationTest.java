@@ -9,7 +9,6 @@ import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.security.KeyPairGenerator;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
@@ -57,7 +56,7 @@ class PublicKeyVerificationTest {
 
                 assertThat(flood.getLast()).isCompletedWithValue(new IntakeResult.Overloaded());
                 // Retry, because the first write can time out on a busy machine.
-                await().atMost(Duration.ofMinutes(1)).pollInSameThread().untilAsserted(() -> assertThat(fixture.intake
+                await().pollInSameThread().untilAsserted(() -> assertThat(fixture.intake
                                 .submit(SignalRequests.withSources(List.of("open")))
                                 .toCompletableFuture()
                                 .get())

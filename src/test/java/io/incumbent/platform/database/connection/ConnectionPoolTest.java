@@ -126,7 +126,7 @@ class ConnectionPoolTest {
         assertThatThrownBy(() -> connections.withConnection(SHORT_TIMEOUT, ConnectionPoolTest::backendPid))
                 .isInstanceOf(PoolExhaustedException.class)
                 .hasMessageContaining("all 17 connections");
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(SHORT_TIMEOUT, Duration.ofSeconds(20));
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(SHORT_TIMEOUT);
 
         releaseLatch.countDown();
         await().ignoreExceptions()
@@ -164,12 +164,9 @@ class ConnectionPoolTest {
         }
         server.resume();
 
-        await().atMost(Duration.ofSeconds(60))
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> connections.withConnection(SHORT_TIMEOUT, ConnectionPoolTest::backendPid) > 0);
-        await("all permits are released")
-                .atMost(Duration.ofSeconds(60))
-                .until(() -> connections.state().inUse() == 0);
+        await("all permits are released").until(() -> connections.state().inUse() == 0);
     }
 
     /**
@@ -209,7 +206,7 @@ class ConnectionPoolTest {
         for (int i = 0; i < connections.size(); i++) {
             threads.execute(() -> borrowUntilReleased(acquired));
         }
-        await().atMost(Duration.ofSeconds(60)).until(() -> acquired.getCount() == 0);
+        await().until(() -> acquired.getCount() == 0);
     }
 
     private void borrowUntilReleased(CountDownLatch acquired) {

@@ -92,16 +92,13 @@ class PoolStressTest {
     private void assertInvariants() throws Exception {
         assertThat(load.committedCount()).as("operations").isPositive();
         load.assertRowsMatchOutcomes(url);
-        await("no connection is leaked").atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+        await("no connection is leaked").untilAsserted(() -> {
             assertThat(pool.getMetrics().activeCount()).isZero();
             assertThat(pool.getMetrics().awaitingCount()).isZero();
             assertThat(countServerConnections()).isLessThanOrEqualTo(connections.size());
         });
         // A connection that was killed while idle is detected and replaced only when it is next used.
-        await("the pool is back at full capacity")
-                .atMost(Duration.ofSeconds(60))
-                .ignoreExceptions()
-                .untilAsserted(this::assertFullCapacity);
+        await("the pool is back at full capacity").ignoreExceptions().untilAsserted(this::assertFullCapacity);
     }
 
     /** Asserts that all connections of the pool can be borrowed at the same time. */

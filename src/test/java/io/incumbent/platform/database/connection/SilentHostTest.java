@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.stores.NeedsServers;
+import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.TcpProxy;
 import java.io.IOException;
@@ -20,6 +21,8 @@ import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NeedsServers
 class SilentHostTest {
 
+    @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @CsvSource({
         "'', ''",
@@ -70,7 +74,9 @@ class SilentHostTest {
     /** Simulates a network on which connecting takes time, and on which all packets to one port are lost. */
     public static final class DistantNetwork extends SocketFactory {
 
-        static final int DEAD_PORT = 1;
+        /** No other test may use this port, because the driver remembers failed hosts for the whole JVM. */
+        static final int DEAD_PORT = Ports.free();
+
         static final AtomicInteger LOST_ATTEMPTS = new AtomicInteger();
 
         private static final int ROUND_TRIP_MILLIS = 5;

@@ -12,7 +12,6 @@ import io.incumbent.stores.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.flywaydb.core.Flyway;
@@ -178,8 +177,7 @@ class SharedDatabaseTest {
 
     private String setUp(Map<String, String> config) {
         // The lock of an earlier attempt is released asynchronously, when its server process exits.
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> SchemaSnapshot.lockHolders(url).isEmpty());
+        await().until(() -> SchemaSnapshot.lockHolders(url).isEmpty());
         return setUp(url, config);
     }
 

@@ -84,8 +84,7 @@ class StatementPlansTest {
 
             smallQueue.insertSignals(20_000);
 
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> pool.withConnection(StatementPlansTest::countSeqScansForClaim) == 0);
+            await().until(() -> pool.withConnection(StatementPlansTest::countSeqScansForClaim) == 0);
         }
     }
 

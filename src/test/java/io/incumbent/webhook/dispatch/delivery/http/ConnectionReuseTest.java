@@ -194,9 +194,7 @@ class ConnectionReuseTest {
             for (int i = 0; i < 300; i++) {
                 slowRequests.add(sendAsync(client, "slow", () -> true));
             }
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> server.requestBodies().size() == 300);
+            Awaitility.await().until(() -> server.requestBodies().size() == 300);
 
             assertThat(assertResponse(send(client, "quick")).body()).isEqualTo("quick");
             release.countDown();

@@ -154,7 +154,7 @@ class ConnectionsTest {
             for (int i = 0; i < 3; i++) {
                 hangingRequests.add(sendAsync(client, "hangs", () -> true));
             }
-            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> lookupCount.get() == 3);
+            Awaitility.await().until(() -> lookupCount.get() == 3);
 
             Awaitility.await("a later request succeeds")
                     .until(() -> send(client, "others") instanceof SendResult.Response);

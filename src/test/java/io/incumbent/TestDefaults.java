@@ -1,12 +1,14 @@
 package io.incumbent;
 
+import io.incumbent.cli.http.HttpConnector;
 import java.time.Duration;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
-/** Sets Awaitility's default timeout and poll interval for all tests. */
-public final class AwaitilityDefaults implements LauncherSessionListener {
+/** Sets the state that all tests in a JVM share, so that it does not depend on their order. */
+public final class TestDefaults implements LauncherSessionListener {
 
     /** Awaitility's default of ten seconds is too short on a heavily loaded machine. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -18,6 +20,9 @@ public final class AwaitilityDefaults implements LauncherSessionListener {
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
+        // The first connector configures the JDK's HTTP client, which works only before any library has used it.
+        var _ = new HttpConnector(TIMEOUT, Optional.empty());
+
         Awaitility.setDefaultTimeout(TIMEOUT);
         // Awaitility's uncaught exception handler is global. If it were enabled, an exception that one test throws on
         // purpose would fail other tests that run in parallel.
