@@ -3,6 +3,7 @@ package io.incumbent.process;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
@@ -31,7 +32,10 @@ final class InstanceCluster implements AutoCloseable {
 
     static final Duration TTL = Duration.ofSeconds(3);
 
-    /** Short election timings for process tests, in the same proportions as the defaults. */
+    /**
+     * Short timings for an instance whose lease must expire. On a busy machine, that instance can lose leadership at
+     * any time, which the test must tolerate.
+     */
     static final Map<String, String> FAST_TIMINGS = Map.of(
             "INCUMBENT_ELECTION_TTL", TTL.toString(),
             "INCUMBENT_ELECTION_RENEW_INTERVAL", "900ms",
@@ -53,6 +57,20 @@ final class InstanceCluster implements AutoCloseable {
             "INCUMBENT_FENCE_LIMIT", "8s",
             "INCUMBENT_QUERY_TIMEOUT", "8s");
 
+    /**
+     * Like {@link #STABLE_TIMINGS}, for tests that wait for renewals or retries. A single store call can time out on a
+     * busy machine, so the TTL is long enough for many retries but lets a lease expire if its release fails.
+     */
+    static final Map<String, String> FREQUENT_RENEWALS = withOverrides(
+            STABLE_TIMINGS,
+            Map.of(
+                    "INCUMBENT_ELECTION_TTL",
+                    "30s",
+                    "INCUMBENT_ELECTION_RENEW_INTERVAL",
+                    "1s",
+                    "INCUMBENT_ELECTION_CALL_TIMEOUT",
+                    "1s"));
+
     /** JDBC URL parameters for tests that must not fail because a single login is slow on a busy machine. */
     static final String LONG_LOGIN_TIMEOUTS =
             "connectTimeout=30&socketTimeout=30&loginTimeout=30&sslResponseTimeout=30000";
@@ -64,11 +82,13 @@ final class InstanceCluster implements AutoCloseable {
     static final Path PROGRAM = Path.of(System.getProperty(
             "incumbent.binary", System.getProperty("incumbent.jar", "target/quarkus-app/quarkus-run.jar")));
 
+    static final boolean ON_JVM = PROGRAM.toString().endsWith(".jar");
+
     private final ProcessGroup processes;
     private final Map<String, String> environment;
     private final List<InstanceProcess> instances = new ArrayList<>();
     private final Map<InstanceProcess, Path> logs = new ConcurrentHashMap<>();
-    private final LeadershipClient client = new LeadershipClient(Duration.ofSeconds(2));
+    private final LeadershipClient client = new LeadershipClient(Duration.ofSeconds(20));
     private final List<String> wrapper;
     private Path program = PROGRAM;
 
@@ -92,6 +112,22 @@ final class InstanceCluster implements AutoCloseable {
         var merged = new HashMap<>(environment);
         merged.putIfAbsent("INCUMBENT_ELECTION_GROUP", "g" + UUID.randomUUID());
         return new InstanceCluster(merged, wrapper);
+    }
+
+    /** Creates a cluster with the {@link #stableEnvironment} and its own migrated database on the shared server. */
+    static InstanceCluster stable(RedisServer redis, Map<String, String> settings, String... wrapper)
+            throws IOException {
+        var postgres = PostgresServer.shared();
+        return of(
+                withOverrides(stableEnvironment(postgres, migratedDatabase(postgres), redis), settings),
+                List.of(wrapper));
+    }
+
+    /** Creates a database whose schema an instance recognizes as current, which saves it the migration. */
+    static String migratedDatabase(PostgresServer postgres) {
+        var url = postgres.migratedDatabase();
+        PostgresServer.execute(url, "ALTER TABLE IF EXISTS flyway_schema_history RENAME TO incumbent_schema_history");
+        return url;
     }
 
     /** Returns the environment variables that point an instance at the given stores. */
@@ -146,6 +182,42 @@ final class InstanceCluster implements AutoCloseable {
         return launch(overrides, Ports.free(), List.of(arguments));
     }
 
+    /** Runs a command to completion, asserts its exit code, and returns its output. */
+    String execute(Map<String, String> overrides, int exitCode, String... arguments) throws IOException {
+        var command = run(overrides, arguments);
+        assertThat(command.awaitExit()).as(() -> log(command)).isEqualTo(exitCode);
+        return log(command);
+    }
+
+    /** Queries the cluster's database. The columns of each row are separated by spaces. */
+    List<String> rows(String query) {
+        return LeadershipStoreFixture.rows(setting("INCUMBENT_DATABASE_URL"), query);
+    }
+
+    void awaitRows(String query, String... expected) {
+        Awaitility.await(query)
+                .atMost(START_TIMEOUT)
+                .untilAsserted(() -> assertThat(rows(query)).as(this::logs).containsExactly(expected));
+    }
+
+    /** Waits until the given number of standbys could take over. They need not serve HTTP. */
+    void awaitStandbys(int count) {
+        awaitRows(
+                "SELECT count(*) FROM instances WHERE may_take_over AND group_name = '" + group() + "'",
+                Integer.toString(count));
+    }
+
+    void awaitLeadership(InstanceProcess instance) {
+        Awaitility.await("the instance is the leader")
+                .atMost(START_TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(isLeader(instance)).as(this::logs).isTrue());
+    }
+
+    String id(InstanceProcess instance) {
+        return awaitView(instance).instance();
+    }
+
     /** Sends SIGKILL to the instance and removes it from the cluster. */
     void kill(InstanceProcess instance) {
         instances.remove(instance);
@@ -192,7 +264,7 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     Optional<LeadershipView> view(InstanceProcess instance) {
-        return client.leadership(instance.httpPort());
+        return instance.isPaused() ? Optional.empty() : client.leadership(instance.httpPort());
     }
 
     boolean isLeader(InstanceProcess instance) {

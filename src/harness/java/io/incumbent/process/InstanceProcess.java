@@ -1,5 +1,7 @@
 package io.incumbent.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.incumbent.stores.LogTail;
 import io.incumbent.stores.ProcessGroup;
 import java.io.IOException;
@@ -51,6 +53,7 @@ public final class InstanceProcess {
 
     private final Launch launch;
     private final Process process;
+    private volatile boolean paused;
 
     private InstanceProcess(Launch launch, Process process) {
         this.launch = launch;
@@ -112,6 +115,14 @@ public final class InstanceProcess {
         return process.onExit().thenApply(Process::exitValue);
     }
 
+    /** Waits until the process has exited, and returns its exit code. */
+    int awaitExit() {
+        return assertThat(exit())
+                .as(() -> logTail(20))
+                .succeedsWithin(InstanceCluster.START_TIMEOUT)
+                .actual();
+    }
+
     /** Sends SIGKILL, which terminates the process without a graceful step-down. */
     public void kill() {
         process.destroyForcibly();
@@ -124,12 +135,18 @@ public final class InstanceProcess {
 
     /** Sends SIGSTOP, which freezes the process and leaves its connections open. */
     public void pause() throws IOException {
+        paused = true;
         signal("STOP");
     }
 
     /** Sends SIGCONT. */
     public void resume() throws IOException {
         signal("CONT");
+        paused = false;
+    }
+
+    boolean isPaused() {
+        return paused;
     }
 
     private void signal(String name) throws IOException {

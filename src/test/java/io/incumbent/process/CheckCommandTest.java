@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
-import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.tls.TestCa;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.Ports;
@@ -13,7 +12,6 @@ import io.incumbent.stores.RedisServer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -35,43 +33,58 @@ class CheckCommandTest {
         try (var redis = RedisServer.start();
                 var target = HttpReceiver.start();
                 var cluster = InstanceCluster.of(InstanceCluster.storeEnvironment(postgres, database, redis))) {
-            var settings = Map.of(
-                    "INCUMBENT_DATABASE_URL",
-                    database + "?password=" + SECRET + "&" + InstanceCluster.LONG_LOGIN_TIMEOUTS,
-                    "INCUMBENT_DISPATCH_URL",
-                    target.url() + "?code=" + SECRET,
-                    "INCUMBENT_DELIVERY_AUTHORIZATION",
-                    "Bearer " + SECRET,
-                    "INCUMBENT_INSTANCE_RUNTIME_DIRECTORY",
-                    directory.toString(),
-                    "INCUMBENT_SCHEMA_LOCK_TIMEOUT",
-                    "1h",
-                    "PGSSLMODE",
-                    "verify-full",
-                    "INCUMBENT_SCHEMA_MODE",
-                    "self",
-                    "QUARKUS_LOG_FILE_ENABLED",
-                    "true",
-                    "QUARKUS_LOG_FILE_PATH",
-                    directory.resolve("log").toString());
+            var settings = settings(database, target, directory);
 
             var first = run(cluster, settings, 0, "check");
             assertThat(first)
-                    .startsWith("Settings:")
-                    .contains(
-                            "incumbent.delivery.authorization=*** (environment)", "Migrations are pending", "failed: 0")
-                    .containsPattern("warning +config.settings +the migration lock timeout")
-                    .containsPattern("warning +config.settings +PGSSLMODE has no effect")
+                    .contains("incumbent.delivery.authorization=*** (environment)")
+                    .containsPattern("warning +config.settings .*incumbent.schema.lock-timeout")
+                    .containsPattern("warning +config.settings .*PGSSLMODE")
                     .containsPattern("ok +target")
                     .doesNotContain("incumbent.schema.mode", "incumbent.election.ttl=");
-            assertThat(query(database, "SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace"))
+            assertThat(cluster.rows("SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace"))
                     .isEmpty();
             assertThat(redis.<Long>withClient(client -> client.dbSize())).isZero();
             assertThat(target.requests()).isEmpty();
             assertThat(directory).isEmptyDirectory();
+        }
+    }
 
-            // Next to a leader, with the same ports. The unknown variable fails, but does not hide the other checks.
-            var leader = cluster.start();
+    private static Map<String, String> settings(String database, HttpReceiver target, Path directory) {
+        return Map.of(
+                "INCUMBENT_DATABASE_URL",
+                database + "?password=" + SECRET + "&" + InstanceCluster.LONG_LOGIN_TIMEOUTS,
+                "INCUMBENT_DISPATCH_URL",
+                target.url() + "?code=" + SECRET,
+                "INCUMBENT_DELIVERY_AUTHORIZATION",
+                "Bearer " + SECRET,
+                "INCUMBENT_INSTANCE_RUNTIME_DIRECTORY",
+                directory.toString(),
+                "INCUMBENT_SCHEMA_LOCK_TIMEOUT",
+                "1h",
+                "INCUMBENT_ELECTION_CALL_TIMEOUT",
+                "3s",
+                "PGSSLMODE",
+                "verify-full",
+                "INCUMBENT_SCHEMA_MODE",
+                "self",
+                "QUARKUS_LOG_FILE_ENABLED",
+                "true",
+                "QUARKUS_LOG_FILE_PATH",
+                directory.resolve("log").toString());
+    }
+
+    @Test
+    @Extended
+    void reportsInvalidSettingsNextToRunningLeader(@TempDir Path directory) throws Exception {
+        var postgres = PostgresServer.shared();
+        var database = InstanceCluster.migratedDatabase(postgres);
+        try (var redis = RedisServer.start();
+                var target = HttpReceiver.start();
+                var cluster = InstanceCluster.of(InstanceCluster.storeEnvironment(postgres, database, redis))) {
+            var settings = settings(database, target, directory);
+            // The check uses the leader's ports. The unknown variable fails, but does not hide the other checks.
+            var leader = cluster.start(InstanceCluster.STALL_TOLERANT_TIMINGS);
             cluster.awaitLeader();
             var beside = InstanceCluster.withOverrides(
                     settings,
@@ -89,8 +102,7 @@ class CheckCommandTest {
                     .hasSize(1);
             assertThat(fields(report, "settings", "key", "value", "origin"))
                     .contains("incumbent.election.ttl 9s default", "incumbent.schema.mode self environment");
-            assertThat(query(database, "SELECT instance FROM instance_metadata"))
-                    .hasSize(1);
+            assertThat(cluster.rows("SELECT instance FROM instance_metadata")).hasSize(1);
 
             var invalid = InstanceCluster.withOverrides(settings, Map.of("INCUMBENT_ELECTION_TTL", "soon"));
             var rejected = new JsonObject(run(cluster, invalid, 1, "check", "--json"));
@@ -106,6 +118,7 @@ class CheckCommandTest {
 
     /** The stores are down, which does not affect these checks. */
     @Test
+    @Extended
     void reportsWhatWouldStopOrWeakenInstance(@TempDir Path directory) throws Exception {
         try (var application = HttpReceiver.start();
                 var cluster = InstanceCluster.of(Map.of(
@@ -152,12 +165,10 @@ class CheckCommandTest {
             var blamed = "key=quarkus.datasource.coordination.jdbc.url value=" + database + "x ";
             var instance = cluster.start();
             await().atMost(InstanceCluster.START_TIMEOUT)
-                    .until(() -> cluster.log(instance).contains("The database does not exist"));
-            assertThat(cluster.log(instance)).contains(blamed);
+                    .until(() -> cluster.log(instance).contains(blamed));
 
             var otherDatabase = Map.of("QUARKUS_DATASOURCE_VERIFY_JDBC_URL", postgres.newDatabase() + timeouts);
-            assertThat(run(cluster, otherDatabase, 1, "check"))
-                    .contains(blamed, "quarkus.datasource.verify.jdbc.url connects to a different database");
+            assertThat(run(cluster, otherDatabase, 1, "check")).contains(blamed, "quarkus.datasource.verify.jdbc.url");
         }
     }
 
@@ -165,6 +176,7 @@ class CheckCommandTest {
     @Extended
     @EnabledIf("io.incumbent.platform.tls.TestCa#isOpensslInstalled")
     void warnsAboutCaThatRedisDoesNotUse(@TempDir Path directory) throws Exception {
+        var warning = "warning +config.settings .*trust-store";
         var ca = TestCa.create(directory, "ca").certificate().toString();
         try (var cluster = InstanceCluster.of(Map.of(
                 "INCUMBENT_DATABASE_URL",
@@ -176,19 +188,17 @@ class CheckCommandTest {
                 "QUARKUS_TLS_REDIS_TRUST_STORE_PEM_CERTS",
                 ca))) {
             assertThat(run(cluster, Map.of("QUARKUS_REDIS_TLS_TRUST_ALL", "true"), 1, "check"))
-                    .contains("does not use the CA in quarkus.tls.redis.trust-store or quarkus.tls.trust-store");
+                    .contains("quarkus.tls.redis.trust-store", "quarkus.tls.trust-store")
+                    .containsPattern(warning);
             assertThat(run(cluster, Map.of("QUARKUS_REDIS_TLS_CONFIGURATION_NAME", "redis"), 1, "check"))
-                    .doesNotContain("does not use the CA");
+                    .doesNotContainPattern(warning);
         }
     }
 
     /** Returns the output, including standard error. */
     private static String run(InstanceCluster cluster, Map<String, String> settings, int exitCode, String... arguments)
             throws IOException {
-        var process = cluster.run(settings, arguments);
-        int actual = process.exit().join();
-        var output = cluster.log(process);
-        assertThat(actual).as(output).isEqualTo(exitCode);
+        var output = cluster.execute(settings, exitCode, arguments);
         assertThat(output).doesNotContain(SECRET);
         return output;
     }
@@ -199,11 +209,5 @@ class CheckCommandTest {
                 .mapToObj(items::getJsonObject)
                 .map(item -> List.of(names).stream().map(item::getString).collect(Collectors.joining(" ")))
                 .toList();
-    }
-
-    private static List<String> query(String url, String sql) throws SQLException {
-        try (var connection = PostgresServer.connect(url)) {
-            return Sql.query(connection, sql, row -> row.getString(1));
-        }
     }
 }

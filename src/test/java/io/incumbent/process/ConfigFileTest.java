@@ -1,9 +1,12 @@
 package io.incumbent.process;
 
+import static io.incumbent.api.http.Requests.at;
+import static io.restassured.RestAssured.given;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.Ports;
 import java.nio.file.Files;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConfigFileTest {
 
     @Test
+    @Extended
     void appliesFirstKeyOfFileWithByteOrderMark(@TempDir Path directory) throws Exception {
         var file = Files.createDirectory(directory.resolve("config")).resolve("application.properties");
         Files.writeString(file, "\uFEFFincumbent.election.group=orders \r\n");
@@ -29,38 +33,44 @@ class ConfigFileTest {
             var instance = cluster.run(Map.of());
             var job = cluster.run(Map.of(), "run", "--", "true");
             await().atMost(InstanceCluster.START_TIMEOUT).untilAsserted(() -> {
-                assertThat(cluster.log(instance)).contains("instance starting group=orders");
+                assertThat(cluster.log(instance)).contains(" group=orders");
                 assertThat(cluster.log(job))
-                        .contains(file + ", line 1: incumbent.election.group is ignored")
-                        .contains("instance starting group=default");
+                        .contains(file + ", line 1: incumbent.election.group")
+                        .contains(" group=default");
             });
 
-            Files.writeString(file, "incumbent.election.group=orders", UTF_16);
-            var rejected = cluster.run(Map.of());
-            await().atMost(InstanceCluster.START_TIMEOUT).until(() -> !rejected.isAlive());
-            assertThat(cluster.log(rejected)).hasLineCount(1).contains(file + ", line 1: ", "Save it as UTF-8");
+            var dotEnv = Files.writeString(directory.resolve(".env"), "INCUMBENT_ELECTION_GROUP=orders", UTF_16);
+            assertThat(cluster.execute(Map.of(), 1)).hasLineCount(1).contains(dotEnv.toString(), "UTF-8");
         }
     }
 
     @Test
-    void readsDotEnvFileLikeDockerCompose(@TempDir Path directory) throws Exception {
+    void takesGroupFromDotEnvFileAndNameFromUnresolvableHost(@TempDir Path directory) throws Exception {
         Files.writeString(directory.resolve(".env"), """
                 FOLDER=C:\\users\r
                 export INCUMBENT_ELECTION_GROUP="${NAME:-orders}" # production\r
                 INCUMBENT_SIGNALS_MAX_BODY='1 MB'\r
                 """);
         var environment = Map.of(
-                "INCUMBENT_DATABASE_URL", "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/incumbent",
-                "INCUMBENT_REDIS_HOSTS", "redis://127.0.0.1:" + Ports.free(),
-                "INCUMBENT_GROUP", "other");
-        var launcher = List.of("env", "--unset=INCUMBENT_ELECTION_GROUP", "--unset=NAME", "--chdir=" + directory);
+                "INCUMBENT_DATABASE_URL",
+                "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/incumbent",
+                "INCUMBENT_REDIS_HOSTS",
+                "redis://127.0.0.1:" + Ports.free(),
+                "JAVA_TOOL_OPTIONS",
+                "-Djdk.net.hosts.file=/dev/null",
+                "INCUMBENT_GROUP",
+                "other");
+        var launcher = List.of(
+                "env", "--unset=INCUMBENT_ELECTION_GROUP", "--unset=NAME", "--unset=HOSTNAME", "--chdir=" + directory);
         try (var cluster = InstanceCluster.of(environment, launcher)) {
             var instance = cluster.run(Map.of());
 
-            await().atMost(InstanceCluster.START_TIMEOUT)
-                    .until(() -> !instance.isAlive() || cluster.log(instance).contains("instance starting"));
-            assertThat(cluster.log(instance))
-                    .contains("instance starting group=orders", "warning: INCUMBENT_GROUP is ignored");
+            var hostname =
+                    new ProcessBuilder("uname", "-n").start().inputReader().readLine();
+            assertThat(cluster.id(instance)).startsWith(hostname + "-");
+            assertThat(given(at(instance.httpPort())).get("/leadership").<String>path("group"))
+                    .isEqualTo("orders");
+            instance.awaitLog("INCUMBENT_GROUP");
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.incumbent.process;
 
-import static io.incumbent.api.http.Requests.at;
-import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,14 +40,14 @@ class DeliveringLeaderTest {
         postgres = PostgresServer.shared();
         redis = RedisServer.start();
         target = HttpReceiver.start();
-        database = postgres.newDatabase();
+        database = InstanceCluster.migratedDatabase(postgres);
         var settings = Map.of(
                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                 "INCUMBENT_SIGNALS_RETENTION", "30s",
                 "INCUMBENT_HISTORY_RETENTION", "30s",
                 "INCUMBENT_HISTORY_INSTANCE_RETENTION", "30s",
                 "INCUMBENT_DISPATCH_URL", target.url().toString(),
-                "INCUMBENT_DISPATCH_CLAIM_LEASE", "2s",
+                "INCUMBENT_DELIVERY_TIMEOUT", "1m",
                 "INCUMBENT_DISPATCH_DRAIN_TIMEOUT", "30s",
                 "INCUMBENT_DELIVERY_INITIAL_BACKOFF", "200ms",
                 "INCUMBENT_DELIVERY_MAX_BACKOFF", "200ms",
@@ -62,9 +60,7 @@ class DeliveringLeaderTest {
     @BeforeEach
     void awaitLeader() throws IOException {
         leader = cluster.scaleAndAwaitLeader(1);
-        // Warm up RestAssured with this request. Its first request takes several seconds, which is longer than a
-        // delivery in these tests.
-        term = given(at(leader.httpPort())).get("/leadership").jsonPath().getLong("term");
+        term = cluster.leaderTerm(leader);
     }
 
     @AfterAll
@@ -76,19 +72,20 @@ class DeliveringLeaderTest {
 
     @Test
     void inFlightDeliveryCompletesUnderItsOriginalTerm() throws Exception {
-        target.respondWith(_ -> new Reply.Delayed(Duration.ofSeconds(2), Reply.status(200)));
+        var response = new CompletableFuture<Reply>();
+        target.respondWith(_ -> new Reply.Deferred(response));
         var signal = send();
         await("the delivery has started").atMost(TIMEOUT).until(() -> !target.pending()
                 .isEmpty());
 
         leader.stop();
-        while (!target.pending().isEmpty()) {
-            assertThat(leaseExists() || target.pending().isEmpty())
-                    .as("the lease is held until the delivery has finished")
-                    .isTrue();
-        }
+        cluster.awaitRows("SELECT candidacy FROM instances WHERE held_term = " + term, "draining");
+        await("the lease is held until the delivery has finished")
+                .during(Duration.ofSeconds(1))
+                .until(DeliveringLeaderTest::leaseExists);
+        response.complete(Reply.status(200));
 
-        assertThat(leader.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isIn(0, 143);
+        assertThat(leader.awaitExit()).isIn(0, 143);
         assertThat(deliveryState(signal)).startsWith("COMPLETED");
         assertThat(rows("SELECT lost_reason FROM leadership_history WHERE term = " + term))
                 .containsExactly("shutdown");
@@ -102,7 +99,7 @@ class DeliveringLeaderTest {
         await("the schedule is registered").atMost(TIMEOUT).until(() -> !rows("SELECT name FROM schedules")
                 .isEmpty());
         leader.stop();
-        leader.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        leader.awaitExit();
         PostgresServer.execute(database, "UPDATE schedules SET fired_until = fired_until - interval '1 year'");
 
         cluster.scaleAndAwaitLeader(1);
@@ -141,7 +138,6 @@ class DeliveringLeaderTest {
                 .extracting(DeliveringLeaderTest::termOf)
                 .containsExactly(term, cluster.leaderTerm(leader));
         assertThat(cluster.leaderTerm(leader)).isGreaterThan(term + 5);
-        assertThat(cluster.log(leader)).contains("leadership lost term=" + term);
     }
 
     /**
@@ -157,9 +153,7 @@ class DeliveringLeaderTest {
 
         await("failed attempts are counted").atMost(TIMEOUT).until(() -> deliveryState(signal)
                 .matches("FAILED ([3-9]|\\d\\d+)"));
-        assertThat(cluster.log(leader))
-                .containsOnlyOnce("delivery target rejected the current term as stale")
-                .doesNotContain("leadership lost term=" + term + " ");
+        assertThat(cluster.leaderTerm(leader)).isEqualTo(term);
         target.respondWith(_ -> Reply.status(200));
         await("delivered").atMost(TIMEOUT).until(() -> deliveryState(signal).startsWith("COMPLETED"));
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.oneOf;
 
+import io.incumbent.Extended;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
@@ -35,22 +36,16 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests leadership, readiness and failover when the leader is killed, frozen or partitioned.
  *
  * <p>The faults hit one instance, the victim, which has a short TTL and reaches the stores through proxies. The other
- * two have a long TTL, so a stalled machine cannot interrupt a successor's leadership. All three have the same
- * configured name, as they would with a shared ConfigMap.
+ * instance has a long TTL, so a stalled machine cannot interrupt its leadership. Both have the same configured name, as
+ * they would with a shared ConfigMap.
  */
 @NeedsProcesses
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FailoverTest {
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
-
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /**
-     * The minimum number of requests to send to a resumed leader. On a busy machine, one second is too short for a
-     * useful sample.
-     */
-    private static final int MIN_REQUESTS_AFTER_RESUME = 100;
+    private static final int REQUESTS_AFTER_RESUME = 100;
 
     private static final String OPERATOR_TOKEN = "token-of-an-operator";
 
@@ -65,20 +60,21 @@ class FailoverTest {
     private static TcpProxy redisProxy;
     private static InstanceCluster cluster;
     private static InstanceProcess victim;
+    private static InstanceProcess successor;
 
     @BeforeAll
     static void startInstances(@TempDir Path directory) throws IOException {
         var postgres = PostgresServer.shared();
         var database = postgres.newDatabase();
         var tokens = Files.writeString(directory.resolve("operators"), OPERATOR_TOKEN);
-        redis = RedisServer.start();
+        redis = RedisServer.start("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru");
         postgresProxy = new TcpProxy(postgres.port());
         redisProxy = new TcpProxy(redis.port());
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                 InstanceCluster.withOverrides(
                         InstanceCluster.stableEnvironment(postgres, database, redis), SHARED_NAME_SETTINGS),
                 Map.of("INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString())));
-        cluster.scaleAndAwaitLeader(2);
+        successor = cluster.scaleAndAwaitLeader(1);
         victim = cluster.start(InstanceCluster.withOverrides(
                 InstanceCluster.FAST_TIMINGS,
                 Map.of(
@@ -139,10 +135,16 @@ class FailoverTest {
                 .body("detail", containsString("incumbent.signals.authentication"));
     }
 
+    @Test
+    void warnsAboutRedisEvictionPolicy() {
+        successor.awaitLog("key=maxmemory-policy value=allkeys-lru");
+    }
+
     /** Every Quarkus extension costs memory and startup time, so each one needs a documented reason. */
     @Test
     void everyInstalledExtensionIsDocumented() throws IOException {
-        var installed = Pattern.compile("Installed features: \\[(.*)]").matcher(cluster.log(cluster.awaitLeader()));
+        successor.awaitLog("Installed features");
+        var installed = Pattern.compile("Installed features: \\[(.*)]").matcher(cluster.log(successor));
         assertThat(installed.find()).isTrue();
         var documented = Pattern.compile("^\\| (`[^|]*`) \\|", Pattern.MULTILINE)
                 .matcher(Files.readString(Path.of("ARCHITECTURE.md"))
@@ -161,7 +163,7 @@ class FailoverTest {
         assertThat(initialView.worstCaseFailover()).isEqualTo(InstanceCluster.TTL.plusMillis(500));
 
         cluster.kill(victim);
-        var successor = awaitSuccessor();
+        cluster.awaitLeadership(successor);
 
         var view = cluster.awaitView(successor);
         assertThat(view.term().orElseThrow()).isGreaterThan(initialView.term().orElseThrow());
@@ -170,10 +172,8 @@ class FailoverTest {
         assertThat(history.getFirst().whyGained()).isEqualTo("elected");
         assertThat(history.getLast().instance()).isEqualTo(initialView.instance());
         assertThat(history.getLast().whyLost()).contains("expired");
-        Awaitility.await("the successor logs why it took over").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.log(successor))
-                .contains("took over leadership because the previous leader's term expired")
-                .contains("previousLeader=" + initialView.instance()));
+        successor.awaitLog("previousLeader=%s previousTerm=%s reason=expired"
+                .formatted(initialView.instance(), history.getLast().term()));
     }
 
     /**
@@ -184,7 +184,7 @@ class FailoverTest {
     void resumedLeaderDoesNotReportStaleLeadership() throws IOException {
         makeVictimLeader();
         victim.pause();
-        var successor = awaitSuccessor();
+        cluster.awaitLeadership(successor);
         long successorTerm = cluster.leaderTerm(successor);
         var pending = new ArrayList<CompletableFuture<Integer>>();
         for (int i = 0; i < 20; i++) {
@@ -194,8 +194,8 @@ class FailoverTest {
 
         victim.resume();
         var statuses = new ArrayList<Integer>();
-        long deadline = System.nanoTime() + Duration.ofSeconds(1).toNanos();
-        while (System.nanoTime() < deadline || statuses.size() < MIN_REQUESTS_AFTER_RESUME) {
+
+        while (statuses.size() < REQUESTS_AFTER_RESUME) {
             statuses.add(cluster.client().status(victim.httpPort(), "/leader"));
             statuses.add(cluster.client().status(victim.managementPort(), "/q/health/ready"));
         }
@@ -219,7 +219,7 @@ class FailoverTest {
         postgresProxy.setBlackhole(true);
         redisProxy.setBlackhole(true);
 
-        var successor = awaitSuccessor();
+        cluster.awaitLeadership(successor);
         assertThat(cluster.isLeader(victim)).isFalse();
         long successorTerm = cluster.leaderTerm(successor);
 
@@ -230,11 +230,12 @@ class FailoverTest {
     }
 
     @Test
+    @Extended
     void failsOverWhenLeaderHasSlowRedisConnection() {
         makeVictimLeader();
         redisProxy.delayResponses(Duration.ofMillis(950));
 
-        awaitSuccessor();
+        cluster.awaitLeadership(successor);
 
         assertThat(cluster.isLeader(victim)).isFalse();
         redisProxy.delayResponses(Duration.ZERO);
@@ -243,13 +244,13 @@ class FailoverTest {
     /** Transfers leadership to the victim. Its short timeouts can make an attempt fail, so the transfer is repeated. */
     private static LeadershipView makeVictimLeader() {
         var id = cluster.awaitView(victim).instance();
-        var standby = cluster.others(victim).getFirst();
+
         return Awaitility.await("the victim is the leader")
                 .atMost(TIMEOUT)
                 .pollInSameThread()
                 .until(
                         () -> {
-                            given(at(standby.httpPort()))
+                            given(at(successor.httpPort()))
                                     .header("Authorization", "Bearer " + OPERATOR_TOKEN)
                                     .body(Map.of("to", id))
                                     .post("/leadership/transfer")
@@ -264,19 +265,5 @@ class FailoverTest {
         Awaitility.await("the former leader is a standby").atMost(TIMEOUT).untilAsserted(() -> assertThat(
                         cluster.client().status(victim.httpPort(), "/follower"))
                 .isEqualTo(200));
-    }
-
-    private InstanceProcess awaitSuccessor() {
-        return Awaitility.await("a successor")
-                .pollInterval(POLL_INTERVAL)
-                .pollDelay(Duration.ZERO)
-                .pollInSameThread()
-                .atMost(TIMEOUT)
-                .until(
-                        () -> cluster.others(victim).stream()
-                                .filter(cluster::isLeader)
-                                .findFirst(),
-                        found -> found.isPresent())
-                .orElseThrow();
     }
 }

@@ -3,6 +3,7 @@ package io.incumbent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Counts the PostgreSQL connections of idle instances. */
 @NeedsProcesses
+@Extended
 class IdleConnectionsTest {
 
     /**

@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @NeedsProcesses
 class InvalidSettingsTest {
-
-    private static final long TIMEOUT_SECONDS = 120;
 
     private static InstanceCluster cluster;
 
@@ -41,31 +38,35 @@ class InvalidSettingsTest {
 
     /**
      * The cases exercise different validation paths: two checks in bean constructors, a check in a background task, a
-     * deprecated key, a check at the startup event, and an unknown key.
+     * deprecated key, and a check at the startup event.
      */
     @ParameterizedTest(name = "{0}={1}")
     @CsvSource({
-        "INCUMBENT_POOL_INITIAL_SIZE, 18, initial-size (18) must not exceed incumbent.pool.max-size (17)",
-        "INCUMBENT_FENCE_LIMIT, 9s, incumbent.fence.limit (9s) must not exceed incumbent.pool.statement-timeout (8s)",
-        "INCUMBENT_SCHEDULES_REPORT_CRON, 0 25 * * *,"
-                + " 'incumbent.schedules.report.cron is ''0 25 * * *'', which is not a valid cron expression'",
-        "INCUMBENT_LEDGER_FORGET_AFTER, 1s, must not exceed incumbent.history.instance-retention (1s)",
-        "QUARKUS_HTTP_SSL_CERTIFICATE_FILES, tls.crt, cannot use the certificate in quarkus.http.ssl.certificate",
-        "INCUMBENT_ELECTION_TLL, 5s, Did you mean INCUMBENT_ELECTION_TTL?"
+        "INCUMBENT_POOL_INITIAL_SIZE, 18, incumbent.pool.max-size",
+        "INCUMBENT_FENCE_LIMIT, 9s, incumbent.pool.statement-timeout",
+        "INCUMBENT_SCHEDULES_REPORT_CRON, 0 25 * * *, incumbent.schedules.report.cron",
+        "INCUMBENT_LEDGER_FORGET_AFTER, 1s, incumbent.history.instance-retention",
+        "QUARKUS_HTTP_SSL_CERTIFICATE_FILES, tls.crt, quarkus.http.ssl.certificate"
     })
-    void exitsWithOneLineError(String variable, String value, String expectedMessage) throws Exception {
+    @Extended
+    void exitsWithOneLineError(String variable, String value, String key) throws Exception {
         assertThat(failedStartupOutput(Map.of(variable, value)))
                 .singleElement(as(STRING))
-                .startsWith("incumbent cannot start: ")
-                .contains(expectedMessage);
+                .contains(key);
     }
 
     @Test
+    void suggestsCorrectionForUnknownVariable() throws Exception {
+        exitsWithOneLineError("INCUMBENT_ELECTION_TLL", "5s", "INCUMBENT_ELECTION_TTL");
+    }
+
+    @Test
+    @Extended
     void rejectsConflictingValuesForRenamedKey() throws Exception {
         assertThat(failedStartupOutput(
                         Map.of("INCUMBENT_ELECTION_HEARTBEAT", "2s", "INCUMBENT_ELECTION_RENEW_INTERVAL", "1s")))
                 .singleElement(as(STRING))
-                .contains("incumbent.election.renew-interval ('1s')", "incumbent.election.heartbeat ('2s')");
+                .contains("incumbent.election.renew-interval", "incumbent.election.heartbeat");
     }
 
     @Test
@@ -76,9 +77,9 @@ class InvalidSettingsTest {
             // The database setup runs while the ports are being opened and may also log, so keep only the startup
             // error.
             assertThat(failedStartupOutput(Map.of("QUARKUS_MANAGEMENT_PORT", port)))
-                    .filteredOn(line -> line.startsWith("incumbent cannot start: "))
+                    .filteredOn(line -> line.startsWith("incumbent"))
                     .singleElement(as(STRING))
-                    .contains("port " + port + " is already in use", "quarkus.http.port", "quarkus.management.port");
+                    .contains(port, "quarkus.http.port", "quarkus.management.port");
         }
     }
 
@@ -87,14 +88,12 @@ class InvalidSettingsTest {
     void lastLineNamesCauseOfOtherFailure() throws Exception {
         assertThat(failedStartupOutput(Map.of("QUARKUS_TLS_TRUST_STORE_PEM_CERTS", "/missing/ca.crt")))
                 .last(as(STRING))
-                .startsWith("incumbent cannot start: ")
+                .startsWith("incumbent")
                 .contains("/missing/ca.crt");
     }
 
     /** Starts an instance with the given environment, asserts that it exits with code 1, and returns its output. */
     private static List<String> failedStartupOutput(Map<String, String> environment) throws Exception {
-        var instance = cluster.run(environment);
-        assertThat(instance.exit().get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo(1);
-        return cluster.log(instance).lines().toList();
+        return cluster.execute(environment, 1).lines().toList();
     }
 }

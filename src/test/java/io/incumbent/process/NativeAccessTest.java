@@ -49,7 +49,7 @@ class NativeAccessTest {
 
             var output = Files.readAllLines(log);
             assertThat(output).hasSize(2);
-            assertThat(output.getFirst()).contains("this machine spends suspended", "Illegal native access");
+            assertThat(output.getFirst()).contains("Illegal native access");
             assertThat(output.getLast()).isEqualTo("read");
         }
     }

@@ -2,24 +2,18 @@ package io.incumbent.process;
 
 import static io.incumbent.api.http.Requests.at;
 import static io.restassured.RestAssured.given;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.cli.TestCli;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,15 +28,22 @@ class PostgresOnlyTest {
 
     /** A standby with these timings bids only every five minutes, so it takes over in time only if it is notified. */
     private static final Map<String, String> SLOW_TIMINGS = Map.of(
-            "INCUMBENT_ELECTION_TTL", "15m",
-            "INCUMBENT_ELECTION_RENEW_INTERVAL", "5m",
-            "INCUMBENT_ELECTION_CALL_TIMEOUT", "10s");
+            "INCUMBENT_FENCE_LIMIT",
+            "8s",
+            "INCUMBENT_QUERY_TIMEOUT",
+            "8s",
+            "INCUMBENT_ELECTION_TTL",
+            "15m",
+            "INCUMBENT_ELECTION_RENEW_INTERVAL",
+            "5m",
+            "INCUMBENT_ELECTION_CALL_TIMEOUT",
+            "10s");
 
     @Test
     void failsOverHandsOverAndDeliversWithoutRedis(@TempDir Path directory) throws Exception {
         var tokens = Files.writeString(directory.resolve("operators"), "token-of-an-operator\n");
         var postgres = PostgresServer.shared();
-        var database = postgres.newDatabase();
+        var database = InstanceCluster.migratedDatabase(postgres);
         try (var target = HttpReceiver.start();
                 var unusedRedis = ServerSocketChannel.open();
                 var cluster = InstanceCluster.of(Map.of(
@@ -58,10 +59,8 @@ class PostgresOnlyTest {
                     "INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString(),
                     "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                     "INCUMBENT_DISPATCH_URL", target.url().toString());
-            var job = cluster.run(InstanceCluster.FAST_TIMINGS, "run", "--", "sleep", "1000");
-            await("the program").atMost(TIMEOUT).untilAsserted(() -> assertThat(isRunningSleep(job))
-                    .as(cluster::logs)
-                    .isTrue());
+            var job = cluster.run(InstanceCluster.FAST_TIMINGS, "run", "--", "sh", "-c", "echo began; exec sleep 1000");
+            job.awaitLog("began");
 
             // A crash failover. The standby bids when the lease expires, regardless of its own renew interval.
             var first = cluster.start(InstanceCluster.withOverrides(server, SLOW_TIMINGS));
@@ -79,14 +78,12 @@ class PostgresOnlyTest {
                     .ignoreExceptions()
                     .until(() -> knowsLeader(standby));
 
-            assertThat(operate(standby, tokens, "step-down", "--for", "0")).contains(id(standby) + " is the leader");
+            var cli = new OperatorCli(cluster, standby, tokens);
+            assertThat(cli.run(0, "step-down", "--for", "0")).contains(cluster.id(standby));
             // The command returns once the new term is claimed. The former leader reports its eligibility separately.
-            var eligible = "SELECT 1 FROM instances WHERE may_take_over AND instance = '" + id(leader) + "'";
-            await("the former leader is eligible again").atMost(TIMEOUT).until(() -> !LeadershipStoreFixture.rows(
-                            database, eligible)
-                    .isEmpty());
-            assertThat(operate(standby, tokens, "transfer", id(leader)))
-                    .startsWith("Group: " + cluster.group() + "\n" + id(leader) + " is the leader");
+            var eligible = "SELECT 1 FROM instances WHERE may_take_over AND instance = '" + cluster.id(leader) + "'";
+            cluster.awaitRows(eligible, "1");
+            assertThat(cli.run(0, "transfer", cluster.id(leader))).contains(cluster.group(), cluster.id(leader));
             assertThat(LeadershipStoreFixture.rows(
                             database, "SELECT lost_reason FROM leadership_history ORDER BY term"))
                     .containsSubsequence("expired", "stepped_down", "stepped_down");
@@ -111,27 +108,7 @@ class PostgresOnlyTest {
         }
     }
 
-    private static boolean isRunningSleep(InstanceProcess job) {
-        return ProcessHandle.of(job.pid()).stream()
-                .flatMap(ProcessHandle::descendants)
-                .anyMatch(process -> process.info().command().orElse("").endsWith("/sleep"));
-    }
-
     private static boolean knowsLeader(InstanceProcess instance) {
         return given(at(instance.httpPort())).get("/leadership").path("leader") != null;
-    }
-
-    private static String id(InstanceProcess instance) {
-        return given(at(instance.httpPort())).get("/leadership").path("instance");
-    }
-
-    private static String operate(InstanceProcess instance, Path tokens, String... command) {
-        var arguments = new ArrayList<>(List.of(command));
-        arguments.addAll(
-                1, List.of("--url", "http://localhost:" + instance.httpPort(), "--token-file", tokens.toString()));
-        var output = new ByteArrayOutputStream();
-        var stream = new PrintStream(output, true, UTF_8);
-        TestCli.run(arguments, Map.of(), stream, stream).orElseThrow();
-        return output.toString(UTF_8).strip();
     }
 }

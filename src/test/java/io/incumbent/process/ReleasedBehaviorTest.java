@@ -55,6 +55,10 @@ class ReleasedBehaviorTest {
         var settings = Map.of(
                 "INCUMBENT_ELECTION_GROUP",
                 "orders",
+                "INCUMBENT_QUERY_TIMEOUT",
+                "8s",
+                "INCUMBENT_FENCE_LIMIT",
+                "6s",
                 "INCUMBENT_SIGNALS_AUTHENTICATION",
                 "none",
                 "INCUMBENT_ACCESS_OPERATORS_FILE",
@@ -122,7 +126,9 @@ class ReleasedBehaviorTest {
     private static InstanceCluster cluster(RedisServer redis, Map<String, String> settings) throws IOException {
         var postgres = PostgresServer.shared();
         return InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis), settings));
+                InstanceCluster.storeEnvironment(
+                        postgres, postgres.newDatabase() + "?" + InstanceCluster.LONG_LOGIN_TIMEOUTS, redis),
+                settings));
     }
 
     private static Response send(int port, String[] cells) {

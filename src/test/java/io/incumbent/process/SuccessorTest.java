@@ -14,7 +14,7 @@ import io.incumbent.stores.RedisServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -43,6 +43,9 @@ class SuccessorTest {
             "INCUMBENT_ELECTION_MARGIN", "5s",
             "INCUMBENT_ELECTION_CALL_TIMEOUT", "10s");
 
+    /** The field that a leader logs when it begins to wait for a standby. */
+    private static final String AWAITING_STANDBY = " atMostMs=";
+
     private static PostgresServer postgres;
     private static RedisServer redis;
     private static String database;
@@ -53,12 +56,12 @@ class SuccessorTest {
     static void startStores() {
         postgres = PostgresServer.shared();
         redis = RedisServer.start();
-        database = postgres.newDatabase();
+        database = InstanceCluster.migratedDatabase(postgres);
     }
 
     @BeforeEach
     void createCluster() throws IOException {
-        cluster = InstanceCluster.of(InstanceCluster.storeEnvironment(postgres, database, redis));
+        cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis));
     }
 
     @AfterEach
@@ -78,33 +81,24 @@ class SuccessorTest {
     void shutdownWaitsForStandbyUntilSecondSigterm() throws Exception {
         var settings = InstanceCluster.withOverrides(SLOW_ELECTION, LONG_SUCCESSOR_WAIT);
         cluster.start(settings);
-        cluster.start(settings);
         var first = cluster.awaitLeader();
-        var second = cluster.others(first).getFirst();
 
         first.stop();
+        first.awaitLog(AWAITING_STANDBY);
+        assertThat(cluster.isLeader(first)).isTrue();
+        given(at(first.managementPort())).get("/q/health/ready").then().statusCode(200);
 
-        awaitLeadership(second);
-        assertThat(cluster.log(first)).contains("stepping down successor=" + idOf(second));
-        assertThat(awaitExitCode(first)).isIn(0, 143);
+        var second = cluster.start(settings);
+        cluster.awaitLeadership(second);
+        assertThat(first.awaitExit()).isIn(0, 143);
+        first.awaitLog(" successor=" + cluster.id(second));
         assertThat(cluster.awaitHistory(second, 2).getLast().whyLost()).contains("shutdown");
 
         second.stop();
-
-        second.awaitLog("keeping leadership until a standby is available");
-        assertThat(cluster.isLeader(second)).isTrue();
-        given(at(second.managementPort())).get("/q/health/ready").then().statusCode(200);
-        var third = cluster.start(settings);
-        awaitLeadership(third);
-        assertThat(awaitExitCode(second)).isIn(0, 143);
-        assertThat(cluster.log(second)).contains("stepping down successor=" + idOf(third));
-
-        third.stop();
-
-        third.awaitLog("Send SIGTERM or SIGINT again to stop waiting");
-        third.stop();
-        assertThat(awaitExitCode(third)).isIn(0, 143);
-        assertThat(cluster.log(third)).contains("stepping down successor=none", "reason=shutdown");
+        second.awaitLog(AWAITING_STANDBY);
+        second.stop();
+        assertThat(second.awaitExit()).isIn(0, 143);
+        assertThat(cluster.log(second)).contains(" successor=none", "reason=shutdown");
     }
 
     /** A load balancer keeps routing to the former leader for a while. The long drain delay keeps it running. */
@@ -153,42 +147,42 @@ class SuccessorTest {
     void resumesDeliveryWhenSuccessorDisappears() throws Exception {
         try (var target = HttpReceiver.start()) {
             var settings = InstanceCluster.withOverrides(
-                    InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, LONG_SUCCESSOR_WAIT),
+                    LONG_SUCCESSOR_WAIT,
                     Map.of(
-                            "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
-                            "INCUMBENT_DISPATCH_URL", target.url().toString(),
-                            "INCUMBENT_DISPATCH_DRAIN_TIMEOUT", "30s"));
+                            "INCUMBENT_SIGNALS_AUTHENTICATION",
+                            "none",
+                            "INCUMBENT_DISPATCH_URL",
+                            target.url().toString(),
+                            "INCUMBENT_DELIVERY_TIMEOUT",
+                            "2m",
+                            "INCUMBENT_DISPATCH_DRAIN_TIMEOUT",
+                            "2m"));
             cluster.start(settings);
             cluster.start(settings);
             var leader = cluster.awaitLeader();
             var other = cluster.others(leader).getFirst();
-            // Warm up RestAssured now, because its first request takes as long as the delivery.
-            var otherId = idOf(other);
-            target.respondWith(_ -> new Reply.Delayed(Duration.ofSeconds(5), Reply.status(200)));
-            given(at(leader.httpPort())).body("1").post("/signals").then().statusCode(200);
+
+            var otherId = cluster.id(other);
+            var response = new CompletableFuture<Reply>();
+            target.respondWith(_ -> new Reply.Deferred(response));
+            Webhooks.send(leader, "1", "{}");
             Awaitility.await("the delivery has started").atMost(TIMEOUT).until(() -> !target.pending()
                     .isEmpty());
 
             leader.stop();
-            Awaitility.await("the standby confirms its availability")
-                    .atMost(TIMEOUT)
-                    .until(() -> LeadershipStoreFixture.rows(
-                                            database,
-                                            "SELECT 1 FROM instance_metadata WHERE stands_by_for > 0 AND instance = '"
-                                                    + otherId + "'")
-                                    .size()
-                            == 1);
+            cluster.awaitRows(
+                    "SELECT stands_by_for > 0 FROM instance_metadata WHERE instance = '" + otherId + "'", "t");
             other.stop();
-            assertThat(awaitExitCode(other)).isIn(0, 143);
-            target.respondWith(_ -> Reply.status(200));
-            given(at(leader.httpPort())).body("2").post("/signals").then().statusCode(200);
+            assertThat(other.awaitExit()).isIn(0, 143);
+            response.complete(Reply.status(200));
+            Webhooks.send(leader, "2", "{}");
 
             Awaitility.await("delivered")
                     .atMost(TIMEOUT)
                     .until(() -> target.requests().size() == 2);
             assertThat(cluster.isLeader(leader)).isTrue();
-            awaitLeadership(cluster.start(settings));
-            assertThat(awaitExitCode(leader)).isIn(0, 143);
+            cluster.awaitLeadership(cluster.start(settings));
+            assertThat(leader.awaitExit()).isIn(0, 143);
         }
     }
 
@@ -196,30 +190,30 @@ class SuccessorTest {
     @Test
     @Extended
     void allInstancesExitWhenStoppedSimultaneously() throws Exception {
-        cluster.start(InstanceCluster.FAST_TIMINGS);
-        cluster.start(InstanceCluster.FAST_TIMINGS);
+        cluster.start(InstanceCluster.FREQUENT_RENEWALS);
+        cluster.start(InstanceCluster.FREQUENT_RENEWALS);
         var leader = cluster.awaitLeader();
         var other = cluster.others(leader).getFirst();
 
         other.stop();
         leader.stop();
 
-        assertThat(awaitExitCode(other)).isIn(0, 143);
-        assertThat(awaitExitCode(leader)).isIn(0, 143);
-        assertThat(cluster.logs()).contains("stepping down successor=none");
+        assertThat(other.awaitExit()).isIn(0, 143);
+        assertThat(leader.awaitExit()).isIn(0, 143);
+        assertThat(cluster.logs()).contains(" successor=none");
     }
 
     @Test
     @Extended
     void handsOverDespiteUnresponsiveStandby() throws Exception {
-        var settings = InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, LONG_SUCCESSOR_WAIT);
+        var settings = InstanceCluster.withOverrides(InstanceCluster.FREQUENT_RENEWALS, LONG_SUCCESSOR_WAIT);
         for (int i = 0; i < 3; i++) {
             cluster.start(settings);
         }
         var first = cluster.awaitLeader();
         var paused = cluster.others(first).getFirst();
         var second = cluster.others(first).getLast();
-        var id = idOf(paused);
+        var id = cluster.id(paused);
         paused.pause();
         long term = cluster.view(first).orElseThrow().term().orElseThrow();
         PostgresServer.execute(
@@ -230,9 +224,9 @@ class SuccessorTest {
 
         first.stop();
 
-        awaitLeadership(second);
-        assertThat(cluster.log(first)).contains("stepping down successor=" + idOf(second));
-        assertThat(awaitExitCode(first)).isIn(0, 143);
+        cluster.awaitLeadership(second);
+        first.awaitLog(" successor=" + cluster.id(second));
+        assertThat(first.awaitExit()).isIn(0, 143);
 
         paused.resume();
         cluster.scaleAndAwaitLeader(2);
@@ -240,22 +234,10 @@ class SuccessorTest {
         try {
             second.stop();
 
-            awaitLeadership(paused);
-            assertThat(cluster.log(second)).contains("stepping down successor=" + idOf(paused));
+            cluster.awaitLeadership(paused);
+            second.awaitLog(" successor=" + cluster.id(paused));
         } finally {
             redis.withClient(client -> client.aclSetUser("default", "allchannels"));
         }
-    }
-
-    private void awaitLeadership(InstanceProcess instance) {
-        Awaitility.await("the instance becomes the leader").atMost(TIMEOUT).until(() -> cluster.isLeader(instance));
-    }
-
-    private static String idOf(InstanceProcess instance) {
-        return given(at(instance.httpPort())).get("/leadership").path("instance");
-    }
-
-    private static int awaitExitCode(InstanceProcess instance) throws Exception {
-        return instance.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 }

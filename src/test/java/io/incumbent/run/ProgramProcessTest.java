@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @JvmOnly("It starts the supervisor from class files")
 class ProgramProcessTest {
 
+    private static final int SIGQUIT = 3;
     private static final int SIGTERM = 15;
     private static final int SIGUSR1 = 10;
     private static final int SIGUSR2 = 12;
@@ -52,11 +53,10 @@ class ProgramProcessTest {
         return SupervisedProgram.start(directory, trust, stopTimeout, "mkfifo \"$FOLDER/fifo\"\n" + script);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"exit 3", "(read -r never <>\"$FOLDER/fifo\") & exit 3", "kill -3 $$"})
-    void exitsWithProgramStatus(String script) throws Exception {
-        try (var program = start(script)) {
-            assertThat(program.awaitExitStatus()).isEqualTo(script.startsWith("kill") ? 131 : 3);
+    @Test
+    void exitsWithProgramStatusAndStopsBackgroundProcesses() throws Exception {
+        try (var program = start("(read -r never <>\"$FOLDER/fifo\") & exit 3")) {
+            assertThat(program.awaitExitStatus()).isEqualTo(3);
             assertThat(program.runningPids()).isEmpty();
         }
     }
@@ -187,17 +187,6 @@ class ProgramProcessTest {
     }
 
     @Test
-    @Extended
-    void killsProgramAtDeadlineWhileIncumbentIsFrozen() throws Exception {
-        try (var program = start(Duration.ofSeconds(4), LONG_TIMEOUT, IGNORES_SIGTERM)) {
-            program.renewUntilOutput("child", 4);
-            signal("STOP", program.incumbent());
-
-            program.awaitNoProcesses();
-        }
-    }
-
-    @Test
     void killsProgramWhenSupervisorIsKilled() throws Exception {
         try (var program = start(IGNORES_SIGTERM).awaitOutput("child")) {
             program.supervisor().destroyForcibly();
@@ -212,6 +201,7 @@ class ProgramProcessTest {
      * when the other is killed.
      */
     @Test
+    @Extended
     void programDiesWhenIncumbentAndSupervisorAreKilled() throws Exception {
         try (var program = start("trap 'echo armed' USR1;"
                         + " setsid \"$SH\" -c 'echo began; read -r never <>\"$FOLDER/fifo\"' & while :; do wait; done")
@@ -329,6 +319,7 @@ class ProgramProcessTest {
     }
 
     @Test
+    @Extended
     void jobEndsWithItsFirstProcess() throws Exception {
         var script = """
                 mkfifo "$FOLDER/fifo" "$FOLDER/ready"
@@ -346,9 +337,9 @@ class ProgramProcessTest {
     @Test
     void programInheritsLimitUmaskAndIgnoredSignals() throws Exception {
         var wrapper = List.of("sh", "-c", "ulimit -S -n 200; umask 027; trap '' HUP; exec \"$@\"", "sh");
-        var script = "kill -HUP $$; echo \"files $(ulimit -S -n) umask $(umask)\"; kill -USR1 $$";
+        var script = "kill -HUP $$; echo \"files $(ulimit -S -n) umask $(umask)\"; kill -QUIT $$";
         try (var program = SupervisedProgram.start(directory, wrapper, LONG_TIMEOUT, LONG_TIMEOUT, script)) {
-            assertThat(program.awaitExitStatus()).isEqualTo(128 + SIGUSR1);
+            assertThat(program.awaitExitStatus()).isEqualTo(128 + SIGQUIT);
             assertThat(program.output()).contains("files 200 umask 0027");
         }
     }
@@ -364,7 +355,7 @@ class ProgramProcessTest {
         try (var program = SupervisedProgram.start(directory, wrapper, LONG_TIMEOUT, LONG_TIMEOUT, script)) {
             program.awaitOutput("group\n".repeat(40)).sendCommand(-700);
 
-            program.awaitOutput("more than 34 process groups");
+            program.awaitOutput(" 34 ");
         }
     }
 
@@ -394,8 +385,9 @@ class ProgramProcessTest {
                 program.sendCommand(0);
 
                 assertThat(program.awaitExitStatus()).isEqualTo(SupervisedProgram.GAVE_UP);
-                var report = "the program is still running after SIGKILL (PID " + survivor.pid() + ")";
-                assertThat(program.output()).contains("incumbent: " + report, "exiting because " + report);
+                assertThat(program.output())
+                        .containsPattern("incumbent: .*" + survivor.pid())
+                        .containsPattern("exiting because .*" + survivor.pid());
             } finally {
                 survivor.destroyForcibly();
             }

@@ -2,6 +2,7 @@ package io.incumbent.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.JvmOnly;
 import io.incumbent.stores.NeedsProcesses;
 import java.lang.ProcessBuilder.Redirect;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import jdk.jfr.Recording;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,7 @@ class ProgramSignalsTest {
                     })
                     .install();
             System.out.println("ready");
-            Thread.sleep(60_000);
+            Thread.sleep(Duration.ofMinutes(10));
         }
     }
 
@@ -44,7 +44,7 @@ class ProgramSignalsTest {
      */
     @ParameterizedTest
     @CsvSource({"WINCH, 28", "QUIT, 3"})
-    void standbySurvivesSighupAndExitsOnStopSignal(String stopSignal, int number) throws Exception {
+    void standbySurvivesForwardedSignalsAndExitsOnStopSignal(String stopSignal, int number) throws Exception {
         var standby = new ProcessBuilder(List.of(
                         "env",
                         "--default-signal=HUP", // The tests may run under nohup, which ignores SIGHUP.
@@ -59,6 +59,8 @@ class ProgramSignalsTest {
 
             signal("HUP", standby);
             assertThat(output.readLine()).isEqualTo("signal 1");
+            signal("USR2", standby);
+            assertThat(output.readLine()).isEqualTo("signal 12");
             signal(stopSignal, standby);
 
             assertThat(standby.waitFor(1, TimeUnit.MINUTES)).isTrue();
@@ -94,7 +96,7 @@ class ProgramSignalsTest {
                     Thread.onSpinWait();
                 }
                 System.out.println("ready");
-                Thread.sleep(60_000);
+                Thread.sleep(Duration.ofMinutes(10));
             }
         }
     }
@@ -102,6 +104,7 @@ class ProgramSignalsTest {
     /** By default, HotSpot suspends threads with SIGUSR2. {@code _JAVA_SR_SIGNUM} makes it use another signal. */
     @ParameterizedTest
     @CsvSource({"true, 12, USR1, 10", "false, 12, USR1, 10", "true, 40, USR2, 12"})
+    @Extended
     void flightRecorderSignalsAreNotForwarded(
             boolean recordFirst, int suspendSignal, String signal, int number, @TempDir Path directory)
             throws Exception {
@@ -125,25 +128,6 @@ class ProgramSignalsTest {
             assertThat(output.readLine()).isEqualTo("signal " + number);
         } finally {
             leader.destroyForcibly().waitFor();
-        }
-    }
-
-    @Test
-    void forwardsSigusr2WithoutFlightRecorder() throws Exception {
-        var standby = new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Standby.class.getName()))
-                .start();
-        try (var output = standby.inputReader()) {
-            assertThat(output.readLine()).isEqualTo("ready");
-
-            signal("USR2", standby);
-
-            assertThat(output.readLine()).isEqualTo("signal 12");
-        } finally {
-            standby.destroyForcibly();
         }
     }
 
