@@ -138,6 +138,15 @@ final class InstanceCluster implements AutoCloseable {
                 "INCUMBENT_REDIS_HOSTS", redis.url());
     }
 
+    /** Points an instance at closed ports, so that it cannot reach a developer's stores on the default ports. */
+    static Map<String, String> unreachableStores() {
+        return Map.of(
+                "INCUMBENT_DATABASE_URL",
+                "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/incumbent",
+                "INCUMBENT_REDIS_HOSTS",
+                "redis://127.0.0.1:" + Ports.free());
+    }
+
     /** Like {@link #storeEnvironment}, but with {@link #STABLE_TIMINGS} and {@link #LONG_LOGIN_TIMEOUTS}. */
     static Map<String, String> stableEnvironment(PostgresServer postgres, String database, RedisServer redis) {
         return withOverrides(STABLE_TIMINGS, storeEnvironment(postgres, database + "?" + LONG_LOGIN_TIMEOUTS, redis));
@@ -212,6 +221,21 @@ final class InstanceCluster implements AutoCloseable {
                 .atMost(START_TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(isLeader(instance)).as(this::logs).isTrue());
+    }
+
+    /** Waits until renewals have extended the leadership validity period the given number of times. */
+    void awaitRenewals(InstanceProcess leader, int count) {
+        var previous = new AtomicReference<>(Double.MAX_VALUE);
+        for (int i = 0; i < count; i++) {
+            Awaitility.await("a renewal")
+                    .atMost(START_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(200))
+                    .until(() -> metric(leader, "incumbent_trust_seconds", ""), now -> now > previous.getAndSet(now));
+        }
+    }
+
+    double metric(InstanceProcess instance, String name, String label) {
+        return client.metric(instance.managementPort(), name, label);
     }
 
     String id(InstanceProcess instance) {

@@ -69,6 +69,17 @@ public final class LeadershipClient implements AutoCloseable {
         return get(port, path).map(HttpResponse::statusCode).orElse(NO_RESPONSE);
     }
 
+    /** Returns the sum of the series that have the given name and contain the given label text. */
+    double metric(int managementPort, String name, String label) {
+        return get(managementPort, "/q/metrics")
+                .orElseThrow()
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + "{") && line.contains(label))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
+    }
+
     private Optional<JsonNode> getJson(int port, String path) {
         return get(port, path)
                 .filter(response -> response.statusCode() == 200)

@@ -16,11 +16,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -32,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs a real Prometheus against three instances while faults are injected. The expected alerts must fire and then
- * resolve, and no other alert may fire.
+ * resolve, and no unrelated alert may fire. {@code AlertRulesTest} checks the exact conditions of each alert.
  */
 @Tag("programs")
 @NeedsProcesses
@@ -54,18 +52,9 @@ class AlertsTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /**
-     * An alert that may fire during any outage. It fires when less than a third of the leadership validity period
-     * remains, which is the case for two or three scrapes before leadership expires.
-     */
-    private static final String TRUST_LOW_ALERT = "IncumbentTrustLow";
-
-    /**
-     * Alerts that may fire briefly after a database outage. The leader polls the instance table only every five
-     * seconds, so it may read outdated heartbeats right after the outage. The test shortens the alert delays to
-     * seconds, so one outdated poll is enough to trigger these alerts.
-     */
-    private static final Set<String> STALE_POLL_ALERTS = Set.of("IncumbentNoTakeover", "IncumbentInstancesStale");
+    /** The alerts that an outage can cause, including a stall of the test machine. */
+    private static final String OUTAGE_ALERTS = "Incumbent(NoLeader|ScrapeGone|AllScrapesGone|InstancesStale|NoTakeover"
+            + "|TrustLow|SyncsFailing .*|LeadershipUnstable|TermsUnverified)";
 
     /**
      * Panels that may have no data, because this test is too short or does not produce the events that they show. The
@@ -89,8 +78,6 @@ class AlertsTest {
 
     /** Three instances shared by all tests. Each test must restore them to a healthy state. */
     private static InstanceCluster cluster;
-
-    private final List<String> expectedAlerts = new ArrayList<>();
 
     private InstanceProcess leader;
 
@@ -119,46 +106,47 @@ class AlertsTest {
     }
 
     @Test
-    void firesWhenLeaderHangs() throws IOException {
+    void dashboardShowsDataAndAlertsFollowOutages() throws IOException {
         try (var prometheus = startPrometheus()) {
+            Awaitility.await("the panels have data")
+                    .atMost(TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertThat(emptyPanels(prometheus)).isSubsetOf(PANELS_ALLOWED_TO_BE_EMPTY));
+
             leader.pause();
-            awaitFiring(prometheus, "IncumbentScrapeGone", "IncumbentInstancesStale");
-            leader.resume();
-
-            awaitAllResolved(prometheus);
-            assertOnlyExpectedAlertsFired(prometheus, Set.of());
-        }
-    }
-
-    @Test
-    void firesWhenRedisIsDown() throws IOException {
-        try (var prometheus = startPrometheus()) {
-            REDIS.stop();
             try {
-                awaitFiring(prometheus, "IncumbentNoLeader", "IncumbentSyncsFailing redis");
+                awaitFiring(prometheus, "IncumbentScrapeGone", "IncumbentInstancesStale");
             } finally {
-                REDIS.startAgain();
+                leader.resume();
             }
-            awaitAllResolved(prometheus);
-            assertOnlyExpectedAlertsFired(prometheus, Set.of(TRUST_LOW_ALERT));
-        }
-    }
+            assertOutageFires(prometheus, "redis", REDIS::stop, REDIS::startAgain);
+            assertOutageFires(prometheus, "postgres", POSTGRES::stop, POSTGRES::startAgain);
 
-    @Test
-    void firesWhenPostgresIsDown() throws IOException {
-        try (var prometheus = startPrometheus()) {
-            POSTGRES.stop();
-            try {
-                awaitFiring(prometheus, "IncumbentNoLeader", "IncumbentSyncsFailing postgres");
-            } finally {
-                POSTGRES.startAgain();
-            }
-            awaitAllResolved(prometheus);
-            assertOnlyExpectedAlertsFired(
+            awaitResolved(
                     prometheus,
-                    Stream.concat(Stream.of(TRUST_LOW_ALERT), STALE_POLL_ALERTS.stream())
-                            .collect(Collectors.toSet()));
+                    "IncumbentScrapeGone",
+                    "IncumbentInstancesStale",
+                    "IncumbentNoLeader",
+                    "IncumbentSyncsFailing redis",
+                    "IncumbentSyncsFailing postgres");
+            assertThat(prometheus.firedAlerts()).allMatch(alert -> alert.matches(OUTAGE_ALERTS));
         }
+    }
+
+    private void assertOutageFires(PrometheusServer prometheus, String store, Runnable stop, Runnable start) {
+        String[] alerts = {"IncumbentNoLeader", "IncumbentSyncsFailing " + store};
+        awaitResolved(prometheus, alerts);
+        stop.run();
+        try {
+            awaitFiring(prometheus, alerts);
+        } finally {
+            start.run();
+        }
+    }
+
+    private static void awaitResolved(PrometheusServer prometheus, String... alerts) {
+        Awaitility.await("alerts resolve").atMost(TIMEOUT).untilAsserted(() -> assertThat(prometheus.firingAlerts())
+                .doesNotContainKeys(alerts));
     }
 
     /** Only Incumbent's own metrics are checked, because libraries choose their own metric names. */
@@ -183,15 +171,6 @@ class AlertsTest {
                         .noneMatch(line -> line.startsWith("incumbent_"))
                         .noneMatch(line -> line.startsWith("error"));
             }
-        }
-    }
-
-    @Test
-    void dashboardPanelsShowData() throws IOException {
-        try (var prometheus = startPrometheus()) {
-            Awaitility.await("the panels have data")
-                    .atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(emptyPanels(prometheus)).isSubsetOf(PANELS_ALLOWED_TO_BE_EMPTY));
         }
     }
 
@@ -232,28 +211,10 @@ class AlertsTest {
     }
 
     private void awaitFiring(PrometheusServer prometheus, String... alerts) {
-        expectedAlerts.addAll(List.of(alerts));
-        Awaitility.await("alerts fire").atMost(TIMEOUT).untilAsserted(() -> assertThat(prometheus.firedAlerts())
-                .contains(alerts));
+
+        Awaitility.await("alerts fire").atMost(TIMEOUT).untilAsserted(() -> assertThat(prometheus.firingAlerts())
+                .containsKeys(alerts));
         assertThat(prometheus.firingAlerts().values()).noneMatch(description -> description.contains("<error"));
-    }
-
-    private void awaitAllResolved(PrometheusServer prometheus) {
-        Awaitility.await("all alerts resolve").atMost(TIMEOUT).untilAsserted(() -> assertThat(prometheus.firingAlerts())
-                .isEmpty());
-    }
-
-    /**
-     * Asserts that the expected alerts fired and no others did. {@code IncumbentScrapeGone} is always tolerated,
-     * because a scrape can time out on a busy machine.
-     *
-     * @param tolerated additional alerts that are allowed to have fired
-     */
-    private void assertOnlyExpectedAlertsFired(PrometheusServer prometheus, Set<String> tolerated) {
-        assertThat(prometheus.firedAlerts().stream()
-                        .filter(alert -> expectedAlerts.contains(alert)
-                                || !(tolerated.contains(alert) || alert.equals("IncumbentScrapeGone"))))
-                .containsExactlyInAnyOrderElementsOf(expectedAlerts);
     }
 
     /** Returns the metrics in the text format that promtool accepts. */

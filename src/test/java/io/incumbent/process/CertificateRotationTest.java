@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsOpenssl
 class CertificateRotationTest {
 
-    private final Map<String, String> environment = new HashMap<>(InstanceCluster.FAST_TIMINGS);
+    private final Map<String, String> environment = new HashMap<>(InstanceCluster.FREQUENT_RENEWALS);
 
     @TempDir
     private Path directory;
@@ -34,7 +34,7 @@ class CertificateRotationTest {
     private TestCa ca;
     private TestCa.Identity server;
     private TestCa.Identity client;
-    private PostgresServer postgres;
+
     private RedisServer redis;
 
     @BeforeEach
@@ -42,7 +42,7 @@ class CertificateRotationTest {
         ca = TestCa.create(directory, "first");
         server = ca.issue("server");
         client = ca.issue("client", "genrsa -traditional 2048", "DNS:client");
-        postgres = PostgresServer.start(Map.of());
+        var postgres = PostgresServer.shared();
         int port = Ports.free();
         redis = RedisServer.start(
                 "--tls-port", Integer.toString(port),
@@ -56,7 +56,6 @@ class CertificateRotationTest {
     @AfterEach
     void stopServers() {
         redis.close();
-        postgres.close();
     }
 
     @Test
@@ -83,9 +82,7 @@ class CertificateRotationTest {
 
         try (var cluster = InstanceCluster.of(environment)) {
             var instance = cluster.run(Map.of());
-            Awaitility.await("the advice is logged")
-                    .atMost(InstanceCluster.START_TIMEOUT)
-                    .until(() -> cluster.log(instance).contains("Use a host name that"));
+            instance.awaitLog("certificate.* key=incumbent.redis.hosts");
         }
     }
 
@@ -95,7 +92,7 @@ class CertificateRotationTest {
 
         try (var cluster = InstanceCluster.of(environment)) {
             var instance = cluster.run(Map.of());
-            assertThat(instance.exit().get(2, TimeUnit.MINUTES)).isNotZero();
+            assertThat(instance.awaitExit()).isNotZero();
             assertThat(cluster.log(instance)).contains("QUARKUS_TLS_REDIS_KEY_STORE_PEM_CLIENT_CERT");
         }
     }
@@ -121,8 +118,8 @@ class CertificateRotationTest {
 
             var url = "https://127.0.0.1:" + port;
             var untrusted = cluster.run(Map.of(), "status", "--url", url);
-            assertThat(untrusted.exit().get(2, TimeUnit.MINUTES)).isEqualTo(3);
-            assertThat(cluster.log(untrusted)).contains("Set --ca-file");
+            assertThat(untrusted.awaitExit()).isEqualTo(3);
+            assertThat(cluster.log(untrusted)).contains("--ca-file");
 
             var next = TestCa.create(directory, "second");
             next.issue("own").copyTo(own);

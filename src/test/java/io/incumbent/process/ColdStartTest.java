@@ -68,7 +68,7 @@ class ColdStartTest {
                     .filter(process -> process != pausedInstance)
                     .toList();
             await("an instance reports the lock holder").atMost(TIMEOUT).until(() -> others.stream()
-                    .anyMatch(process -> healthField(process, "message").contains("held by pid=")));
+                    .anyMatch(process -> healthField(process, "message").contains("pid=")));
 
             blocker.rollback();
 
@@ -83,7 +83,7 @@ class ColdStartTest {
 
     private static InstanceCluster cluster(String url) throws IOException {
         return InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, FAST_RETRY_SETTINGS),
+                InstanceCluster.withOverrides(InstanceCluster.FREQUENT_RENEWALS, FAST_RETRY_SETTINGS),
                 InstanceCluster.storeEnvironment(postgres, url, redis)));
     }
 

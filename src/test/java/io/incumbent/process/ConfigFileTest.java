@@ -25,9 +25,7 @@ class ConfigFileTest {
     void appliesFirstKeyOfFileWithByteOrderMark(@TempDir Path directory) throws Exception {
         var file = Files.createDirectory(directory.resolve("config")).resolve("application.properties");
         Files.writeString(file, "\uFEFFincumbent.election.group=orders \r\n");
-        var environment = Map.of(
-                "INCUMBENT_DATABASE_URL", "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/incumbent",
-                "INCUMBENT_REDIS_HOSTS", "redis://127.0.0.1:" + Ports.free());
+        var environment = InstanceCluster.unreachableStores();
         var launcher = List.of("env", "--unset=INCUMBENT_ELECTION_GROUP", "--chdir=" + directory);
         try (var cluster = InstanceCluster.of(environment, launcher)) {
             var instance = cluster.run(Map.of());

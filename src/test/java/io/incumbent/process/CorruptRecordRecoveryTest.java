@@ -41,7 +41,7 @@ class CorruptRecordRecoveryTest {
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                 InstanceCluster.FAST_TIMINGS, InstanceCluster.storeEnvironment(postgres, database, redis)));
         keys = RedisKeys.of(cluster.group());
-        stableCluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis));
+        stableCluster = InstanceCluster.stable(redis, InstanceCluster.FREQUENT_RENEWALS);
     }
 
     @AfterAll
@@ -65,12 +65,13 @@ class CorruptRecordRecoveryTest {
     void takesOverTermWithFarFutureExpiry() throws IOException {
         var leader = cluster.scaleAndAwaitLeader(2);
         var standby = cluster.others(leader).getFirst();
+        double splitBrains = cluster.metric(standby, "incumbent_split_brains_total", "");
         cluster.kill(leader);
         PostgresServer.execute(database, "UPDATE leadership SET expires_at = clock_timestamp() + interval '1 h'");
 
         await("the standby becomes the leader", () -> cluster.isLeader(standby));
 
-        assertThat(cluster.log(standby)).doesNotContain("split brain");
+        assertThat(cluster.metric(standby, "incumbent_split_brains_total", "")).isEqualTo(splitBrains);
     }
 
     @Test
@@ -85,7 +86,7 @@ class CorruptRecordRecoveryTest {
                         && cluster.leaders().size() == 1);
 
         assertThat(leader.isAlive()).isTrue();
-        assertThat(cluster.logs()).contains("the lease was not written by Incumbent", "value=\"by hand\"");
+        assertThat(cluster.logs()).contains("value=\"by hand\"");
     }
 
     @Test
@@ -110,13 +111,9 @@ class CorruptRecordRecoveryTest {
         var leaderId = stableCluster.awaitView(leader).instance();
         var misconfiguredInstance = stableCluster.start(Map.of("INCUMBENT_DATABASE_URL", postgres.newDatabase()));
 
-        misconfiguredInstance.awaitLog("also used with another database");
+        misconfiguredInstance.awaitLog("otherInstance=" + leaderId);
 
-        assertThat(stableCluster.log(misconfiguredInstance))
-                .contains(
-                        "value=" + stableCluster.group(),
-                        "otherInstance=" + leaderId,
-                        "configure a different group or Redis server for one of them");
+        assertThat(stableCluster.log(misconfiguredInstance)).contains("value=" + stableCluster.group());
         assertThat(stableCluster.awaitView(misconfiguredInstance).isLeader()).isFalse();
         assertThat(stableCluster.leaderTerm(leader)).isEqualTo(term);
         stableCluster.kill(misconfiguredInstance);

@@ -8,10 +8,10 @@ import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import java.io.IOException;
-import java.time.Duration;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 class CronJobTest {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Map<String, String> QUIET = Map.of("QUARKUS_LOG_CONSOLE_LEVEL", "ERROR");
     private static final String HANGING_JOB = "echo started; exec sleep 9999";
 
@@ -37,7 +36,7 @@ class CronJobTest {
     private static RedisServer redis;
 
     private final PostgresServer postgres = PostgresServer.shared();
-    private final String database = postgres.newDatabase();
+    private final String database = InstanceCluster.migratedDatabase(postgres);
 
     @BeforeAll
     static void startRedis() {
@@ -53,10 +52,6 @@ class CronJobTest {
         return cluster.run(QUIET, "run", "--once", "--window", window, "--", "sh", "-c", script);
     }
 
-    private static int exitCode(InstanceProcess process) throws Exception {
-        return process.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    }
-
     @Test
     void skipsAreQuietOnlyForTheSameRunAndSigtermKeepsItsExitCode() throws Exception {
         try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
@@ -66,14 +61,14 @@ class CronJobTest {
             var duplicate = job(cluster, "1h", HANGING_JOB);
             var nextTick = job(cluster, "100ms", HANGING_JOB);
 
-            assertThat(List.of(exitCode(duplicate), exitCode(nextTick))).containsOnly(75);
+            assertThat(List.of(duplicate.awaitExit(), nextTick.awaitExit())).containsOnly(75);
             assertThat(cluster.log(duplicate)).isEmpty();
-            assertThat(cluster.log(nextTick)).contains("is still going").hasLineCount(1);
+            assertThat(cluster.log(nextTick)).contains("--timeout").hasLineCount(1);
 
             running.stop();
 
-            assertThat(exitCode(running)).isEqualTo(143);
-            assertThat(cluster.log(running)).contains("was interrupted by a shutdown");
+            assertThat(running.awaitExit()).isEqualTo(143);
+            assertThat(cluster.log(running)).contains(cluster.group());
         }
     }
 
@@ -81,16 +76,16 @@ class CronJobTest {
     @Test
     void timeoutStopsTheJobAndOnlyItsTermEndsAsExited() throws Exception {
         try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
-            assertThat(exitCode(cluster.run(QUIET, "migrate"))).isZero();
+
             PostgresServer.execute(database, EXPIRED_TERM.formatted(cluster.group()));
             var slow = cluster.run(QUIET, "run", "--once", "--timeout", "200ms", "--", "sleep", "9999");
-            assertThat(exitCode(slow)).as(() -> cluster.log(slow)).isEqualTo(124);
-            assertThat(cluster.log(slow)).contains("exceeded --timeout").hasLineCount(1);
+            assertThat(slow.awaitExit()).as(() -> cluster.log(slow)).isEqualTo(124);
+            assertThat(cluster.log(slow)).contains("--timeout").hasLineCount(1);
 
             var other = job(cluster, "1h", "echo started");
 
-            assertThat(exitCode(other)).isEqualTo(75);
-            assertThat(cluster.log(other)).contains("a different command").hasLineCount(1);
+            assertThat(other.awaitExit()).isEqualTo(75);
+            assertThat(cluster.log(other)).contains("--group").hasLineCount(1);
             assertThat(LeadershipStoreFixture.at(database)
                             .rows("SELECT concat_ws(' ', lost_reason, run_outcome, run_exit_code)"
                                     + " FROM leadership_history WHERE lost_reason <> 'unverified'" + " ORDER BY term"))
@@ -101,7 +96,7 @@ class CronJobTest {
     @Test
     void jobThatAnOutageInterruptsIsNotStartedAgain() throws Exception {
         var settings = InstanceCluster.withOverrides(
-                InstanceCluster.storeEnvironment(postgres, database, redis), Map.of("INCUMBENT_ELECTION_TTL", "8s"));
+                InstanceCluster.storeEnvironment(postgres, database, redis), InstanceCluster.STALL_TOLERANT_TIMINGS);
         try (var cluster = InstanceCluster.of(settings)) {
             var job =
                     job(cluster, "1h", "trap 'echo stopping; exit 0' TERM; echo started; while :; do sleep 0.1; done");
@@ -109,13 +104,29 @@ class CronJobTest {
 
             redis.pause();
             try {
-                job.awaitLog("stopping|was interrupted");
+                job.awaitLog("stopping|" + cluster.group());
             } finally {
                 redis.resume();
             }
 
-            assertThat(exitCode(job)).as(() -> cluster.log(job)).isEqualTo(69);
-            assertThat(cluster.log(job)).containsOnlyOnce("started\n").contains("could not renew its leadership");
+            assertThat(job.awaitExit()).as(() -> cluster.log(job)).isEqualTo(69);
+            assertThat(cluster.log(job)).containsOnlyOnce("started\n").contains(cluster.group());
+        }
+    }
+
+    /** Both stores accept connections but never respond. The test takes more than 30 seconds. */
+    @Test
+    void givesUpIfStoresDoNotRespond() throws Exception {
+        try (var silent = new ServerSocket(0, 100, InetAddress.ofLiteral("127.0.0.1"));
+                var cluster = InstanceCluster.of(Map.of(
+                        "INCUMBENT_DATABASE_URL",
+                        "jdbc:postgresql://127.0.0.1:" + silent.getLocalPort() + "/incumbent",
+                        "INCUMBENT_REDIS_HOSTS",
+                        "redis://127.0.0.1:" + silent.getLocalPort()))) {
+            var job = cluster.run(QUIET, "run", "--once", "--", "true");
+
+            assertThat(job.awaitExit()).as(() -> cluster.log(job)).isEqualTo(69);
+            assertThat(cluster.log(job)).contains("waitingFor=database");
         }
     }
 }

@@ -24,7 +24,7 @@ class DedicatedSchemaTest {
         var url = postgres.newDatabase();
         PostgresServer.execute(url, "CREATE TABLE leadership (theirs int)", "CREATE TABLE instances (theirs int)");
         try (var redis = RedisServer.start();
-                var cluster = InstanceCluster.of(InstanceCluster.storeEnvironment(postgres, url, redis))) {
+                var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, url, redis))) {
             var instance = cluster.start(Map.of("INCUMBENT_SCHEMA_NAME", "elections"));
 
             // An election needs the setup connection, the coordination pool and a fresh connection.

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.Extended;
-import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
@@ -48,7 +47,7 @@ class DnsServerTest {
 
     /** Runs the consistency check on every renewal, so that hostnames are resolved even when nothing fails. */
     private static final Map<String, String> SETTINGS = InstanceCluster.withOverrides(
-            InstanceCluster.FAST_TIMINGS,
+            InstanceCluster.FREQUENT_RENEWALS,
             Map.of(
                     "INCUMBENT_ELECTION_RENEWALS_PER_CONSISTENCY_CHECK", "1",
                     "INCUMBENT_SCHEMA_MAX_BACKOFF", "500ms",
@@ -119,8 +118,10 @@ class DnsServerTest {
         }
     }
 
-    private InstanceProcess start(Hostnames hostnames) throws IOException {
+    private InstanceProcess start(Hostnames hostnames, String ttl) throws IOException {
         return cluster.start(Map.of(
+                "INCUMBENT_ELECTION_TTL",
+                ttl,
                 "INCUMBENT_DATABASE_URL",
                 database.replace("127.0.0.1:" + postgres.port(), hostnames.postgres() + ":" + postgresPort),
                 "INCUMBENT_REDIS_HOSTS",
@@ -131,14 +132,14 @@ class DnsServerTest {
     void followsPostgresToNewAddress() throws IOException {
         var hostnames = Hostnames.of("a");
         hostnames.pointTo(OLD_ADDRESS);
-        start(hostnames);
+        start(hostnames, "30s");
         var leader = cluster.awaitLeader();
 
         try (var _ = new TcpProxy(new InetSocketAddress(NEW_ADDRESS, postgresPort), postgres.port())) {
             dns.setAddress(hostnames.postgres(), NEW_ADDRESS);
             oldPostgresProxy.close();
 
-            awaitNewRenewals(leader);
+            cluster.awaitRenewals(leader, 3);
         }
         assertThat(dns.minQueryInterval(hostnames.postgres()).orElseThrow()).isLessThan(DEFAULT_POSITIVE_CACHE_TTL);
     }
@@ -147,14 +148,14 @@ class DnsServerTest {
     void followsRedisToNewAddress() throws IOException {
         var hostnames = Hostnames.of("b");
         hostnames.pointTo(OLD_ADDRESS);
-        start(hostnames);
+        start(hostnames, "30s");
         var leader = cluster.awaitLeader();
 
         try (var _ = new TcpProxy(new InetSocketAddress(NEW_ADDRESS, redisPort), redis.port())) {
             dns.setAddress(hostnames.redis(), NEW_ADDRESS);
             oldRedisProxy.close();
 
-            awaitNewRenewals(leader);
+            cluster.awaitRenewals(leader, 3);
         }
         assertThat(dns.minQueryInterval(hostnames.redis()).orElseThrow()).isLessThan(DEFAULT_POSITIVE_CACHE_TTL);
     }
@@ -165,9 +166,9 @@ class DnsServerTest {
         var second = Hostnames.of("d");
         first.pointTo(OLD_ADDRESS);
         second.pointTo(OLD_ADDRESS);
-        start(first);
-        var leader = cluster.awaitLeader();
-        var standby = start(second);
+        var leader = start(first, "9s");
+        cluster.awaitLeader();
+        var standby = start(second, "30s");
         cluster.awaitLeader();
         await("the standby has resolved the name of Redis")
                 .atMost(TIMEOUT)
@@ -176,14 +177,12 @@ class DnsServerTest {
         dns.setUnresponsive(true);
         awaitUnansweredQuery(leader, first);
         awaitUnansweredQuery(standby, second);
-        await("the leader keeps its leadership").atMost(TIMEOUT).until(() -> cluster.isLeader(leader));
+        cluster.awaitLeadership(leader);
 
         leader.kill();
         // Force the standby to reconnect to Redis, so that it has to resolve a hostname whose cache entry has expired.
         oldRedisProxy.dropConnections();
-        await("the standby is elected").atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.isLeader(standby))
-                .as(() -> cluster.log(standby))
-                .isTrue());
+        cluster.awaitLeadership(standby);
 
         // Once DNS responds again, the instance must drop its cached addresses and use the new ones.
         try (var _ = new TcpProxy(new InetSocketAddress(NEW_ADDRESS, postgresPort), postgres.port());
@@ -193,7 +192,7 @@ class DnsServerTest {
             oldPostgresProxy.close();
             oldRedisProxy.close();
 
-            awaitNewRenewals(standby);
+            cluster.awaitRenewals(standby, 3);
         }
     }
 
@@ -201,16 +200,13 @@ class DnsServerTest {
     void resolvesHostnameSoonAfterDnsRecordIsCreated() throws IOException {
         var hostnames = Hostnames.of("e");
         dns.setAddress(hostnames.redis(), OLD_ADDRESS);
-        var instance = start(hostnames);
+        var instance = start(hostnames, "30s");
         await("the instance has queried DNS twice")
                 .atMost(TIMEOUT)
                 .until(() -> dns.minQueryInterval(hostnames.postgres()).isPresent());
 
         dns.setAddress(hostnames.postgres(), OLD_ADDRESS);
-        await("the instance becomes the leader").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        cluster.isLeader(instance))
-                .as(() -> cluster.log(instance))
-                .isTrue());
+        cluster.awaitLeadership(instance);
 
         assertThat(dns.minQueryInterval(hostnames.postgres()).orElseThrow()).isLessThan(DEFAULT_NEGATIVE_CACHE_TTL);
     }
@@ -223,22 +219,5 @@ class DnsServerTest {
             cluster.client().status(instance.httpPort(), "/leadership/history");
             return dns.unansweredQueryCount(hostnames.postgres()) > 0;
         });
-    }
-
-    /** Waits until both stores have granted a renewal over connections that were opened after this call. */
-    private void awaitNewRenewals(InstanceProcess leader) {
-        var now = LeadershipStoreFixture.rows(database, "SELECT clock_timestamp()")
-                .getFirst();
-        var renewedQuery = "SELECT 1 FROM leadership WHERE renewed_at > '%s'::timestamptz + interval '%d ms'"
-                .formatted(now, InstanceCluster.TTL.toMillis());
-        await("PostgreSQL has renewed").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                        LeadershipStoreFixture.rows(database, renewedQuery))
-                .as(() -> cluster.log(leader))
-                .hasSize(1));
-        // Any earlier Redis lease has expired by now, so still being the leader proves that the Redis renewal
-        // succeeded.
-        await("the instance is the leader").atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.isLeader(leader))
-                .as(() -> cluster.log(leader))
-                .isTrue());
     }
 }

@@ -98,19 +98,11 @@ class EncryptedConnectionsTest {
     void electsLeaderAndDeliversSignalOverTls() throws Exception {
         var database = postgres.newDatabase();
         try (var cluster = InstanceCluster.of(
-                InstanceCluster.withOverrides(InstanceCluster.STALL_TOLERANT_TIMINGS, environment(database)))) {
+                InstanceCluster.withOverrides(InstanceCluster.STABLE_TIMINGS, environment(database)))) {
             cluster.start();
             var leader = cluster.awaitLeader();
 
-            String id = given(at(leader.httpPort()))
-                    .header("Idempotency-Key", "order-17")
-                    .body(BODY)
-                    .post("/signals")
-                    .then()
-                    .statusCode(200)
-                    .body("status", is("accepted"))
-                    .extract()
-                    .path("id");
+            String id = Webhooks.send(leader, "order-17", BODY).extract().path("id");
 
             Awaitility.await("delivered").atMost(TIMEOUT).until(() -> !deliveries.isEmpty());
             long term = cluster.view(leader).orElseThrow().term().orElseThrow();
@@ -130,7 +122,10 @@ class EncryptedConnectionsTest {
     private Map<String, String> environment(String database) {
         var ca = certificate.toString();
         return Map.ofEntries(
-                Map.entry("INCUMBENT_DATABASE_URL", database + "?sslmode=verify-full&sslrootcert=" + ca),
+                Map.entry(
+                        "INCUMBENT_DATABASE_URL",
+                        database + "?sslmode=verify-full&sslrootcert=" + ca + "&"
+                                + InstanceCluster.LONG_LOGIN_TIMEOUTS),
                 Map.entry("INCUMBENT_DATABASE_USERNAME", postgres.user()),
                 Map.entry("INCUMBENT_REDIS_HOSTS", "rediss://127.0.0.1:" + redisTlsPort),
                 Map.entry("QUARKUS_REDIS_TLS_CONFIGURATION_NAME", "redis"),

@@ -14,6 +14,7 @@ import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.Program;
 import io.incumbent.stores.RedisServer;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ class ExamplesTest {
         var noAuthentication =
                 Map.of("INCUMBENT_SIGNALS_AUTHENTICATION", "none", "INCUMBENT_DISPATCH_AUTHENTICATION", "none");
         return InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.FAST_TIMINGS,
+                InstanceCluster.STABLE_TIMINGS,
                 InstanceCluster.withOverrides(stores, InstanceCluster.withOverrides(noAuthentication, dispatch))));
     }
 
@@ -145,9 +146,14 @@ class ExamplesTest {
     @ParameterizedTest
     @EnumSource
     void webhooksExampleReceivesDeliveries(Language language) throws IOException {
-        var signal = send(pushCluster, language);
 
         var output = run(language, "Webhooks", targetPort);
+        // A delivery that failed during the example's startup would be retried only after a long backoff.
+        await("the example is listening").atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> new Socket(
+                        "localhost", targetPort)
+                .close());
+
+        var signal = send(pushCluster, language);
 
         LogTail.awaitMatch(output, 100, "(?m)^received .*" + language + ".* \\(term \\d+\\)$");
         awaitCompleted(pushCluster, signal);
@@ -167,9 +173,7 @@ class ExamplesTest {
     /** Sends a signal and returns its ID. */
     private static String send(InstanceCluster cluster, Language language) {
         var body = "{\"language\": \"%s\"}".formatted(language);
-        return given(at(cluster.awaitLeader().httpPort()))
-                .body(body)
-                .post("/signals")
+        return Webhooks.post(given(at(cluster.awaitLeader().httpPort())).body(body), "/signals")
                 .then()
                 .statusCode(200)
                 .extract()

@@ -9,7 +9,6 @@ import io.incumbent.stores.NeedsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +49,7 @@ class FailedHandoverTest {
         standby.kill();
         Files.createFile(directory.resolve("exit"));
 
-        assertThat(response.get().asString()).contains("The leader did not step down");
+        assertThat(response.get().statusCode()).isEqualTo(409);
         assertThat(group.endReasons()).containsExactly("null");
         awaitFile("started");
     }
@@ -103,10 +102,9 @@ class FailedHandoverTest {
                 "CREATE TRIGGER fail BEFORE UPDATE ON leadership_orders FOR EACH ROW EXECUTE FUNCTION fail()");
         Files.createFile(directory.resolve("exit"));
 
-        assertThat(group.stepDown(leader, 600).asString()).contains("The leader did not step down");
-        await("the leader is eligible").atMost(TIMEOUT).until(() -> group.rows(
-                        "SELECT candidacy FROM instances WHERE is_leader")
-                .equals(List.of("standing")));
+        assertThat(group.stepDown(leader, 600).statusCode()).isEqualTo(409);
+        group.cluster.awaitRows("SELECT count(refused) FROM leadership_orders", "1");
+        group.cluster.awaitRows("SELECT candidacy FROM instances WHERE is_leader", "standing");
     }
 
     @Test
@@ -123,7 +121,11 @@ class FailedHandoverTest {
     }
 
     private void start(String leaseStore) throws IOException {
-        group = new OperatedGroup(directory, leaseStore, InstanceCluster.STALL_TOLERANT_TIMINGS);
+        group = new OperatedGroup(
+                directory,
+                leaseStore,
+                InstanceCluster.withOverrides(
+                        InstanceCluster.STALL_TOLERANT_TIMINGS, Map.of("INCUMBENT_QUERY_TIMEOUT", "8s")));
         leader = group.cluster.run(Map.of(), "run", "--http", "--", "sh", "-c", SLOW_PROGRAM, directory.toString());
         awaitFile("started");
         standby = group.cluster.start();

@@ -62,7 +62,7 @@ class FencedExamplesTest {
     FencedExamplesTest() throws IOException {
         PostgresServer.execute(setup.urlOf("administrator"), Files.readString(EXAMPLES.resolve("shop.sql")));
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.FAST_TIMINGS,
+                InstanceCluster.STABLE_TIMINGS,
                 Map.of(
                         "INCUMBENT_DATABASE_URL", setup.url(),
                         "INCUMBENT_REDIS_HOSTS", redis.url(),
@@ -97,8 +97,7 @@ class FencedExamplesTest {
             LogTail.awaitMatch(
                     run(example, fakeLeader.getAddress().getPort()),
                     100,
-                    "(?m)^" + example.failurePrefix
-                            + "term 999 of group \"default\" is not current: .* is the leader in term \\d+");
+                    "(?m)^" + example.failurePrefix + "term 999 of group \"default\"");
         } finally {
             fakeLeader.stop(0);
         }

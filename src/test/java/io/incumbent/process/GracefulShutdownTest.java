@@ -30,6 +30,7 @@ import redis.clients.jedis.JedisPubSub;
  */
 @NeedsProcesses
 @Extended
+@SuppressWarnings("NullAway.Init") // Each test calls startInstances().
 class GracefulShutdownTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -40,37 +41,40 @@ class GracefulShutdownTest {
 
     private static PostgresServer postgres;
     private static RedisServer redis;
-    private static InstanceCluster cluster;
+    private InstanceCluster cluster;
 
     private InstanceProcess leader;
     private InstanceProcess standby;
     private List<KeepAliveSender> senders = List.of();
 
     @BeforeAll
-    static void startStores() throws IOException {
+    static void startStores() {
         postgres = PostgresServer.start();
         redis = RedisServer.start();
-        cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.withOverrides(
-                        InstanceCluster.FAST_TIMINGS,
-                        InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis)),
-                Map.of("INCUMBENT_SIGNALS_AUTHENTICATION", "none", "INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR", "0s")));
     }
 
     @BeforeEach
-    void startInstances() throws IOException {
-        leader = cluster.scaleAndAwaitLeader(2);
-        standby = cluster.others(leader).getFirst();
+    void createCluster() throws IOException {
+        cluster = InstanceCluster.of(InstanceCluster.withOverrides(
+                InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis),
+                Map.of("INCUMBENT_SIGNALS_AUTHENTICATION", "none", "INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR", "0s")));
+    }
+
+    private void startInstances(Map<String, String> leaderTimings) throws IOException {
+        leader = cluster.start(leaderTimings);
+        cluster.awaitLeader();
+        standby = cluster.start();
+        cluster.awaitLeader();
     }
 
     @AfterEach
-    void stopSenders() {
+    void closeCluster() throws IOException {
         senders.forEach(KeepAliveSender::close);
+        cluster.close();
     }
 
     @AfterAll
-    static void stop() throws IOException {
-        cluster.close();
+    static void stop() {
         redis.close();
         postgres.close();
     }
@@ -79,10 +83,11 @@ class GracefulShutdownTest {
 
     @Test
     void shutsDownWithoutDroppingRequests() throws Exception {
+        startInstances(Map.of());
         startSenders();
         var release = watchForLeaseRelease();
+        var probes = new ArrayList<>(List.of(probeReadiness()));
         leader.stop();
-        var probes = new ArrayList<Probe>();
         while (leader.isAlive()) {
             probes.add(probeReadiness());
             LockSupport.parkNanos(PROBE_INTERVAL_NANOS);
@@ -90,13 +95,12 @@ class GracefulShutdownTest {
         long releasedAt = release.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(probes).noneMatch(probe -> probe.status() == 200 && probe.at() - releasedAt > 0);
-        assertThat(probes).anyMatch(probe -> probe.status() == 200 || probe.status() == 503);
+        assertThat(probes.getFirst().status()).isEqualTo(200);
         awaitSenderFailover();
-        assertThat(awaitExitCode(leader)).isIn(0, 143);
+        assertThat(leader.awaitExit()).isIn(0, 143);
         assertThat(cluster.awaitHistory(standby, 2).getLast().whyLost()).contains("shutdown");
         // Netty may log an error about a request that arrived while it was closing, but Incumbent itself must not.
-        assertThat(cluster.log(leader))
-                .doesNotContain("loop iteration failed; continuing loop=election", " unreachable");
+        assertThat(cluster.log(leader)).doesNotContain(" loop=election", " unreachable");
     }
 
     /**
@@ -105,6 +109,7 @@ class GracefulShutdownTest {
      */
     @Test
     void becomesNotReadyBeforeReleasingLease() throws Exception {
+        startInstances(Map.of("INCUMBENT_ELECTION_TTL", "12s"));
         postgres.pause();
         try {
             leader.stop();
@@ -119,15 +124,16 @@ class GracefulShutdownTest {
         } finally {
             postgres.resume();
         }
-        assertThat(awaitExitCode(leader)).isIn(0, 143);
-        Awaitility.await("the standby becomes the leader").atMost(TIMEOUT).until(() -> cluster.isLeader(standby));
+        assertThat(leader.awaitExit()).isIn(0, 143);
+        cluster.awaitLeadership(standby);
     }
 
     @Test
     void deposedLeaderClosesSenderConnections() throws Exception {
+        startInstances(Map.of("INCUMBENT_ELECTION_TTL", "12s"));
         startSenders();
         leader.pause();
-        Awaitility.await("the standby becomes the leader").atMost(TIMEOUT).until(() -> cluster.isLeader(standby));
+        cluster.awaitLeadership(standby);
         leader.resume();
 
         awaitSenderFailover();
@@ -164,15 +170,11 @@ class GracefulShutdownTest {
         return new Probe(at, cluster.client().status(leader.managementPort(), "/q/health/ready"));
     }
 
-    private static int awaitExitCode(InstanceProcess instance) throws Exception {
-        return instance.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    }
-
-    private static boolean leaseExists() {
+    private boolean leaseExists() {
         return redis.withClient(client -> client.exists(redisKey("lease")));
     }
 
-    private static String redisKey(String name) {
+    private String redisKey(String name) {
         return "incumbent:{" + cluster.group() + "}:" + name;
     }
 
@@ -180,7 +182,7 @@ class GracefulShutdownTest {
      * Subscribes to notifications and returns a future for the time of the next lease release. Blocks until the
      * subscription is active.
      */
-    private static CompletableFuture<Long> watchForLeaseRelease() {
+    private CompletableFuture<Long> watchForLeaseRelease() {
         var subscribed = new CompletableFuture<Void>();
         var released = new CompletableFuture<Long>();
         Thread.startVirtualThread(() -> {

@@ -55,9 +55,7 @@ class HotPathTest {
         try (var redis = RedisServer.start();
                 var target = HttpReceiver.start();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                        InstanceCluster.withOverrides(
-                                InstanceCluster.STALL_TOLERANT_TIMINGS,
-                                InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis)),
+                        InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis),
                         Map.of(
                                 "INCUMBENT_DISPATCH_URL",
                                 target.url().toString(),

@@ -56,8 +56,8 @@ class HttpInterfaceIT {
     static void startTwoInstances() throws IOException {
         postgres = PostgresServer.shared();
         redis = RedisServer.start();
-        var stores = InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis);
-        cluster = InstanceCluster.of(InstanceCluster.withOverrides(InstanceCluster.STALL_TOLERANT_TIMINGS, stores));
+        var stores = InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis);
+        cluster = InstanceCluster.of(stores);
         cluster.start(SETTINGS);
         cluster.awaitLeader();
         // Leave authentication unset, as it is by default, so that the standby rejects all senders.
@@ -81,7 +81,7 @@ class HttpInterfaceIT {
     }
 
     private static Response postSignal(String key, String body) {
-        return request(leader).header("Idempotency-Key", key).body(body).post("/signals");
+        return Webhooks.post(request(leader).header("Idempotency-Key", key).body(body), "/signals");
     }
 
     @Test

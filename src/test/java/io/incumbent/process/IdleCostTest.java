@@ -46,9 +46,6 @@ class IdleCostTest {
      */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
 
-    /** Long enough for startup activity to finish: JIT compilation, registration and the first heartbeats. */
-    private static final Duration WARM_UP = Duration.ofSeconds(8);
-
     /**
      * The CPU limit for an idle instance, chosen to catch a busy loop. Typical usage is about 1%, as measured by
      * {@code make bench NAME=group}.
@@ -93,8 +90,12 @@ class IdleCostTest {
 
     private static Map<String, String> namedInstanceSettings(Map<String, String> database, String name) {
         return InstanceCluster.withOverrides(
-                Map.of("INCUMBENT_INSTANCE_NAME", name),
-                Map.of("INCUMBENT_DATABASE_URL", database.get("INCUMBENT_DATABASE_URL") + name));
+                InstanceCluster.STALL_TOLERANT_TIMINGS,
+                Map.of(
+                        "INCUMBENT_INSTANCE_NAME",
+                        name,
+                        "INCUMBENT_DATABASE_URL",
+                        database.get("INCUMBENT_DATABASE_URL") + name));
     }
 
     /** Starts the leader of a separate election group, configured with a delivery target and an empty queue. */
@@ -118,9 +119,9 @@ class IdleCostTest {
             StatementLog statements) {
         var leaderId = cluster.view(leader).orElseThrow().instance();
         var standbyId = cluster.view(standby).orElseThrow().instance();
-        Awaitility.await("warm-up")
-                .pollDelay(WARM_UP)
-                .until(() -> cluster.isLeader(leader) && cluster.isLeader(dispatcher));
+        // Let startup activity finish: JIT compilation, registration and the first heartbeats.
+        cluster.awaitLeadership(dispatcher);
+        cluster.awaitRenewals(dispatcher, 2);
 
         // Every count is taken within the measured time, so that a stall can only increase the budgets.
         var leaderCpu = new ProcessCpuTime(leader.pid());

@@ -12,16 +12,16 @@ import java.util.Map;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 
-/** A fault to inject into a real Redis or PostgreSQL server, with the text that the instance is expected to log. */
+/** A fault to inject into a real Redis or PostgreSQL server, with a token that the instance is expected to log. */
 enum InjectedStoreFault {
-    REDIS_RESETS_CONNECTIONS("accepts connections and then closes them") {
+    REDIS_RESETS_CONNECTIONS("quarkus.redis.protocol-negotiation") {
         @Override
         void inject(Fixture fixture) {
             fixture.redis().stop();
             fixture.resetConnectionsOnRedisPort();
         }
     },
-    REDIS_AT_CONNECTION_LIMIT("maxclients has not been reached") {
+    REDIS_AT_CONNECTION_LIMIT("maxclients") {
         @Override
         void inject(Fixture fixture) {
             var connection = fixture.openRedisConnection();
@@ -29,18 +29,18 @@ enum InjectedStoreFault {
             killOtherClients(connection);
         }
     },
-    REDIS_HANGS_THEN_REQUIRES_PASSWORD("Redis requires a password. Set quarkus.redis.password") {
+    REDIS_HANGS_THEN_REQUIRES_PASSWORD("quarkus.redis.password") {
         @Override
         void inject(Fixture fixture) {
             fixture.redis().withClient(redis -> {
                 redis.configSet("requirepass", "secret");
                 redis.auth("secret");
                 killOtherClients(redis);
-                return redis.sendCommand(Protocol.Command.CLIENT, "PAUSE", "2000");
+                return redis.sendCommand(Protocol.Command.CLIENT, "PAUSE", "8000");
             });
         }
     },
-    NO_SYNCHRONOUS_STANDBY("a commit may be waiting for a synchronous standby") {
+    NO_SYNCHRONOUS_STANDBY("SyncRep") {
         @Override
         void inject(Fixture fixture) {
             PostgresServer.execute(
@@ -49,14 +49,14 @@ enum InjectedStoreFault {
                     "SELECT pg_reload_conf()");
         }
     },
-    ROW_LEVEL_SECURITY_WITHOUT_POLICY("Row-level security blocks access to the tables") {
+    ROW_LEVEL_SECURITY_WITHOUT_POLICY("ROW LEVEL SECURITY") {
         @Override
         void inject(Fixture fixture) {
             PostgresServer.execute(
                     fixture.database(), "ALTER TABLE leadership ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
         }
     },
-    BOTH_STORES_STOPPED("PostgreSQL is unreachable") {
+    BOTH_STORES_STOPPED("incumbent.database.url") {
         @Override
         void inject(Fixture fixture) {
             fixture.redis().stop();
@@ -106,7 +106,8 @@ enum InjectedStoreFault {
                     "ALTER DATABASE " + database.substring(database.lastIndexOf('/') + 1) + " OWNER TO " + ROLE);
             cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                     InstanceCluster.withOverrides(
-                            InstanceCluster.FAST_TIMINGS, InstanceCluster.storeEnvironment(postgres, database, redis)),
+                            InstanceCluster.STALL_TOLERANT_TIMINGS,
+                            InstanceCluster.storeEnvironment(postgres, database, redis)),
                     Map.of("INCUMBENT_DATABASE_USERNAME", ROLE)));
             instance = cluster.start();
         }

@@ -28,7 +28,7 @@ class InvalidSettingsTest {
 
     @BeforeAll
     static void open() throws IOException {
-        cluster = InstanceCluster.of(Map.of());
+        cluster = InstanceCluster.of(InstanceCluster.unreachableStores());
     }
 
     @AfterAll

@@ -47,7 +47,7 @@ class KeyRotationTest {
         publishKeys("no-cache");
         var postgres = PostgresServer.shared();
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis),
+                InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis),
                 Map.of(
                         "INCUMBENT_ACCESS_KEYS",
                         issuer.url().toString(),

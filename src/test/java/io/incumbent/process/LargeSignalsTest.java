@@ -105,9 +105,7 @@ class LargeSignalsTest {
 
     private static InstanceCluster cluster(Map<String, String> extraSettings) throws IOException {
         return InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.withOverrides(
-                        InstanceCluster.STALL_TOLERANT_TIMINGS,
-                        InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis)),
+                InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis),
                 InstanceCluster.withOverrides(
                         extraSettings,
                         Map.of(

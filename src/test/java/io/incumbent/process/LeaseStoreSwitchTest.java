@@ -26,8 +26,7 @@ class LeaseStoreSwitchTest {
                 var redis = RedisServer.start();
                 var audit = new LeaderAudit()) {
             var database = postgres.newDatabase();
-            try (var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                    InstanceCluster.FAST_TIMINGS, InstanceCluster.storeEnvironment(postgres, database, redis)))) {
+            try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
                 var leader = start(cluster, audit, "redis");
                 long term = awaitTermAbove(audit, 0);
                 assertThat(hasLeaseRow(database)).isFalse();

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -75,11 +74,11 @@ class LogFormatTest {
             await("the first leader's attempt").atMost(TIMEOUT).until(() -> !target.requests()
                     .isEmpty());
             first.kill();
-            await("a takeover").atMost(TIMEOUT).until(() -> cluster.isLeader(second));
+            cluster.awaitLeadership(second);
             target.respondWith(_ -> Reply.status(200));
-            second.awaitLog("signal delivered");
+            cluster.awaitRows("SELECT status FROM deliveries", "COMPLETED");
             second.stop();
-            second.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            second.awaitExit();
 
             assertThat(target.requests()).allSatisfy(request -> {
                 assertThat(request.headers().get("traceparent")).containsExactly(TRACEPARENT);

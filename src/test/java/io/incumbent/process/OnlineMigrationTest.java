@@ -31,10 +31,12 @@ class OnlineMigrationTest {
         var postgres = PostgresServer.shared();
         var url = postgres.newDatabase();
         try (var redis = RedisServer.start();
-                var cluster = InstanceCluster.of(InstanceCluster.storeEnvironment(postgres, url, redis));
+                var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
+                        InstanceCluster.STALL_TOLERANT_TIMINGS,
+                        InstanceCluster.storeEnvironment(postgres, url, redis)));
                 var reader = PostgresServer.connect(url)) {
             var leader = cluster.start(Map.of("INCUMBENT_DATABASE_URL", url + "?currentSchema=public,aside"));
-            cluster.awaitLeader();
+            long term = cluster.leaderTerm(cluster.awaitLeader());
             // Undo the migration that alters the leadership table, so that the next instance tries to apply it again.
             PostgresServer.execute(
                     url,
@@ -53,10 +55,8 @@ class OnlineMigrationTest {
                     .until(() -> attempts(upgradedInstance) > MIN_MIGRATION_ATTEMPTS);
 
             assertThat(cluster.log(upgradedInstance)).contains("lock timeout");
-            assertThat(cluster.isLeader(leader)).isTrue();
-            assertThat(LeadershipStoreFixture.rows(url, "SELECT term, lost_at IS NULL FROM leadership_history"))
-                    .containsExactly("1 t");
-            assertThat(LeadershipStoreFixture.rows(url, "SELECT term FROM leadership_gap"))
+            assertThat(cluster.leaderTerm(leader)).isEqualTo(term);
+            assertThat(LeadershipStoreFixture.rows(url, "SELECT term FROM leadership_gap WHERE term >= " + term))
                     .as("gaps in leadership")
                     .isEmpty();
         }

@@ -47,7 +47,7 @@ class OpenApiConformanceTest {
         var postgres = PostgresServer.shared();
         try (var redis = RedisServer.start();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                        InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis), SETTINGS))) {
+                        InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis), SETTINGS))) {
             cluster.start();
             cluster.start();
             var leader = cluster.awaitLeader();

@@ -11,16 +11,24 @@ import java.util.stream.Stream;
 /** Runs CLI commands against one instance, with the token from the given file. */
 record OperatorCli(InstanceCluster cluster, InstanceProcess instance, Path tokens) {
 
-    /** Asserts the exit code and returns the output. Starting a JVM is expensive, so only a native CLI is a process. */
+    record Result(int exitCode, String output) {}
+
+    /** Asserts the exit code and returns the output. */
     String run(int exitCode, String... command) throws IOException {
+        var result = capture(command);
+        assertThat(result.exitCode()).as(result::output).isEqualTo(exitCode);
+        return result.output();
+    }
+
+    /** Starting a JVM is expensive, so only the native CLI runs as a process. */
+    Result capture(String... command) throws IOException {
         var options = Stream.of("--url=127.0.0.1:" + instance.httpPort(), "--token-file=" + tokens);
         var arguments = Stream.concat(Stream.of(command), options).toArray(String[]::new);
-        if (!InstanceCluster.ON_JVM) {
-            return cluster.execute(Map.of(), exitCode, arguments);
+        if (InstanceCluster.ON_JVM) {
+            var result = TestCli.capture(arguments);
+            return new Result(result.exitCode(), result.err() + result.out());
         }
-        var result = TestCli.capture(arguments);
-        var output = result.err() + result.out();
-        assertThat(result.exitCode()).as(output).isEqualTo(exitCode);
-        return output;
+        var process = cluster.run(Map.of(), arguments);
+        return new Result(process.awaitExit(), cluster.log(process));
     }
 }

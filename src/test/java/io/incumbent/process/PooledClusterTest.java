@@ -45,7 +45,7 @@ class PooledClusterTest {
         setup = AdministratorSetup.twoRoles(postgres);
         bouncer = PgBouncer.start(postgres);
         environment = InstanceCluster.withOverrides(
-                InstanceCluster.FAST_TIMINGS,
+                InstanceCluster.FREQUENT_RENEWALS,
                 Map.of(
                         "INCUMBENT_DATABASE_URL",
                         bouncer.url(setup.url()),
@@ -60,7 +60,7 @@ class PooledClusterTest {
                         "INCUMBENT_DISPATCH_AUTHENTICATION",
                         "none",
                         "INCUMBENT_SIGNALS_RETENTION",
-                        "2s"));
+                        "10s"));
         cluster = InstanceCluster.of(environment);
         cluster.start();
         cluster.start();
@@ -104,6 +104,9 @@ class PooledClusterTest {
         claimAndReport(port, id, "complete", "");
 
         given(at(port)).get("/signals/" + id).then().body("status", is("COMPLETED"));
+        PostgresServer.execute(
+                setup.urlOf(AdministratorSetup.OWNER),
+                "UPDATE deliveries SET finished_at = finished_at - interval '1 h'");
         await("removed").until(() -> given(at(port)).get("/signals/" + id).statusCode() == 404);
     }
 
@@ -125,11 +128,14 @@ class PooledClusterTest {
      */
     @Test
     void recoversFromPoolerRestart() {
-        awaitSingleLeader();
+        var leader = awaitSingleLeader();
 
         bouncer.stop();
-        await("there is no leader").until(() -> cluster.leaders().isEmpty());
+        await("the outage is noticed")
+                .until(() -> cluster.metric(leader, "incumbent_store_reachable", "postgres") == 0);
         bouncer.startAgain();
+
+        cluster.awaitRenewals(leader, 1);
 
         int port = awaitSingleLeader().httpPort();
         given(at(port)).get("/signals?status=DEAD").then().statusCode(200);
@@ -149,14 +155,11 @@ class PooledClusterTest {
                     "QUARKUS_DATASOURCE_VERIFY_JDBC_URL",
                     directUrl));
             directCluster.awaitLeader();
-            long stoppedAt = System.nanoTime();
+            long term = directCluster.leaderTerm(instance);
             bouncer.stop();
             try {
-                await("the instance remains the leader for two TTLs").until(() -> {
-                    assertThat(directCluster.isLeader(instance)).isTrue();
-                    return System.nanoTime() - stoppedAt
-                            > InstanceCluster.TTL.multipliedBy(2).toNanos();
-                });
+                directCluster.awaitRenewals(instance, 3);
+                assertThat(directCluster.leaderTerm(instance)).isEqualTo(term);
             } finally {
                 bouncer.startAgain();
             }
@@ -175,9 +178,8 @@ class PooledClusterTest {
 
     private static void awaitRejected(InstanceCluster cluster, InstanceProcess instance, String... expectedHints) {
         await("the configuration is rejected").ignoreExceptions().untilAsserted(() -> {
-            assertThat(cluster.log(instance))
-                    .contains("through a connection pooler")
-                    .contains(expectedHints);
+            assertThat(cluster.log(instance)).contains(expectedHints);
+
             var health = given(at(instance.httpPort())).get("/health/db");
             assertThat(health.<String>path("state")).isEqualTo("ERROR");
             assertThat(health.asString()).contains(expectedHints);

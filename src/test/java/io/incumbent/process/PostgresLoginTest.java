@@ -153,7 +153,7 @@ class PostgresLoginTest {
 
     private static InstanceCluster cluster(Map<String, String> environment) throws IOException {
         var defaults = InstanceCluster.withOverrides(
-                InstanceCluster.FAST_TIMINGS, Map.of("INCUMBENT_REDIS_HOSTS", redis.url()));
+                InstanceCluster.FREQUENT_RENEWALS, Map.of("INCUMBENT_REDIS_HOSTS", redis.url()));
         return InstanceCluster.of(InstanceCluster.withOverrides(defaults, environment));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
+import io.incumbent.Slice;
 import io.incumbent.stores.NeedsProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,22 +15,17 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Leadership goes where it is wanted, in both lease modes. Set {@code -Drounds=20} for 20 switchovers, 20 crashes and
- * 10 outages. The preferred instance wins by bidding first, so no other test may compete with it for CPU time.
- */
+/** Leadership goes where it is wanted, in both lease modes. {@code PrecedenceTest} covers the rules in virtual time. */
 @Extended
 @NeedsProcesses
-@Isolated
-@Timeout(1800)
+@Timeout(600)
 class PreferredLeaderTest {
 
-    private static final int ROUNDS = Integer.getInteger("rounds", 1);
     private static final Map<String, String> PREFERRED = Map.of("INCUMBENT_INSTANCE_PRIORITY", "10");
 
     @TempDir
@@ -37,56 +33,73 @@ class PreferredLeaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"redis", "postgresql"})
-    void preferredStandbyWinsSwitchoversAndCrashes(String leaseStore) throws Exception {
-        try (var group = new OperatedGroup(directory, leaseStore, InstanceCluster.FAST_TIMINGS)) {
-            var cluster = group.cluster;
-            var leader = cluster.scaleAndAwaitLeader(3);
-            var preferred = cluster.start(PREFERRED);
-            for (int round = 1; round <= ROUNDS; round++) {
-                assertThat(switchOver(group, leader))
-                        .as("switchover %d%n%s", round, cluster.logs())
-                        .isSameAs(preferred);
+    void preferredStandbyWinsSwitchover(String leaseStore) throws Exception {
+        try (var group = new OperatedGroup(directory, leaseStore, InstanceCluster.STABLE_TIMINGS)) {
+            var leader = group.cluster.scaleAndAwaitLeader(3);
+            var preferred = group.cluster.start(PREFERRED);
+            group.cluster.awaitStandbys(3);
 
-                leader = switchOver(group, preferred);
-                awaitStandbys(group, leader);
-                cluster.kill(leader);
-                assertThat(cluster.awaitLeader())
-                        .as("crash %d%n%s", round, cluster.logs())
-                        .isSameAs(preferred);
+            group.stepDown(leader, 0).then().statusCode(200);
 
-                cluster.scaleAndAwaitLeader(4);
-                leader = switchOver(group, preferred);
-            }
+            assertThat(group.cluster.awaitLeader()).as(group.cluster::logs).isSameAs(preferred);
         }
     }
 
+    /** The preferred standby is frozen, so the result does not depend on which process gets the CPU first. */
     @ParameterizedTest
-    @CsvSource({"redis,redis", "redis,postgresql", "postgresql,postgresql"})
+    @ValueSource(strings = {"redis", "postgresql"})
+    void standbyLetsPreferredStandbyBidFirst(String leaseStore) throws Exception {
+        try (var group = new OperatedGroup(directory, leaseStore, InstanceCluster.FREQUENT_RENEWALS)) {
+            var leader = group.cluster.start(Map.of("INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR", "0s"));
+            long term = group.cluster.leaderTerm(group.cluster.awaitLeader());
+            var preferred = group.cluster.start(PREFERRED);
+            group.awaitStandby(preferred);
+            var other = group.cluster.start();
+            awaitStandbys(group, leader);
+
+            preferred.pause();
+            leader.stop();
+
+            group.awaitLeadership(other);
+            assertThat(group.rows("SELECT later.gained_at - h.lost_at >= '200 ms' FROM leadership_history h"
+                            + " JOIN leadership_history later ON later.term > h.term WHERE h.term = " + term))
+                    .containsOnly("t");
+        }
+    }
+
+    static List<Arguments> outages() {
+        return Slice.of(
+                List.of(
+                        Arguments.of("redis", "redis"),
+                        Arguments.of("redis", "postgresql"),
+                        Arguments.of("postgresql", "postgresql")),
+                3);
+    }
+
+    @ParameterizedTest
+    @MethodSource("outages")
     void leaderIsUnchangedAfterStoreOutage(String leaseStore, String failingStore) throws Exception {
-        try (var group = new OperatedGroup(directory, leaseStore, InstanceCluster.FAST_TIMINGS)) {
+        try (var group = new OperatedGroup(directory, leaseStore, InstanceCluster.STALL_TOLERANT_TIMINGS)) {
             var cluster = group.cluster;
             var leader = cluster.scaleAndAwaitLeader(3);
             Runnable stop = failingStore.equals("redis") ? group.redis::stop : group.postgres::stop;
             Runnable start = failingStore.equals("redis") ? group.redis::startAgain : group.postgres::startAgain;
-            for (int round = 1; round <= (ROUNDS + 1) / 2; round++) {
-                awaitStandbys(group, leader);
-                stop.run();
-                await("the lease and the term have expired")
-                        .atMost(TIMEOUT)
-                        .during(InstanceCluster.TTL)
-                        .until(() -> cluster.leaders().isEmpty());
-                start.run();
-                assertThat(cluster.awaitLeader())
-                        .as("outage %d%n%s", round, cluster.logs())
-                        .isSameAs(leader);
-            }
+
+            awaitStandbys(group, leader);
+            stop.run();
+            await("the lease and the term have expired")
+                    .atMost(TIMEOUT)
+                    .during(InstanceCluster.TTL)
+                    .until(() -> cluster.leaders().isEmpty());
+            start.run();
+            assertThat(cluster.awaitLeader()).as(cluster::logs).isSameAs(leader);
         }
     }
 
     @Test
     void failsBackExceptInMaintenanceMode() throws Exception {
         var settings = InstanceCluster.withOverrides(
-                InstanceCluster.FAST_TIMINGS, Map.of("INCUMBENT_ELECTION_FAILBACK_DELAY", "500ms"));
+                InstanceCluster.FREQUENT_RENEWALS, Map.of("INCUMBENT_ELECTION_FAILBACK_DELAY", "500ms"));
         try (var group = new OperatedGroup(directory, "redis", settings)) {
             var leader = group.cluster.scaleAndAwaitLeader(1);
             group.post(leader, "/leadership/pause", Map.of()).then().statusCode(200);
@@ -103,7 +116,7 @@ class PreferredLeaderTest {
     @Test
     void failbackDoesNotInterruptOneOffJob() throws Exception {
         var settings = InstanceCluster.withOverrides(
-                InstanceCluster.FAST_TIMINGS, Map.of("INCUMBENT_ELECTION_FAILBACK_DELAY", "0s"));
+                InstanceCluster.FREQUENT_RENEWALS, Map.of("INCUMBENT_ELECTION_FAILBACK_DELAY", "0s"));
         var finished = directory.resolve("finished");
         try (var group = new OperatedGroup(directory, "redis", settings)) {
             var script = "echo job started; until test -e %s; do sleep 0.1; done".formatted(finished);
@@ -118,12 +131,6 @@ class PreferredLeaderTest {
                     .until(() -> group.endReasons().size() > 1);
             assertThat(group.endReasons()).startsWith("exited");
         }
-    }
-
-    private static InstanceProcess switchOver(OperatedGroup group, InstanceProcess leader) {
-        group.cluster.others(leader).forEach(group::awaitStandby);
-        group.stepDown(leader, 0).then().statusCode(200);
-        return group.cluster.awaitLeader();
     }
 
     /** Waits for several renewals, during which each standby polls and so learns about the others. */

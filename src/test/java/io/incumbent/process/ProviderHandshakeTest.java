@@ -42,7 +42,7 @@ class ProviderHandshakeTest {
         var postgres = PostgresServer.shared();
         try (var redis = RedisServer.start();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                        InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis), SOURCES))) {
+                        InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis), SOURCES))) {
             cluster.start();
             int port = cluster.awaitLeader().httpPort();
 

@@ -55,7 +55,7 @@ class RealWorldProgramsTest {
     private static InstanceCluster cluster(String... wrapper) throws IOException {
         var postgres = PostgresServer.shared();
         return InstanceCluster.of(
-                InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis), List.of(wrapper));
+                InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis), List.of(wrapper));
     }
 
     /** Simulates a container image whose only programs are those in the temporary directory. */

@@ -15,11 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
@@ -31,12 +29,7 @@ class RedisTopologiesTest {
     private static final int SLOTS = 16_384;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final PostgresServer POSTGRES = PostgresServer.start();
-
-    @AfterAll
-    static void stopStores() {
-        POSTGRES.close();
-    }
+    private static final PostgresServer POSTGRES = PostgresServer.shared();
 
     @Test
     void leaderRenewsAndHandsOverOnRedisCluster() throws Exception {
@@ -97,7 +90,7 @@ class RedisTopologiesTest {
                 cluster.start();
                 cluster.start();
                 var leader = cluster.awaitLeader();
-                long term = term(cluster, leader);
+                long term = cluster.leaderTerm(leader);
 
                 primary.stop();
                 Awaitility.await("promoted").atMost(TIMEOUT).until(() -> sentinel.primaryPort() == replica.port());
@@ -109,7 +102,10 @@ class RedisTopologiesTest {
                                 && !replicatedLease.equals(
                                         replica.withClient(jedis -> "" + jedis.get(leaseKey(cluster))))
                                 && cluster.leaders().size() == 1
-                                && term(cluster, cluster.leaders().getFirst()) >= term);
+                                && cluster.awaitView(cluster.leaders().getFirst())
+                                                .term()
+                                                .orElse(0)
+                                        >= term);
             }
         }
     }
@@ -118,20 +114,14 @@ class RedisTopologiesTest {
         cluster.start();
         cluster.start();
         var leader = cluster.awaitLeader();
-        long term = term(cluster, leader);
-        long since = System.nanoTime();
-        Awaitility.await("the leader keeps its term for longer than the TTL")
-                .atMost(TIMEOUT)
-                .until(() -> {
-                    assertThat(term(cluster, leader)).isEqualTo(term);
-                    return System.nanoTime() - since
-                            > InstanceCluster.TTL.multipliedBy(3).dividedBy(2).toNanos();
-                });
+        long term = cluster.leaderTerm(leader);
+        cluster.awaitRenewals(leader, 2);
+        assertThat(cluster.leaderTerm(leader)).isEqualTo(term);
 
         leader.stop();
         var standby = cluster.others(leader).getFirst();
-        Awaitility.await("the standby becomes the leader").atMost(TIMEOUT).until(() -> cluster.isLeader(standby));
-        assertThat(leader.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isIn(0, 143);
+        cluster.awaitLeadership(standby);
+        assertThat(leader.awaitExit()).isIn(0, 143);
         assertThat(cluster.log(leader)).doesNotContain("Exception");
     }
 
@@ -148,11 +138,7 @@ class RedisTopologiesTest {
     private static InstanceCluster cluster(RedisServer redis, Map<String, String> clientSettings) throws IOException {
         var stores = InstanceCluster.withOverrides(
                 InstanceCluster.storeEnvironment(POSTGRES, POSTGRES.newDatabase(), redis), clientSettings);
-        return InstanceCluster.of(InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, stores));
-    }
-
-    private static long term(InstanceCluster cluster, InstanceProcess leader) {
-        return cluster.view(leader).orElseThrow().term().orElseThrow();
+        return InstanceCluster.of(InstanceCluster.withOverrides(InstanceCluster.FREQUENT_RENEWALS, stores));
     }
 
     private static String leaseKey(InstanceCluster cluster) {

@@ -49,9 +49,7 @@ class ReleasedDatabasesTest {
         try (var redis = RedisServer.start();
                 var target = HttpReceiver.start();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                        InstanceCluster.withOverrides(
-                                InstanceCluster.FAST_TIMINGS,
-                                InstanceCluster.storeEnvironment(PostgresServer.shared(), url, redis)),
+                        InstanceCluster.stableEnvironment(PostgresServer.shared(), url, redis),
                         Map.of(
                                 "INCUMBENT_ELECTION_GROUP", "orders",
                                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
@@ -84,9 +82,7 @@ class ReleasedDatabasesTest {
                     .contains("\"order\":4");
             // The earlier version stored this body without an idempotency key, so the request must be deduplicated by
             // content.
-            given(at(leader.httpPort()))
-                    .body("{\"order\":6,\"side\":\"buy\"}")
-                    .post("/signals")
+            Webhooks.post(given(at(leader.httpPort())).body("{\"order\":6,\"side\":\"buy\"}"), "/signals")
                     .then()
                     .body("status", is("duplicate"));
         }

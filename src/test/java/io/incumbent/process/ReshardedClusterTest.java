@@ -1,12 +1,9 @@
 package io.incumbent.process;
 
-import static io.incumbent.api.http.Requests.at;
-import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.redis.RedisKeys;
-import io.incumbent.platform.time.Deadline;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
@@ -19,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,10 +29,13 @@ import org.junit.jupiter.api.Test;
 @NeedsProcesses
 class ReshardedClusterTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration TTL = Duration.ofSeconds(5);
     private static final String HOST = "127.0.0.1";
-    private static final RedisKeys KEYS = RedisKeys.of("b"); // The keys of this group hash to a slot of the first node.
-    private static final int SLOT = 3300;
+
+    /** The keys of this group hash to a low slot of the first node, so resharding reaches them quickly. */
+    private static final String GROUP = "g13373";
+
+    private static final int SLOT = 20;
+    private static final RedisKeys KEYS = RedisKeys.of(GROUP);
 
     private final List<Integer> ports =
             Stream.generate(Ports::freeForRedisCluster).limit(6).toList();
@@ -42,8 +43,8 @@ class ReshardedClusterTest {
     @Test
     void electionSurvivesSlotMigration() throws Exception {
         var postgres = PostgresServer.shared();
-        var settings = new HashMap<>(InstanceCluster.FAST_TIMINGS);
-        settings.put("INCUMBENT_ELECTION_TTL", TTL.toString());
+        var settings = new HashMap<>(InstanceCluster.FREQUENT_RENEWALS);
+
         settings.putAll(Map.of(
                 "INCUMBENT_DATABASE_URL",
                 postgres.newDatabase(),
@@ -54,13 +55,13 @@ class ReshardedClusterTest {
                 "QUARKUS_REDIS_CLIENT_TYPE",
                 "cluster",
                 "INCUMBENT_ELECTION_GROUP",
-                "b",
+                GROUP,
                 "INCUMBENT_SIGNALS_AUTHENTICATION",
                 "none"));
         try (var nodes = ProcessGroup.named("incumbent-nodes").open();
                 var cluster = InstanceCluster.of(settings)) {
             startRedisNodes(nodes);
-            var leader = cluster.scaleAndAwaitLeader(4);
+            var leader = cluster.scaleAndAwaitLeader(1);
             var sourceNodeId = redisCli(0, "cluster myid");
             var targetNodeId = redisCli(1, "cluster myid");
 
@@ -74,10 +75,13 @@ class ReshardedClusterTest {
             assertThat(redisCli(0, "migrate %s %d %s 0 5000".formatted(HOST, ports.get(1), KEYS.lease())))
                     .isEqualTo("OK");
             assertRemainsLeader(cluster, leader);
+            var victim = cluster.start(InstanceCluster.FAST_TIMINGS);
+            cluster.awaitStandbys(1);
             leader.stop();
-            leader.exit().join();
-            cluster.kill(cluster.scaleAndAwaitLeader(3));
-            leader = cluster.awaitLeader();
+            leader.awaitExit();
+            cluster.awaitLeadership(victim);
+            cluster.kill(victim);
+            leader = cluster.scaleAndAwaitLeader(2);
             long term = assertRemainsLeader(cluster, leader);
             assertThat(redisCli(0, "hget " + KEYS.term() + " term"))
                     .as("the copy of the term in Redis")
@@ -94,7 +98,7 @@ class ReshardedClusterTest {
                             redisCli(0, "exists " + KEYS.lease()).equals("1") ? sourceNodeId : targetNodeId,
                             redisCli(2, "cluster myid"),
                             SLOT + 1);
-            var resharding = CompletableFuture.supplyAsync(() -> redisCli(0, reshard));
+            var resharding = CompletableFuture.supplyAsync(() -> redisCli(0, reshard), Thread::startVirtualThread);
             while (!resharding.isDone()) {
                 assertThat(assertRemainsLeader(cluster, leader)).isEqualTo(term);
             }
@@ -105,18 +109,12 @@ class ReshardedClusterTest {
         }
     }
 
-    /**
-     * Asserts that the leader accepts every signal under the same term for longer than the TTL, and returns that term.
-     */
+    /** Asserts that the leader renews its lease and accepts a signal without a change of term, and returns the term. */
     private static long assertRemainsLeader(InstanceCluster cluster, InstanceProcess leader) {
-        long term = cluster.view(leader).orElseThrow().term().orElseThrow();
-        var deadline = Deadline.after(TTL.plusSeconds(1), System.nanoTime());
-        while (!deadline.hasPassed(System.nanoTime())) {
-            var response = given(at(leader.httpPort()))
-                    .body(Long.toString(System.nanoTime()))
-                    .post("/signals");
-            assertThat(response.asString()).as(() -> leader.logTail(5)).contains("\"term\":" + term + "}");
-        }
+        long term = cluster.leaderTerm(leader);
+        cluster.awaitRenewals(leader, 2);
+        Webhooks.send(leader, UUID.randomUUID().toString(), "{}");
+        assertThat(cluster.leaderTerm(leader)).isEqualTo(term);
         return term;
     }
 

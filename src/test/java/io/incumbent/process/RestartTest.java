@@ -34,17 +34,18 @@ class RestartTest {
         try (var redis = RedisServer.start();
                 var target = HttpReceiver.start();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                        InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis),
+                        InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis),
                         Map.of(
                                 "INCUMBENT_INSTANCE_RUNTIME_DIRECTORY", runtimeDirectory.toString(),
-                                "INCUMBENT_ELECTION_TTL", "10m",
                                 "INCUMBENT_DISPATCH_CLAIM_LEASE", "10m",
                                 "INCUMBENT_DISPATCH_URL", target.url().toString(),
                                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                                 "INCUMBENT_DISPATCH_AUTHENTICATION", "none")))) {
             target.respondWith(_ -> new Reply.NoResponse());
             var leader = startLeader(cluster);
-            given(at(leader.httpPort())).body("{}").post("/signals").then().statusCode(200);
+            Webhooks.post(given(at(leader.httpPort())).body("{}"), "/signals")
+                    .then()
+                    .statusCode(200);
             await("the delivery has started").atMost(TIMEOUT).until(() -> !target.pending()
                     .isEmpty());
             target.respondWith(_ -> Reply.status(200));

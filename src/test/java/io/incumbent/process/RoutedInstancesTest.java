@@ -11,7 +11,6 @@ import io.incumbent.stores.RedisServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,20 +31,16 @@ class RoutedInstancesTest {
         var postgres = PostgresServer.shared();
         try (var redis = RedisServer.start();
                 var kubernetes = TestApiServer.start(directory);
-                var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                        InstanceCluster.FAST_TIMINGS,
-                        InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis)))) {
-            var instanceA = cluster.start(kubernetes.environment("a", "198.18.1.1", "web"));
-            cluster.start(kubernetes.environment("b", "198.18.1.2", "web"));
-            var first = cluster.awaitLeader();
-            var second = cluster.others(first).getFirst();
-            var firstPod = first.equals(instanceA) ? "a" : "b";
-            var secondPod = first.equals(instanceA) ? "b" : "a";
-            awaitRouted(kubernetes, firstPod);
+                var cluster = InstanceCluster.of(
+                        InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis))) {
+            var first = cluster.start(InstanceCluster.withOverrides(
+                    InstanceCluster.FAST_TIMINGS, kubernetes.environment("a", "198.18.1.1", "web")));
+            awaitRouted(kubernetes, "a");
 
             first.pause();
+            var second = cluster.start(kubernetes.environment("b", "198.18.1.2", "web"));
             try {
-                awaitRouted(kubernetes, secondPod);
+                awaitRouted(kubernetes, "b");
             } finally {
                 first.resume();
             }
@@ -53,15 +48,15 @@ class RoutedInstancesTest {
             await().atMost(TIMEOUT).until(() -> cluster.view(first)
                     .filter(view -> !view.isLeader() && view.leader().isPresent())
                     .isPresent());
-            assertThat(kubernetes.endpoints("web")).containsExactly(secondPod);
+            assertThat(kubernetes.endpoints("web")).containsExactly("b");
 
             second.stop();
-            second.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            assertThat(kubernetes.endpoints("web")).doesNotContain(secondPod);
-            awaitRouted(kubernetes, firstPod);
+            second.awaitExit();
+            assertThat(kubernetes.endpoints("web")).doesNotContain("b");
+            awaitRouted(kubernetes, "a");
 
             first.stop();
-            first.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            first.awaitExit();
             assertThat(kubernetes.endpoints("web")).isEmpty();
             assertThat(kubernetes.requests()).contains("POST events");
         }

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,7 +61,7 @@ class RoutedSendersTest {
                 "INCUMBENT_DELIVERY_MAX_BACKOFF", "1s");
         var stores = InstanceCluster.storeEnvironment(postgres, database, redis);
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.withOverrides(InstanceCluster.FAST_TIMINGS, stores), settings));
+                InstanceCluster.withOverrides(InstanceCluster.STALL_TOLERANT_TIMINGS, stores), settings));
     }
 
     private void startInstances(String standbyPolicy) throws IOException {
@@ -96,8 +95,7 @@ class RoutedSendersTest {
             assertTrafficMovesAfter(this::freezeUntilReplaced);
             assertTrafficMovesAfter(leader -> {
                 leader.stop();
-                assertThat(leader.exit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
-                        .isIn(0, 143);
+                assertThat(leader.awaitExit()).isIn(0, 143);
             });
             assertTrafficMovesAfter(InstanceProcess::kill);
 
@@ -150,7 +148,7 @@ class RoutedSendersTest {
 
     private void assertTrafficMovesAfter(Fault fault) throws Exception {
         var leader = awaitLeader();
-        long term = termOf(leader);
+        long term = latestTerm();
 
         fault.inject(leader);
 
@@ -161,7 +159,7 @@ class RoutedSendersTest {
         leader.pause();
         await("a standby becomes the leader").atMost(TIMEOUT).until(() -> cluster.others(leader).stream()
                 .anyMatch(cluster::isLeader));
-        awaitAcceptedAfter(termOf(awaitLeader()) - 1);
+        awaitAcceptedAfter(latestTerm() - 1);
         leader.resume();
         await("the former leader is a standby")
                 .atMost(TIMEOUT)
@@ -175,8 +173,8 @@ class RoutedSendersTest {
                 .getFirst();
     }
 
-    private long termOf(InstanceProcess instance) {
-        return cluster.view(instance).orElseThrow().term().orElseThrow();
+    private long latestTerm() {
+        return Long.parseLong(cluster.rows("SELECT term FROM leadership").getFirst());
     }
 
     private void awaitAcceptedAfter(long term) {

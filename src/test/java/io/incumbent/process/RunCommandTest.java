@@ -8,8 +8,6 @@ import io.incumbent.JvmOnly;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.RedisServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,23 +182,6 @@ class RunCommandTest {
         }
     }
 
-    /** Both stores accept connections but never respond. The test takes more than 30 seconds. */
-    @Test
-    @Extended
-    void onceGivesUpIfStoresDoNotRespond() throws Exception {
-        try (var silent = new ServerSocket(0, 100, InetAddress.ofLiteral("127.0.0.1"));
-                var cluster = InstanceCluster.of(Map.of(
-                        "INCUMBENT_DATABASE_URL",
-                        "jdbc:postgresql://127.0.0.1:" + silent.getLocalPort() + "/incumbent",
-                        "INCUMBENT_REDIS_HOSTS",
-                        "redis://127.0.0.1:" + silent.getLocalPort()))) {
-            var job = cluster.run(Map.of("QUARKUS_LOG_CONSOLE_LEVEL", "ERROR"), "run", "--once", "--", "true");
-
-            assertThat(job.awaitExit()).as(() -> cluster.log(job)).isEqualTo(69);
-            assertThat(cluster.log(job)).contains("waitingFor=database");
-        }
-    }
-
     /**
      * The program's JVM options must not be applied to Incumbent. Otherwise, the native binary would reject the GC
      * option, run out of memory because of {@code -Xmx1m}, or join the wrong group.
@@ -222,7 +203,7 @@ class RunCommandTest {
     @JvmOnly("It simulates macOS through JAVA_TOOL_OPTIONS")
     @Extended
     void reportsUnsupportedOperatingSystem() throws Exception {
-        try (var cluster = InstanceCluster.of(Map.of("JAVA_TOOL_OPTIONS", "-Dos.name=Darwin"))) {
+        try (var cluster = cluster("env", "JAVA_TOOL_OPTIONS=-Dos.name=Darwin")) {
             var help = cluster.run(Map.of(), "run", "--help");
             var run = cluster.run(Map.of(), "run", "--", "true");
 

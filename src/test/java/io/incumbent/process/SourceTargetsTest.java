@@ -42,9 +42,7 @@ class SourceTargetsTest {
                 var healthyTarget = HttpReceiver.start();
                 var defaultTarget = HttpReceiver.start();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                        InstanceCluster.withOverrides(
-                                InstanceCluster.STALL_TOLERANT_TIMINGS,
-                                InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis)),
+                        InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis),
                         Map.of(
                                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                                 "INCUMBENT_DISPATCH_URL", defaultTarget.url().toString(),
@@ -79,7 +77,9 @@ class SourceTargetsTest {
     }
 
     private static void send(int port, String path, String text) {
-        given(at(port)).body("{\"text\": \"" + text + "\"}").post(path).then().statusCode(200);
+        Webhooks.post(given(at(port)).body("{\"text\": \"" + text + "\"}"), path)
+                .then()
+                .statusCode(200);
     }
 
     private static Optional<String> source(Request request) {

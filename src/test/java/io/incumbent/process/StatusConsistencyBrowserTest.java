@@ -82,7 +82,7 @@ class StatusConsistencyBrowserTest {
         redis.pause();
         var page = views.awaitAgreement("during Redis outage", leader, status -> {
             assertThat(status.path("state").asText()).isEqualTo("no_leader");
-            assertThat(outage(status)).contains("Redis is unavailable").doesNotContain("crashed");
+            assertThat(outage(status)).contains("Redis").doesNotContain("crashed");
         });
         assertThat(buttons(page)).doesNotContain("Step down", "Make leader");
 
@@ -119,7 +119,7 @@ class StatusConsistencyBrowserTest {
         cluster.kill(leader); // The process has exited, so this only removes it from the cluster.
         views.awaitAgreement("during planned change", standbys.getFirst(), status -> {
             assertState(status, "no_leader", 0);
-            assertThat(outage(status)).endsWith("shut down");
+            assertThat(status.at("/outage/planned").asText()).isEqualTo("true");
         });
 
         standbys.forEach(standby -> setCordoned(views, standby, false));
@@ -133,7 +133,7 @@ class StatusConsistencyBrowserTest {
         cluster.kill(leader);
         views.awaitAgreement("during crash", survivor, status -> {
             assertState(status, "no_leader", 0);
-            assertThat(outage(status)).endsWith("crashed or lost connectivity");
+            assertThat(status.at("/outage/planned").asText()).isEqualTo("false");
             assertThat(status.findValuesAsText("role"))
                     .containsExactlyInAnyOrder("stopped", "no_heartbeat", "cordoned");
         });

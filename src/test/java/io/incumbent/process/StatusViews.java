@@ -141,12 +141,13 @@ final class StatusViews {
     }
 
     private void assertCliMatches(InstanceProcess instance, JsonNode status, List<JsonNode> outages) throws Exception {
-        var statusCommand = startCli(instance, "status");
-        var instancesCommand = startCli(instance, "instances");
-        var historyCommand = startCli(instance, "history");
-        var statusText = output(statusCommand);
-        var instancesText = output(instancesCommand);
-        var historyText = output(historyCommand);
+        var cli = new OperatorCli(cluster, instance, tokenFile);
+        var statusCommand = cli.capture("status");
+        var instancesCommand = cli.capture("instances");
+        var historyCommand = cli.capture("history");
+        var statusText = statusCommand.output();
+        var instancesText = instancesCommand.output();
+        var historyText = historyCommand.output();
 
         assertThat(statusText.lines()).first().isEqualTo(status.path("title").asText());
         assertThat(statusText)
@@ -164,8 +165,8 @@ final class StatusViews {
             assertThat(statusText).contains("outage: " + duration(latest) + ",");
         }
         if (status.path("instances").isNull()) {
-            assertThat(instancesCommand.exit().get()).as(instancesText).isNotZero();
-            assertThat(historyCommand.exit().get()).as(historyText).isNotZero();
+            assertThat(instancesCommand.exitCode()).as(instancesText).isNotZero();
+            assertThat(historyCommand.exitCode()).as(historyText).isNotZero();
         }
         for (var member : status.path("instances")) {
             assertThat(instancesText.lines())
@@ -196,15 +197,6 @@ final class StatusViews {
 
     private static String description(JsonNode outage) {
         return outage.path("description").asText();
-    }
-
-    private InstanceProcess startCli(InstanceProcess instance, String command) throws IOException {
-        return cluster.run(Map.of(), command, "--url", url(instance), "--token-file", tokenFile.toString());
-    }
-
-    private String output(InstanceProcess command) throws Exception {
-        command.exit().get();
-        return cluster.log(command);
     }
 
     private JsonNode readPage(InstanceProcess instance, String screenshot) {

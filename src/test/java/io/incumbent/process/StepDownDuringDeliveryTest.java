@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
-import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.process.HttpReceiver.Reply;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
@@ -14,7 +13,6 @@ import io.incumbent.stores.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -39,7 +37,7 @@ class StepDownDuringDeliveryTest {
         try (var redis = RedisServer.start();
                 var target = HttpReceiver.start();
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                        InstanceCluster.storeEnvironment(postgres, database, redis),
+                        InstanceCluster.stableEnvironment(postgres, database, redis),
                         Map.of(
                                 "INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString(),
                                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
@@ -48,12 +46,7 @@ class StepDownDuringDeliveryTest {
                                 "INCUMBENT_DELIVERY_TIMEOUT", "10m")))) {
             target.respondWith(_ -> new Reply.Deferred(response));
             var leader = cluster.scaleAndAwaitLeader(2);
-            await("the signal is stored").atMost(TIMEOUT).untilAsserted(() -> given(at(leader.httpPort()))
-                    .header("Idempotency-Key", "k")
-                    .body("{}")
-                    .post("/signals")
-                    .then()
-                    .statusCode(200));
+            Webhooks.send(leader, "k", "{}");
             await("the delivery has started").atMost(TIMEOUT).until(() -> !target.requests()
                     .isEmpty());
 
@@ -66,18 +59,14 @@ class StepDownDuringDeliveryTest {
                                     .statusCode()
                             == 200);
 
-            var expiration = rows(database, "SELECT due_at FROM deliveries");
-            await("the claim is extended").atMost(TIMEOUT).until(() -> !rows(database, "SELECT due_at FROM deliveries")
+            var expiration = cluster.rows("SELECT due_at FROM deliveries");
+            await("the claim is extended").atMost(TIMEOUT).until(() -> !cluster.rows("SELECT due_at FROM deliveries")
                     .equals(expiration));
             response.complete(Reply.status(200));
             await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(rows(database, "SELECT status || ' ' || attempt FROM deliveries"))
+                    .untilAsserted(() -> assertThat(cluster.rows("SELECT status || ' ' || attempt FROM deliveries"))
                             .containsExactly("COMPLETED 1"));
             assertThat(target.requests()).hasSize(1);
         }
-    }
-
-    private static List<String> rows(String database, String query) {
-        return LeadershipStoreFixture.rows(database, query);
     }
 }

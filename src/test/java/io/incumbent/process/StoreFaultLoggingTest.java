@@ -11,7 +11,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Extended
 class StoreFaultLoggingTest {
 
-    /** Dozens of calls fail during this period, which is enough to expose any repeated log message. */
+    /** Many calls fail during this period, which is enough to expose any repeated log message. */
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(20);
 
     /**
@@ -49,15 +48,17 @@ class StoreFaultLoggingTest {
         for (var fixture : FIXTURES.values()) {
             fixture.injectFault();
         }
-        long since = System.nanoTime();
-        Awaitility.await("the observation period ends")
-                .atMost(OBSERVATION_PERIOD.multipliedBy(2))
-                .until(() -> System.nanoTime() - since > OBSERVATION_PERIOD.toNanos());
+        Awaitility.await("every cause is logged")
+                .atMost(InstanceCluster.START_TIMEOUT)
+                .pollDelay(OBSERVATION_PERIOD)
+                .untilAsserted(() -> FIXTURES.forEach((fault, fixture) -> assertThat(warnings(fixture.lines()))
+                        .as(fault.name())
+                        .anyMatch(line -> line.contains(fault.cause()))));
         for (var fixture : FIXTURES.values()) {
             fixture.instance().stop();
         }
         for (var fixture : FIXTURES.values()) {
-            fixture.instance().exit().get(60, TimeUnit.SECONDS);
+            fixture.instance().awaitExit();
         }
     }
 
@@ -79,10 +80,6 @@ class StoreFaultLoggingTest {
                 .allMatch(line -> line.matches("\\d{4}-\\d\\d-\\d\\d .*"));
         assertThat(lines.stream().map(StoreFaultLoggingTest::normalize)).doesNotHaveDuplicates();
         assertThat(lines).hasSizeLessThanOrEqualTo(MAX_LINES);
-        // Search the whole log, not just the lines since the fault. The cause is logged only once, and on a busy
-        // machine a store call may already have failed before the fault was injected.
-        assertThat(warnings(fixture.lines())).as(fault.name()).anySatisfy(line -> assertThat(line)
-                .contains(fault.cause()));
     }
 
     /** Removes the timestamp and thread, and masks numbers so that lines that differ only in numbers are equal. */

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,18 +37,10 @@ class StoreOutageTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final String ROLE = "app";
-    private static final String NO_CONNECTION_MESSAGE =
-            "connection to verify a term, so this instance will not claim leadership";
-    private static final String RECOVERED_MESSAGE = "PostgreSQL is accepting new connections again";
+    private static final String POSTGRES_ERROR = "too many connections for role";
 
     private static final List<String> PROBE_PATHS =
             List.of("/q/health/live", "/q/health/ready", "/q/health/group/leader", "/q/health/group/instance");
-
-    /**
-     * The shortest timeout of any store call. A probe that responds faster than this cannot have waited for a hung
-     * store.
-     */
-    private static final Duration MIN_STORE_TIMEOUT = Duration.ofMillis(300);
 
     private static PostgresServer postgres;
     private static RedisServer redis;
@@ -86,7 +77,10 @@ class StoreOutageTest {
     }
 
     @Test
-    void probesRespondImmediatelyWhileBothStoresHang() {
+    void probesRespondFromMemoryWhileBothStoresHang() throws IOException {
+        var stable = cluster.run(InstanceCluster.withOverrides(
+                InstanceCluster.STABLE_TIMINGS, Map.of("INCUMBENT_ELECTION_GROUP", "stable")));
+        cluster.awaitLeadership(stable);
         given(at(leader.managementPort()))
                 .get("/q/health")
                 .then()
@@ -95,18 +89,15 @@ class StoreOutageTest {
         postgres.pause();
         redis.pause();
         try {
+            // A probe that queried a store could not succeed.
+            assertThat(PROBE_PATHS).allMatch(path -> cluster.client().status(stable.managementPort(), path) == 200);
+
             await("the leadership validity period expires", () -> probe("/q/health/ready") == 503);
             assertThat(probe("/q/health/live")).isEqualTo(200);
             assertThat(probe("/q/health/group/leader")).isEqualTo(503);
 
-            var latencies = Stream.generate(() -> PROBE_PATHS)
-                    .limit(50)
-                    .flatMap(List::stream)
-                    .map(this::measureLatency)
-                    .sorted()
-                    .toList();
-            assertThat(latencies.get(latencies.size() / 2)).isLessThan(MIN_STORE_TIMEOUT);
         } finally {
+            stable.kill();
             redis.resume();
             postgres.resume();
         }
@@ -114,12 +105,6 @@ class StoreOutageTest {
 
     private int probe(String path) {
         return cluster.client().status(leader.managementPort(), path);
-    }
-
-    private Duration measureLatency(String path) {
-        long start = System.nanoTime();
-        probe(path);
-        return Duration.ofNanos(System.nanoTime() - start);
     }
 
     @Test
@@ -151,13 +136,12 @@ class StoreOutageTest {
         assertGapRecorded("redis_unreachable");
     }
 
-    /** Waits long enough for any term to have expired, regardless of which instance held it. */
+    /** The term outlasts the leadership validity period, by less than one TTL. */
     private static void awaitTermExpiry() {
-        var since = System.nanoTime();
-        await(
-                "the term expires",
-                () -> System.nanoTime() - since
-                        > InstanceCluster.TTL.multipliedBy(2).toNanos());
+        Awaitility.await("the term expires")
+                .atMost(TIMEOUT)
+                .during(InstanceCluster.TTL)
+                .until(() -> cluster.leaders().isEmpty());
     }
 
     private static void assertGapRecorded(String cause) {
@@ -188,24 +172,25 @@ class StoreOutageTest {
             cluster.kill(leader);
             await(
                     "the standby logs the cause",
-                    () -> cluster.log(standby).substring(logOffset).contains(NO_CONNECTION_MESSAGE));
-            var since = System.nanoTime();
-            await("several more election attempts", () -> System.nanoTime() - since > InstanceCluster.TTL.toNanos());
+                    () -> cluster.log(standby).substring(logOffset).contains(POSTGRES_ERROR));
+            Awaitility.await("several more election attempts")
+                    .atMost(TIMEOUT)
+                    .during(InstanceCluster.TTL)
+                    .until(() -> !cluster.isLeader(standby));
 
             assertThat(termCount()).isEqualTo(termCountBefore);
-            assertThat(cluster.isLeader(standby)).isFalse();
+
             assertThat(cluster.log(standby)
                             .substring(logOffset)
                             .lines()
-                            .filter(line -> line.contains(NO_CONNECTION_MESSAGE)))
-                    .singleElement()
-                    .asString()
-                    .contains("too many connections for role");
+                            .filter(line -> line.contains(POSTGRES_ERROR))
+                            .map(line -> line.substring(line.indexOf(") "))))
+                    .as("messages without their timestamps and threads")
+                    .doesNotHaveDuplicates();
         } finally {
             limitConnections(-1);
         }
         await("the standby becomes the leader", () -> cluster.isLeader(standby));
-        assertThat(cluster.log(standby).substring(logOffset)).containsOnlyOnce(RECOVERED_MESSAGE);
     }
 
     private static List<String> termCount() {

@@ -46,7 +46,7 @@ class StoreUnavailableAtStartTest {
         int redisPort = Ports.free();
         try (var postgres = PostgresServer.start(Map.of("hba_file", hba.toString()))) {
             var environment = InstanceCluster.withOverrides(
-                    InstanceCluster.FAST_TIMINGS,
+                    InstanceCluster.FREQUENT_RENEWALS,
                     Map.of(
                             "INCUMBENT_DATABASE_URL",
                             postgres.url("later"),
@@ -63,8 +63,8 @@ class StoreUnavailableAtStartTest {
             postgres.stop();
             try (var cluster = InstanceCluster.of(environment)) {
                 var instance = cluster.start();
-                awaitWarning(cluster, instance, "incumbent.database.url", "later", "Check the host");
-                awaitWarning(cluster, instance, "incumbent.redis.hosts", ":" + redisPort, "Check the host and port");
+                awaitWarning(cluster, instance, "incumbent.database.url", "later", "refused");
+                awaitWarning(cluster, instance, "incumbent.redis.hosts", ":" + redisPort, "refused");
                 assertAliveAndNotReady(instance);
                 postgres.startAgain();
                 PostgresServer.execute(postgres.url(), "CREATE ROLE app LOGIN PASSWORD '" + OTHER_SECRET + "'");
@@ -72,30 +72,23 @@ class StoreUnavailableAtStartTest {
                 awaitWarning(cluster, instance, "incumbent.database.password-file", password.toString(), "app");
                 Files.writeString(password, OTHER_SECRET + "\n");
 
-                awaitWarning(cluster, instance, "incumbent.database.url", "later", "Create it");
+                awaitWarning(cluster, instance, "incumbent.database.url", "later", "does not exist");
                 PostgresServer.execute(postgres.url(), "CREATE DATABASE later");
 
-                awaitWarning(cluster, instance, "incumbent.database.username", "app", "Grant the missing privileges");
+                awaitWarning(cluster, instance, "incumbent.database.username", "app", "permission denied");
                 PostgresServer.execute(postgres.url("later"), "GRANT CREATE ON SCHEMA public TO app");
 
-                Awaitility.await("the instance joins the election")
-                        .atMost(TIMEOUT)
-                        .until(() -> cluster.log(instance).contains("joining the election"));
-                awaitWarning(cluster, instance, "incumbent.redis.hosts", ":" + redisPort, "Check the host and port");
+                instance.awaitLog(" ttlMs="); // The instance has joined the election.
+                awaitWarning(cluster, instance, "incumbent.redis.hosts", ":" + redisPort, "refused");
                 try (var redis = RedisServer.start(redisPort, "--requirepass", SECRET)) {
-                    awaitWarning(
-                            cluster, instance, "incumbent.redis.hosts", redis.url(), "Check quarkus.redis.password");
+                    awaitWarning(cluster, instance, "incumbent.redis.hosts", redis.url(), "quarkus.redis.password");
                     assertAliveAndNotReady(instance);
                     redis.withClient(client -> {
                         client.auth(SECRET);
                         return client.configSet("requirepass", OTHER_SECRET);
                     });
 
-                    Awaitility.await("the instance becomes the leader")
-                            .atMost(TIMEOUT)
-                            .untilAsserted(() -> assertThat(cluster.isLeader(instance))
-                                    .as(() -> cluster.log(instance))
-                                    .isTrue());
+                    cluster.awaitLeadership(instance);
                 }
                 // Check only for Incumbent's own stack traces. The Redis client may log one when Redis closes a
                 // connection.

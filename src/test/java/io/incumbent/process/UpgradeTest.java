@@ -99,7 +99,8 @@ class UpgradeTest {
                     System.getProperty("java.home"),
                     "JAVA_OPTS",
                     "-XX:TieredStopAtLevel=1");
-            try (var cluster = InstanceCluster.of(settings)) {
+            try (var cluster = InstanceCluster.of(
+                    InstanceCluster.withOverrides(InstanceCluster.STALL_TOLERANT_TIMINGS, settings))) {
                 var deployment = new Deployment(scenario, cluster);
                 if (scenario.roles() == 2) {
                     deployment.migrate(scenario.release());

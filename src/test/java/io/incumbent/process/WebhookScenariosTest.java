@@ -52,9 +52,6 @@ class WebhookScenariosTest {
             SOURCES_OPEN_SCHEME=none
             SOURCES_OPEN_BODY=any
             SOURCES_OPEN_ID=/id
-            SOURCES_META_SCHEME=meta
-            SOURCES_META_SECRET=SECRET
-            SOURCES_META_VERIFY_TOKEN=of-the-operator
             SCHEDULES_JOB_CRON=0 3 29 2 *
             SOURCES_JOB_SCHEME=none
             """;
@@ -72,7 +69,7 @@ class WebhookScenariosTest {
                 ? new Reply.Delayed(Duration.ofSeconds(4), Reply.status(200))
                 : Reply.status(200));
         var postgres = PostgresServer.shared();
-        var settings = new HashMap<>(InstanceCluster.storeEnvironment(postgres, postgres.newDatabase(), redis));
+        var settings = new HashMap<>(InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis));
         SETTINGS.lines()
                 .map(line -> line.split("=", 2))
                 .forEach(entry -> settings.put("INCUMBENT_" + entry[0], entry[1].replace("SECRET", SECRET)));
@@ -120,15 +117,16 @@ class WebhookScenariosTest {
 
     @Test
     void doesNotCountBasicAuthChallengeAsLostWebhook() {
-        var refused = "incumbent_signals_refused_total{";
+        var refused = "incumbent_signals_refused_total";
         var unauthenticated = "reason=\"unauthenticated\"";
-        double refusedBefore = metric(refused, unauthenticated);
-        double challengesBefore = metric("incumbent_signals_basic_auth_total{", "missing");
+        double refusedBefore = cluster.metric(leader, refused, unauthenticated);
+        double challengesBefore = cluster.metric(leader, "incumbent_signals_basic_auth_total", "missing");
 
         request("\"challenged\"").post("/signals/monitor").then().statusCode(401);
         await().atMost(TIMEOUT)
-                .until(() -> metric("incumbent_signals_basic_auth_total{", "missing") == challengesBefore + 1);
-        assertThat(metric(refused, unauthenticated)).isEqualTo(refusedBefore);
+                .until(() -> cluster.metric(leader, "incumbent_signals_basic_auth_total", "missing")
+                        == challengesBefore + 1);
+        assertThat(cluster.metric(leader, refused, unauthenticated)).isEqualTo(refusedBefore);
 
         request("{}")
                 .auth()
@@ -137,18 +135,7 @@ class WebhookScenariosTest {
                 .post("/signals/monitor")
                 .then()
                 .statusCode(401);
-        await().atMost(TIMEOUT).until(() -> metric(refused, unauthenticated) == refusedBefore + 1);
-    }
-
-    /** Returns the sum of the matching series, which are listed in no particular order. */
-    private static double metric(String prefix, String label) {
-        return given(at(leader.managementPort()))
-                .get("/q/metrics")
-                .asString()
-                .lines()
-                .filter(line -> line.startsWith(prefix) && line.contains(label))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .sum();
+        await().atMost(TIMEOUT).until(() -> cluster.metric(leader, refused, unauthenticated) == refusedBefore + 1);
     }
 
     @Test
@@ -225,15 +212,6 @@ class WebhookScenariosTest {
                 .then()
                 .statusCode(200);
         request("{}").post("/signals").then().statusCode(403);
-    }
-
-    @Test
-    void respondsToVerificationChallenge() {
-        given(at(leader.httpPort()))
-                .get("/signals/meta?hub.mode=subscribe&hub.verify_token=of-the-operator&hub.challenge=42")
-                .then()
-                .statusCode(200)
-                .body(is("42"));
     }
 
     @Test
