@@ -14,7 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -27,22 +29,28 @@ import java.util.function.Predicate;
 /**
  * Acts as the cron daemon of three hosts that have the same two jobs, and injects faults. As with cron, ticks
  * overlap with slow invocations and with faults.
+ *
+ * <p>A short run shares the machine with other tests. It has one job, its ticks do not overlap, and its timeouts grow
+ * if the machine is too busy to start the job.
  */
 final class CronChaos implements AutoCloseable {
 
-    static final List<String> JOBS = List.of("backup", "report");
+    /** The minimum number of ticks, or zero for a short run. */
+    static final int TICKS = Integer.getInteger("incumbent.chaos.ticks", 0);
 
-    private static final boolean ON_JVM = InstanceCluster.PROGRAM.toString().endsWith(".jar");
+    static final boolean SHORT_RUN = TICKS == 0;
+    static final List<String> JOBS = SHORT_RUN ? List.of("backup") : List.of("backup", "report");
 
     /** A JVM needs much more CPU time to start than the native binary. All other times are relative to this one. */
-    private static final Duration PERIOD = Duration.ofMillis(ON_JVM ? 12_000 : 2400);
+    private static final Duration PERIOD = Duration.ofMillis(InstanceCluster.ON_JVM ? 12_000 : 2400);
 
-    private static final Duration WINDOW = periods(0.5);
+    private static final Duration WINDOW = PERIOD.dividedBy(2);
 
     /** A tick is delayed beyond this limit. On a machine that cannot keep up, processes would otherwise pile up. */
-    private static final int MAX_OVERLAPPING_TICKS = ON_JVM ? 2 : 5;
+    private static final int MAX_OVERLAPPING_TICKS = InstanceCluster.ON_JVM ? 2 : 5;
 
     private static final int HOSTS = 3;
+    private static final int MAX_SLOWDOWN = 4;
     private static final double FAULTS_PER_TICK = 0.4;
 
     private enum Fault {
@@ -81,17 +89,20 @@ final class CronChaos implements AutoCloseable {
     private final List<Future<?>> injections = new ArrayList<>();
     private final Map<Fault, Integer> faultCounts = new ConcurrentSkipListMap<>();
 
+    /** Every kind of fault occurs once before random ones begin. A fault that finds no victim is tried again. */
+    private final Queue<Fault> firstRound = new ConcurrentLinkedQueue<>(List.of(Fault.values()));
+
     /** Allows one outage at a time, so that the end of one does not interfere with another. */
     private final Semaphore outagePermit = new Semaphore(1);
+
+    private volatile int slowdown = 1;
 
     CronChaos(PostgresServer postgres, RedisServer redis, long seed) throws IOException {
         this.postgres = postgres;
         this.redis = redis;
         this.random = new SplittableRandom(seed);
-        this.database = postgres.newDatabase();
-        try (var setup = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
-            setup.run(Map.of(), "migrate").exit().join();
-        }
+        this.database = InstanceCluster.migratedDatabase(postgres);
+
         for (int i = 1; i <= HOSTS; i++) {
             var name = "host-" + i;
             var directory = Files.createDirectory(processes.directory().resolve(name));
@@ -100,7 +111,7 @@ final class CronChaos implements AutoCloseable {
         JOBS.forEach(job -> invocations.put(job, new CopyOnWriteArrayList<>()));
     }
 
-    /** Starts both jobs on every host, possibly begins a fault, and returns when the next tick is due. */
+    /** Starts each job on every host, possibly begins a fault, and returns when the next tick is due. */
     void tick(int tick) throws IOException, InterruptedException {
         for (var all : invocations.values()) {
             all.stream()
@@ -119,17 +130,26 @@ final class CronChaos implements AutoCloseable {
                 started.add(invocation);
             }
         }
-        if (random.nextDouble() < FAULTS_PER_TICK) {
-            var fault = Fault.values()[random.nextInt(Fault.values().length)];
+        boolean required = !firstRound.isEmpty();
+        if (required || random.nextDouble() < FAULTS_PER_TICK) {
+            var fault = required ? firstRound.remove() : Fault.values()[random.nextInt(Fault.values().length)];
             var faultRandom = random.split();
             injections.add(injector.submit(() -> {
                 if (inject(fault, started, faultRandom)) {
                     faultCounts.merge(fault, 1, Integer::sum);
+                } else if (required) {
+                    firstRound.add(fault);
                 }
                 return fault;
             }));
         }
         Thread.sleep(PERIOD);
+        if (SHORT_RUN) {
+            var results = started.stream().map(CronInvocation::awaitResult).toList();
+            if (results.stream().allMatch(result -> result.starts().isEmpty())) {
+                slowdown = Math.min(slowdown + 1, MAX_SLOWDOWN);
+            }
+        }
     }
 
     private CronInvocation invoke(int tick, String job, Host host, Duration duration) throws IOException {
@@ -265,6 +285,20 @@ final class CronChaos implements AutoCloseable {
         }
     }
 
+    /** Returns whether every kind of fault has occurred, and each job has both completed and been skipped quietly. */
+    boolean hasCoveredEveryCase() throws InterruptedException, ExecutionException, SQLException {
+        if (faultCounts.size() < Fault.values().length) {
+            return false;
+        }
+        for (var job : JOBS) {
+            var audit = audit(job);
+            if (audit.ticks(CronAudit.Outcome.COMPLETED) == 0 || audit.quietSkips() == 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     Map<?, Integer> faultCounts() {
         return faultCounts;
     }
@@ -273,8 +307,8 @@ final class CronChaos implements AutoCloseable {
         return invocations.getOrDefault(job, List.of());
     }
 
-    private static Duration periods(double count) {
-        return Duration.ofMillis(Math.round(count * PERIOD.toMillis()));
+    private Duration periods(double count) {
+        return Duration.ofMillis(Math.round(count * slowdown * PERIOD.toMillis()));
     }
 
     private static String text(Duration duration) {

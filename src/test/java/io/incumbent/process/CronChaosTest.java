@@ -1,5 +1,7 @@
 package io.incumbent.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.incumbent.Extended;
 import io.incumbent.process.CronAudit.Outcome;
 import io.incumbent.stores.NeedsProcesses;
@@ -9,29 +11,31 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Verifies that a cron job never starts twice for a tick and is never skipped in silence, despite injected faults. Only
- * {@code make chaos-run MODE=cron} runs it, because its minimum counts need many ticks and a machine that keeps up.
+ * Verifies that a cron job never starts twice for a tick and is never skipped in silence, despite injected faults. By
+ * default, it runs until every kind of fault has occurred. {@code make chaos-run MODE=cron} runs many more ticks, and
+ * needs a machine that keeps up.
  */
 @Timeout(value = 5, unit = TimeUnit.HOURS)
 @NeedsProcesses
 @EnabledOnOs(OS.LINUX)
-@EnabledIfSystemProperty(named = "incumbent.chaos.ticks", matches = ".+")
 @Extended
 class CronChaosTest {
 
     @Test
     void jobRunsOncePerTickOrReportsWhyNot() throws Exception {
-        int ticks = Integer.parseInt(System.getProperty("incumbent.chaos.ticks"));
+        int ticks = CronChaos.TICKS;
         long seed = Long.getLong("incumbent.chaos.seed", 1);
         try (var postgres = PostgresServer.startDurable();
                 var redis = RedisServer.start();
                 var chaos = new CronChaos(postgres, redis, seed)) {
-            for (int tick = 1; tick <= ticks; tick++) {
+            for (int tick = 1; tick <= ticks || !chaos.hasCoveredEveryCase(); tick++) {
+                assertThat(tick)
+                        .as("ticks needed to cover every case; faults: %s", chaos.faultCounts())
+                        .isLessThan(ticks + 50);
                 chaos.tick(tick);
                 if (tick % 25 == 0) {
                     System.out.println("chaos tick=" + tick + " faults=" + chaos.faultCounts());
@@ -53,11 +57,13 @@ class CronChaosTest {
                 softly.assertThat(audit.quietSkips())
                         .as("skips of %s that printed nothing", job)
                         .isGreaterThan(ticks / 3);
-                softly.assertThat(audit.lateStarts() + audit.ticks(Outcome.MERGED))
-                        .as("ticks of %s that were distorted by late invocations", job)
-                        .isLessThanOrEqualTo(ticks / 10);
+                if (!CronChaos.SHORT_RUN) {
+                    softly.assertThat(audit.lateStarts() + audit.ticks(Outcome.MERGED))
+                            .as("ticks of %s that were distorted by late invocations", job)
+                            .isLessThanOrEqualTo(ticks / 10);
+                }
             }
-            System.out.println("chaos seed=" + seed + " ticks=" + ticks + " faults=" + chaos.faultCounts());
+            System.out.println("chaos seed=" + seed + " faults=" + chaos.faultCounts());
             softly.assertThat(chaos.faultCounts().values().stream()
                             .mapToInt(Integer::intValue)
                             .sum())

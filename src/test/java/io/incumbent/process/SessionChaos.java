@@ -1,6 +1,7 @@
 package io.incumbent.process;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.postgres.LeadershipStoreFixture;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,12 +71,13 @@ final class SessionChaos implements AutoCloseable {
     private final Map<Path, InstanceProcess> instances = new HashMap<>();
     private final Map<Worker, ApplicationProcess> running = new HashMap<>();
     private final List<ApplicationProcess> applications = new ArrayList<>();
+    private final Iterator<Fault> firstRound = List.of(Fault.values()).iterator();
 
     SessionChaos(PostgresServer postgres, RedisServer redis, long seed) throws IOException {
         this.postgres = postgres;
         this.redis = redis;
         this.random = new SplittableRandom(seed);
-        this.database = postgres.newDatabase();
+        this.database = InstanceCluster.migratedDatabase(postgres);
         this.cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                 InstanceCluster.storeEnvironment(postgres, database, redis),
                 Map.of(
@@ -85,7 +88,7 @@ final class SessionChaos implements AutoCloseable {
                         "INCUMBENT_ELECTION_DRAIN_TIMEOUT", "1s",
                         "INCUMBENT_ACCESS_OPERATORS_FILE", tokens.toString(),
                         "INCUMBENT_APPLICATION_STOP_TIMEOUT", "500ms")));
-        cluster.run(Map.of(), "migrate").exit().join();
+
         PostgresServer.execute(database, SCHEMA);
         for (var language : ClientLanguage.values()) {
             var replica = Files.createDirectory(processes.directory().resolve("replica-" + language));
@@ -96,18 +99,20 @@ final class SessionChaos implements AutoCloseable {
         }
     }
 
-    /** Replaces the processes that have exited, waits until work is in progress, and injects a random fault. */
+    /** Replaces the processes that have exited, waits until work is in progress, and injects the next fault. */
     Fault injectFault() throws IOException, InterruptedException {
         var worker = awaitWork();
         var application = requireNonNull(running.get(worker));
         var instance = requireNonNull(instances.get(worker.replica()));
-        var fault = Fault.values()[random.nextInt(Fault.values().length)];
-        var duration = Duration.ofMillis(random.nextLong(TTL.toMillis() * 7 / 4));
+        // The first round has every kind of fault, and each one outlasts the lease.
+        var duration = Duration.ofMillis(
+                firstRound.hasNext() ? TTL.toMillis() * 9 / 8 : random.nextLong(TTL.toMillis() * 7 / 4));
+        var fault = firstRound.hasNext() ? firstRound.next() : Fault.values()[random.nextInt(Fault.values().length)];
         switch (fault) {
             case KILL_APPLICATION -> application.process().destroyForcibly().waitFor();
             case STOP_APPLICATION -> {
                 application.process().destroy();
-                application.process().waitFor();
+                assertThat(application.process().onExit()).succeedsWithin(InstanceCluster.START_TIMEOUT);
             }
             case PAUSE_APPLICATION -> {
                 application.signal("STOP");
@@ -116,11 +121,11 @@ final class SessionChaos implements AutoCloseable {
             }
             case KILL_INSTANCE -> {
                 instance.kill();
-                instance.exit().join();
+                instance.awaitExit();
             }
             case STOP_INSTANCE -> {
                 instance.stop();
-                instance.exit().join();
+                instance.awaitExit();
             }
             case PAUSE_INSTANCE -> {
                 instance.pause();
@@ -141,8 +146,7 @@ final class SessionChaos implements AutoCloseable {
                                 "step-down",
                                 "--url=http://127.0.0.1:" + instance.httpPort(),
                                 "--token-file=" + tokens)
-                        .exit()
-                        .join();
+                        .awaitExit();
             case POSTGRES_CRASH -> outage(postgres::crash, duration, postgres::startAgain);
             case POSTGRES_FREEZE -> outage(postgres::pause, duration, postgres::resume);
             case REDIS_CRASH -> outage(redis::stop, duration, redis::startAgain);
@@ -200,6 +204,14 @@ final class SessionChaos implements AutoCloseable {
             applications.add(ApplicationProcess.start(processes, worker.language(), socket, settings));
             running.put(worker, applications.getLast());
         }
+    }
+
+    /** Waits until more than the given number of writes have committed. Only the Java workers write. */
+    void awaitCommits(int count) {
+        running.entrySet().stream()
+                .filter(entry -> entry.getKey().language() != ClientLanguage.JAVA)
+                .forEach(entry -> entry.getValue().process().destroy());
+        cluster.awaitRows("SELECT total > " + count + " FROM commits", "t");
     }
 
     List<WorkAudit.Span> spans() {

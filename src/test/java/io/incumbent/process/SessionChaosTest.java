@@ -10,24 +10,22 @@ import java.util.EnumMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
  * Verifies that work within its deadline never overlaps, and that no fenced write commits out of order, despite
- * injected faults. Only {@code make chaos-run MODE=sessions} runs it.
+ * injected faults. By default, each kind of fault occurs once. {@code make chaos-run MODE=sessions} adds random ones.
  */
 @Timeout(value = 5, unit = TimeUnit.HOURS)
 @NeedsProcesses
 @EnabledOnOs(OS.LINUX)
-@EnabledIfSystemProperty(named = "incumbent.chaos.faults", matches = ".+")
 @Extended
 class SessionChaosTest {
 
     @Test
     void workNeverOverlaps() throws Exception {
-        int faults = Integer.parseInt(System.getProperty("incumbent.chaos.faults"));
+        int faults = Integer.getInteger("incumbent.chaos.faults", SessionChaos.Fault.values().length);
         long seed = Long.getLong("incumbent.chaos.seed", 1);
         try (var postgres = PostgresServer.startDurable();
                 var redis = RedisServer.start();
@@ -41,6 +39,7 @@ class SessionChaosTest {
                 }
             }
             chaos.awaitWork();
+            chaos.awaitCommits(SessionChaos.Fault.values().length);
 
             var spans = chaos.spans();
             long commits = chaos.count("SELECT total FROM commits");
@@ -54,6 +53,7 @@ class SessionChaosTest {
             assertThat(outOfOrder).isZero();
             // The remaining checks fail if the run has proved too little.
             assertThat(spans).hasSizeGreaterThan(faults / 3);
+
             assertThat(commits).isGreaterThan(faults);
             assertThat(stepDowns).isGreaterThanOrEqualTo(faults / 50);
         }
