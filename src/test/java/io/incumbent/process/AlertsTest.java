@@ -122,13 +122,10 @@ class AlertsTest {
             assertOutageFires(prometheus, "redis", REDIS::stop, REDIS::startAgain);
             assertOutageFires(prometheus, "postgres", POSTGRES::stop, POSTGRES::startAgain);
 
-            awaitResolved(
-                    prometheus,
-                    "IncumbentScrapeGone",
-                    "IncumbentInstancesStale",
-                    "IncumbentNoLeader",
-                    "IncumbentSyncsFailing redis",
-                    "IncumbentSyncsFailing postgres");
+            Awaitility.await("all alerts resolve, except those that count past terms")
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(prometheus.firingAlerts().keySet())
+                            .isSubsetOf("IncumbentLeadershipUnstable", "IncumbentTermsUnverified"));
             assertThat(prometheus.firedAlerts()).allMatch(alert -> alert.matches(OUTAGE_ALERTS));
         }
     }
@@ -139,6 +136,13 @@ class AlertsTest {
         stop.run();
         try {
             awaitFiring(prometheus, alerts);
+            // A stall can trigger these briefly, but the outage must not keep them firing.
+            var otherStore = store.equals("redis") ? "postgres" : "redis";
+            awaitResolved(
+                    prometheus,
+                    "IncumbentSyncsFailing " + otherStore,
+                    "IncumbentScrapeGone",
+                    "IncumbentAllScrapesGone");
         } finally {
             start.run();
         }

@@ -8,6 +8,7 @@ import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.oneOf;
 
 import io.incumbent.Extended;
+import io.incumbent.documentation.Document;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
@@ -146,12 +147,7 @@ class FailoverTest {
         successor.awaitLog("Installed features");
         var installed = Pattern.compile("Installed features: \\[(.*)]").matcher(cluster.log(successor));
         assertThat(installed.find()).isTrue();
-        var documented = Pattern.compile("^\\| (`[^|]*`) \\|", Pattern.MULTILINE)
-                .matcher(Files.readString(Path.of("ARCHITECTURE.md"))
-                        .split("## Quarkus extensions", 2)[1]
-                        .split("\\n## ", 2)[0])
-                .results()
-                .flatMap(row -> Stream.of(row.group(1).replace("`", "").split(", ", -1)));
+        var documented = Document.read(Path.of("ARCHITECTURE.md")).firstColumnWith("cdi");
 
         assertThat(documented).containsExactlyInAnyOrder(installed.group(1).split(", ", -1));
     }

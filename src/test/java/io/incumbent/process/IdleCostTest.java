@@ -46,10 +46,7 @@ class IdleCostTest {
      */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(10);
 
-    /**
-     * The CPU limit for an idle instance, chosen to catch a busy loop. Typical usage is about 1%, as measured by
-     * {@code make bench NAME=group}.
-     */
+    /** The CPU limit for an idle instance, chosen to catch a busy loop. Typical usage is about 1%. */
     private static final double MAX_CPU_PERCENT = 15.0;
 
     /** The default of {@code incumbent.dispatch.poll-interval}. */
