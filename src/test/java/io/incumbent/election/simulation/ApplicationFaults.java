@@ -1,16 +1,11 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
+import io.incumbent.election.simulation.SimulationParameters.Feature;
 import java.time.Duration;
-import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/**
- * Injects random health check failures and recoveries into the monitored applications.
- *
- * <p>Enabled for one in twelve seeds. It uses a separate random generator, so that it does not alter the random
- * sequence of the rest of the simulation.
- */
+/** Injects random health check failures and recoveries into the monitored applications. */
 final class ApplicationFaults {
 
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(4);
@@ -19,10 +14,11 @@ final class ApplicationFaults {
     private final RandomGenerator random;
     private final boolean enabled;
 
-    ApplicationFaults(Simulation simulation, long seed) {
+    ApplicationFaults(Simulation simulation) {
         this.simulation = simulation;
-        this.random = new SplittableRandom(~seed).split();
-        this.enabled = seed % 12 == 10 || simulation.setup().isPresent();
+        this.random = simulation.random();
+        this.enabled = simulation.parameters().feature() == Feature.HEALTH_CHECKS
+                || simulation.setup().isPresent();
     }
 
     /** Returns whether the instances in this run have an application with a health check. */

@@ -1,143 +1,177 @@
 package io.incumbent.election.simulation;
 
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
 import io.incumbent.Extended;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
-import io.incumbent.platform.logging.LogCapture;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Verifies that the simulation detects deliberate bugs in the election and handover state machines. */
-@ResourceLock(LogCapture.COORDINATOR_LOG)
+/** Verifies that the fixed set of runs detects bugs in the election, handover and session state machines. */
+@Tag("simulation")
 @Extended
 class CoreMutantTest {
 
-    static List<CoreMutant> mutants() {
-        return List.of(
-                new CoreMutant(
-                        "omits the safety margin from the validity period",
-                        "protocol/ElectionDeadlines",
-                        "Deadline.after(timing.trust(), sentAt)",
-                        "Deadline.after(timing.ttl(), sentAt)",
-                        Invariant.P1_AT_MOST_ONE_LEADER,
-                        14),
-                new CoreMutant(
-                        "uses the later of the lease and term deadlines",
-                        "protocol/ElectionDeadlines",
-                        "case STEP_DOWN -> lease.earlier(term)",
-                        "case STEP_DOWN -> lease.later(term)",
-                        Invariant.P1_AT_MOST_ONE_LEADER,
-                        4),
-                new CoreMutant(
-                        "accepts renewals sent before a clock jump",
-                        "protocol/ElectionDeadlines",
-                        "return sentAfterJump ? current.later(trust(sentAt)) : current",
-                        "return current.later(trust(sentAt))",
-                        Invariant.P1_AT_MOST_ONE_LEADER,
-                        92),
-                new CoreMutant(
-                        "remains leader after a clock jump",
-                        "protocol/LeaderTransitions",
-                        "case Event.ClockJumped() -> Step.to(revokeTrust(role, now))",
-                        "case Event.ClockJumped() -> Step.to(role)",
-                        Invariant.P1_AT_MOST_ONE_LEADER,
-                        11),
-                new CoreMutant(
-                        "remains leader after PostgreSQL rejects the renewal",
-                        "protocol/LeaderTransitions",
-                        "case TermResponse.Rejected _ -> onContradicted(role, now)",
-                        "case TermResponse.Rejected _ -> Step.to(scheduleRetry(role, now))",
-                        Invariant.P6_LEADER_AVAILABLE,
-                        6),
-                new CoreMutant(
-                        "renews one store while the other is unresponsive",
-                        "protocol/LeaderTransitions",
-                        "if (bothRespond || ridesThroughRedisOutage())",
-                        "if (true)",
-                        Invariant.P6_LEADER_AVAILABLE,
-                        3_000_088),
-                new CoreMutant(
-                        "renews after the validity period has ended",
-                        "protocol/LeaderTransitions",
-                        "trusted ? renewTerm",
-                        "true ? renewTerm",
-                        Invariant.P6_LEADER_AVAILABLE,
-                        59_000_004),
-                new CoreMutant(
-                        "bids although it is not eligible",
-                        "protocol/Election",
-                        "boolean shouldBid = eligible",
-                        "boolean shouldBid = (eligible || !eligible)",
-                        Invariant.INELIGIBLE_IS_NOT_ELECTED,
-                        10),
-                new CoreMutant(
-                        "accepts any record that it reads back",
-                        "protocol/CandidateTransitions",
-                        "when record.equals(Optional.of(verifying.record()))",
-                        "when record.isPresent() || record.isEmpty()",
-                        Invariant.VERIFIED_BEFORE_TRUSTED,
-                        39_000_142),
-                new CoreMutant(
-                        "becomes leader before the term is stored in Redis",
-                        "protocol/CandidateTransitions",
-                        "role.stored() && role.verified()",
-                        "role.verified()",
-                        Invariant.P3_TERMS_INCREASE,
-                        541_002_914),
-                new CoreMutant(
-                        "retries the claim indefinitely without a delay",
-                        "protocol/CandidateTransitions",
-                        "deadlines.afterExpiry(remaining, now).later(earliest)",
-                        "deadlines.afterExpiry(remaining, now)",
-                        Invariant.P6_NO_BUSY_LOOP,
-                        16_000_918),
-                new CoreMutant(
-                        "steps down without releasing the lease",
-                        "protocol/StepDownTransitions",
-                        "case RELEASING_TERM -> enter(role, StepDownPhase.RELEASING_LEASE, now)",
-                        "case RELEASING_TERM -> role.stopping() ? Step.to(new Stopped(role.bid())) :"
-                                + " Step.to(toStandby(role, now))",
-                        Invariant.P6_LEADER_AVAILABLE,
-                        10_000_004),
-                new CoreMutant(
-                        "steps down before the drain has finished",
-                        "handover/DraftStep",
-                        "phase = new Phase.Draining(search, successor, Optional.of(after(LONG_DRAIN)))",
-                        "if (leadership().isPresent()) stepDown(leadership().get().term(), Optional.empty());"
-                                + " else phase = new Phase.Draining(search, successor, Optional.empty())",
-                        Invariant.DRAINED_BEFORE_STEP_DOWN,
-                        1),
-                new CoreMutant(
-                        "treats a failed standby query as proof that there is no standby",
-                        "handover/SuccessorTransitions",
-                        "new Search.Choice(Optional.empty(), false)",
-                        "new Search.Choice(Optional.empty(), true)",
-                        Invariant.FAILED_QUERY_IS_RETRIED,
-                        2_000_053),
-                new CoreMutant(
-                        "does not resume the work after a failed nomination",
-                        "handover/SuccessorTransitions",
-                        "if (awaiting.isDrained()) {\n            draft.emit(",
-                        "if (false) { draft.emit(",
-                        Invariant.WORK_RESUMED,
-                        1_000_077),
-                new CoreMutant(
-                        "does not resume the work after stepping down",
-                        "handover/HandoverTransition",
-                        "when !draft.holds(steppingDown.term()) -> onTermEnded();",
-                        "when !draft.holds(steppingDown.term()) -> {"
-                                + " if (draft.request().isShutdown()) leave(); else draft.finish(\"\"); }",
-                        Invariant.WORK_RESUMED,
-                        25));
+    static final List<CoreMutant> MUTANTS = List.of(
+            new CoreMutant(
+                    "omits the safety margin from the validity period",
+                    "protocol/ElectionDeadlines",
+                    "Deadline.after(timing.trust(), sentAt)",
+                    "Deadline.after(timing.ttl(), sentAt)",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "uses the later of the lease and term deadlines",
+                    "protocol/ElectionDeadlines",
+                    "case STEP_DOWN -> lease.earlier(term)",
+                    "case STEP_DOWN -> lease.later(term)",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "accepts renewals sent before a clock jump",
+                    "protocol/ElectionDeadlines",
+                    "return sentAfterJump ? current.later(trust(sentAt)) : current",
+                    "return current.later(trust(sentAt))",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "remains leader after a clock jump",
+                    "protocol/LeaderTransitions",
+                    "case Event.ClockJumped() -> Step.to(revokeTrust(role, now))",
+                    "case Event.ClockJumped() -> Step.to(role)",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "remains leader after PostgreSQL rejects the renewal",
+                    "protocol/LeaderTransitions",
+                    "case TermResponse.Rejected _ -> onContradicted(role, now)",
+                    "case TermResponse.Rejected _ -> Step.to(scheduleRetry(role, now))",
+                    Invariant.P6_LEADER_AVAILABLE),
+            new CoreMutant(
+                    "renews one store while the other is unresponsive",
+                    "protocol/LeaderTransitions",
+                    "if (bothRespond || ridesThroughRedisOutage())",
+                    "if (true)",
+                    Invariant.P6_LEADER_AVAILABLE),
+            new CoreMutant(
+                    "renews after the validity period has ended",
+                    "protocol/LeaderTransitions",
+                    "trusted ? renewTerm",
+                    "true ? renewTerm",
+                    Invariant.P6_LEADER_AVAILABLE),
+            new CoreMutant(
+                    "bids although it is not eligible",
+                    "protocol/Election",
+                    "boolean shouldBid = eligible",
+                    "boolean shouldBid = (eligible || !eligible)",
+                    Invariant.INELIGIBLE_IS_NOT_ELECTED),
+            new CoreMutant(
+                    "accepts any record that it reads back",
+                    "protocol/CandidateTransitions",
+                    "when record.equals(Optional.of(verifying.record()))",
+                    "when record.isPresent() || record.isEmpty()",
+                    Invariant.VERIFIED_BEFORE_TRUSTED),
+            new CoreMutant(
+                    "becomes leader before the term is stored in Redis",
+                    "protocol/CandidateTransitions",
+                    "role.stored() && role.verified()",
+                    "role.verified()",
+                    Invariant.P3_TERMS_INCREASE),
+            new CoreMutant(
+                    "retries the claim indefinitely without a delay",
+                    "protocol/CandidateTransitions",
+                    "deadlines.afterExpiry(remaining, now).later(earliest)",
+                    "deadlines.afterExpiry(remaining, now)",
+                    Invariant.P6_NO_BUSY_LOOP),
+            new CoreMutant(
+                    "steps down without releasing the lease",
+                    "protocol/StepDownTransitions",
+                    "case RELEASING_TERM -> enter(role, StepDownPhase.RELEASING_LEASE, now)",
+                    "case RELEASING_TERM -> role.stopping() ? Step.to(new Stopped(role.bid())) :"
+                            + " Step.to(toStandby(role, now))",
+                    Invariant.P6_LEADER_AVAILABLE),
+            new CoreMutant(
+                    "steps down before the drain has finished",
+                    "handover/DraftStep",
+                    "phase = new Phase.Draining(search, successor, Optional.of(after(LONG_DRAIN)))",
+                    "if (leadership().isPresent()) stepDown(leadership().get().term(), Optional.empty());"
+                            + " else phase = new Phase.Draining(search, successor, Optional.empty())",
+                    Invariant.DRAINED_BEFORE_STEP_DOWN),
+            new CoreMutant(
+                    "treats a failed standby query as proof that there is no standby",
+                    "handover/SuccessorTransitions",
+                    "new Search.Choice(Optional.empty(), false)",
+                    "new Search.Choice(Optional.empty(), true)",
+                    Invariant.FAILED_QUERY_IS_RETRIED),
+            new CoreMutant(
+                    "does not resume the work after a failed nomination",
+                    "handover/SuccessorTransitions",
+                    "if (awaiting.isDrained()) { draft.emit(",
+                    "if (false) { draft.emit(",
+                    Invariant.WORK_RESUMED),
+            new CoreMutant(
+                    "does not resume the work after stepping down",
+                    "handover/HandoverTransition",
+                    "when !draft.holds(steppingDown.term()) -> onTermEnded();",
+                    "when !draft.holds(steppingDown.term()) -> {"
+                            + " if (draft.request().isShutdown()) leave(); else draft.finish(\"\"); }",
+                    Invariant.WORK_RESUMED),
+            new CoreMutant(
+                    "does not save the deadline for the next process",
+                    "session/Sessions",
+                    "saveDeadline(response) && ",
+                    "",
+                    Invariant.P9_ONE_ACTIVE_SESSION),
+            new CoreMutant(
+                    "releases while the session is working",
+                    "session/Sessions",
+                    "serial.execute(() -> release(() -> executor.accept(command)));",
+                    "executor.accept(command);",
+                    Invariant.P9_ONE_ACTIVE_SESSION),
+            new CoreMutant(
+                    "releases at the stop timeout",
+                    "session/SessionTransition",
+                    "when active.until().hasPassed(now)",
+                    "when active.extendUntil().orElse(active.until()).earlier(active.until()).hasPassed(now)",
+                    Invariant.P9_ONE_ACTIVE_SESSION),
+            new CoreMutant(
+                    "takes its own close as the end of the work",
+                    "session/SessionTransition",
+                    "sessions.remove(id); commands.add(",
+                    "onClosedByClient(id); commands.add(",
+                    Invariant.P9_ONE_ACTIVE_SESSION),
+            new CoreMutant(
+                    "passes a spent term to the next session",
+                    "session/SessionTransition",
+                    "case Grant.Spent spent -> !holds(spent.term());",
+                    "case Grant.Spent spent -> true;",
+                    Invariant.P9_ONE_SESSION_PER_TERM),
+            new CoreMutant(
+                    "passes a paused term to a waiting worker",
+                    "session/SessionTransition",
+                    "owner == id || !holds(term);",
+                    "true;",
+                    Invariant.P9_ONE_SESSION_PER_TERM),
+            new CoreMutant(
+                    "keeps a term whose session has ended",
+                    "session/Sessions",
+                    "endTerm.accept(term);",
+                    "",
+                    Invariant.SESSION_AVAILABLE));
+
+    @TestFactory
+    Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
+        var core = new MutatedCore(MUTANTS, directory);
+        return MUTANTS.stream()
+                .map(mutant -> dynamicTest(
+                        mutant.name(), () -> core.assertDetected(mutant, CoreMutantTest.class, mutant.violation())));
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("mutants")
-    void simulationDetectsMutant(CoreMutant mutant) throws IOException {
-        var found = MutatedCore.of(mutant).findViolatingSeed(mutant.violatedInvariant(), mutant.seed());
-
-        BugDetection.assertDetected(mutant, mutant.violatedInvariant(), mutant.seed(), found);
+    /** Called reflectively, inside the class loader that contains the mutant. */
+    static boolean detects(String invariant) {
+        return Scenario.fixedSet().stream()
+                .anyMatch(run -> run.violates(Invariant.valueOf(invariant), PlantedBug.NONE));
     }
 }

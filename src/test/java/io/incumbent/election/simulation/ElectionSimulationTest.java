@@ -4,61 +4,60 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
 import io.incumbent.Slice;
-import io.incumbent.platform.logging.LogCapture;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
-/**
- * Runs thousands of election simulations. {@link Slice} selects the range of seeds, and {@link InvariantChecker} checks
- * the invariants after every event.
- */
-@ResourceLock(LogCapture.COORDINATOR_LOG)
+/** Simulates the real code. {@link InvariantChecker} checks the invariants after every event. */
+@Tag("simulation")
 class ElectionSimulationTest {
 
-    private static final int ALL_SEEDS = 20_000;
-    private static final int SEEDS_PER_SLICE = 2_000;
-    private static final int QUICK_SEEDS = 400;
+    private static final int SLICES = 17;
 
-    private final SeedRunner runner = new SeedRunner(PlantedBug.NONE);
+    /** The size of a slice, as a multiple of the fixed set. */
+    private static final long SLICE_SIZE = 4;
 
     @Test
-    void invariantsHoldInQuickRun() {
-        assertInvariantsHold(0, QUICK_SEEDS);
+    void fixedSetPassesAndReachesEverySituation() {
+        var coverage = new EnumMap<CoverageScenario, Integer>(CoverageScenario.class);
+
+        assertThat(Scenario.fixedSet().stream().flatMap(run -> run.failure(PlantedBug.NONE, coverage)))
+                .isEmpty();
+
+        System.out.println("Simulation coverage: " + coverage);
+        assertThat(coverage).containsKeys(CoverageScenario.values());
     }
 
-    /**
-     * A run without faults would satisfy every invariant trivially, so this test also checks that each fault occurred.
-     */
     @Test
     @Extended
-    void invariantsHoldWithFullFaultCoverage() {
-        int seeds = Slice.all() ? ALL_SEEDS : SEEDS_PER_SLICE;
-        long firstSeed = (long) Slice.of(ALL_SEEDS / seeds) * seeds;
+    void invariantsHoldBeyondFixedSet() {
+        long first = 1 + SLICE_SIZE * Slice.of(SLICES);
+        long count = SLICE_SIZE * (Slice.all() ? SLICES : 1);
+        var runs = Scenario.ALL.stream()
+                .flatMap(it -> it.runs(first * it.seeds(), count * it.seeds()))
+                .toList();
 
-        assertInvariantsHold(firstSeed, firstSeed + seeds);
-
-        assertThat(CoverageScenario.values())
-                .allSatisfy(scenario -> assertThat(runner.count(scenario)).isGreaterThan(scenario.minimumCount(seeds)));
-    }
-
-    private void assertInvariantsHold(long from, long to) {
-        var failure = runner.run(from, to).map(found -> "Seed %d violated %s. To replay it: %s"
-                .formatted(found.seed(), found.message(), Replay.command(found.seed(), PlantedBug.NONE)));
-        assertThat(failure).isEmpty();
+        assertThat(runs.parallelStream().flatMap(run -> run.failure(PlantedBug.NONE, new HashMap<>())))
+                .isEmpty();
     }
 
     /** Runs must be deterministic so that a failure can be reproduced from its seed. */
     @Test
     void sameSeedProducesSameRun() {
-        try (var _ = CoordinatorLogSilencer.silence()) {
-            for (long seed = 0; seed < 20; seed++) {
-                var first = new Simulation(seed, PlantedBug.NONE, Trace.SILENT);
-                var second = new Simulation(seed, PlantedBug.NONE, Trace.SILENT);
-                first.run();
-                second.run();
-                assertThat(second.coverage()).isEqualTo(first.coverage());
-                assertThat(second.scheduler().now()).isEqualTo(first.scheduler().now());
-            }
+        Scenario.ALL.stream()
+                .flatMap(it -> it.runs(0, Math.ceilDiv(it.seeds(), 25)))
+                .forEach(run -> assertThat(fingerprint(run)).isEqualTo(fingerprint(run)));
+    }
+
+    private static List<Object> fingerprint(Run run) {
+        try (var simulation = Simulation.of(run.scenario(), run.seed(), PlantedBug.NONE, Trace.SILENT)) {
+            simulation.run(run.scenario());
+            return List.of(
+                    simulation.coverage(),
+                    simulation.scheduler().now(),
+                    simulation.random().nextLong());
         }
     }
 }

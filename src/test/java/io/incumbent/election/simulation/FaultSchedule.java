@@ -4,12 +4,11 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.simulation.SimulatedInstance.Suspension;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
-import io.incumbent.election.simulation.SimulationParameters.UnreliableStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Injects faults at random times until the recovery phase begins. */
+/** Injects the enabled faults at random times until the recovery phase begins. */
 final class FaultSchedule {
 
     private final Simulation simulation;
@@ -33,26 +32,36 @@ final class FaultSchedule {
 
     private void injectFault() {
         var victim = pickVictim();
-        switch (random.nextInt(27)) {
-            case 20, 21 -> suspendMachine(victim);
-            case 22, 23 -> simulation.stores().moveClockBack(randomStore(), randomDuration(1_000));
-            case 24 -> simulation.stores().removeLeaseExpiry();
-            case 25 -> corruptTerm();
-            case 26 -> extendRecordsThenPartition(victim);
-            case 0, 1, 2 -> pause(victim);
-            case 3 -> crash(victim);
-            case 4 -> send(victim, new Event.StepDownRequested(EndReason.STEPPED_DOWN));
-            case 5 -> stop(victim);
-            case 6, 7 -> partition(victim, victim.leaseStore());
-            case 8 -> partition(victim, Store.POSTGRESQL);
-            case 9 -> partitionFromBothStores(victim);
-            case 10 -> takeDown(Store.REDIS);
-            case 11 -> takeDown(Store.POSTGRESQL);
-            case 12, 13, 14 -> slowDown(victim);
-            case 15 -> slowDownThenPartition(victim);
-            case 16 ->
-                simulation.publishRelease(victim.leaseStore(), Optional.empty()); // A spurious release notification.
-            default -> injectStoreFault();
+        var stores = simulation.stores();
+        var faults = simulation.parameters().faults();
+        switch (faults.get(random.nextInt(faults.size()))) {
+            case PAUSE -> pause(victim);
+            case SUSPEND -> suspendMachine(victim);
+            case CRASH -> crash(victim);
+            case STEP_DOWN -> send(victim, new Event.StepDownRequested(EndReason.STEPPED_DOWN));
+            case STOP -> stop(victim);
+            case LEASE_STORE_PARTITION -> partition(victim, victim.leaseStore());
+            case POSTGRESQL_PARTITION -> partition(victim, Store.POSTGRESQL);
+            case FULL_PARTITION -> partitionFromBothStores(victim);
+            case REDIS_OUTAGE -> takeDown(Store.REDIS);
+            case POSTGRESQL_OUTAGE -> takeDown(Store.POSTGRESQL);
+            case SLOW_LINK -> slowDown(victim);
+            case SLOW_LINK_THEN_PARTITION -> slowDownThenPartition(victim);
+            case SPURIOUS_NOTIFICATION -> simulation.publishRelease(victim.leaseStore(), Optional.empty());
+            case STORE_CLOCK_BACK -> stores.moveClockBack(randomStore(), randomDuration(1_000));
+            case STORE_CLOCK_FORWARD ->
+                stores.moveClockForward(
+                        simulation.parameters().hasUnreliableRedis() ? Store.REDIS : Store.POSTGRESQL,
+                        randomDuration(1_000));
+            case LEASE_EXPIRY_LOSS -> stores.removeLeaseExpiry();
+            case EXTENDED_RECORDS_THEN_PARTITION -> extendRecordsThenPartition(victim);
+            case TERM_CORRUPTION -> stores.corruptTerm();
+            case FOREIGN_LEASE -> stores.overwriteWithForeignLease();
+            case REDIS_FAILOVER -> stores.scheduleRedisFailover(Duration.ofNanos(randomFaultNanos()));
+            case REDIS_DATA_LOSS -> stores.simulateRedisDataLoss();
+            case POSTGRESQL_FAILOVER ->
+                stores.failOverPostgres(simulation.scheduler().now() - random.nextLong(ttlNanos));
+            case POSTGRESQL_CRASH -> simulation.leaseModes().crashPostgresql();
         }
     }
 
@@ -112,7 +121,7 @@ final class FaultSchedule {
             if (simulation.healed()) {
                 return;
             }
-            if (simulation.parameters().unreliableStore() == UnreliableStore.REDIS) {
+            if (simulation.parameters().hasUnreliableRedis()) {
                 simulation.stores().lease(Store.REDIS).deleteLeaseKey();
             } else {
                 simulation.stores().removeLeaseExpiry();
@@ -120,16 +129,6 @@ final class FaultSchedule {
             simulation.stores().moveClockBack(Store.POSTGRESQL, Duration.ofHours(1));
             partitionFromBothStores(victim);
         });
-    }
-
-    /**
-     * Corrupts the term that is cached in Redis. Skipped if PostgreSQL is unreliable in this run, because at least one
-     * store must remember the highest term.
-     */
-    private void corruptTerm() {
-        if (simulation.parameters().unreliableStore() != UnreliableStore.POSTGRESQL) {
-            simulation.stores().corruptTerm();
-        }
     }
 
     private Store randomStore() {
@@ -218,32 +217,10 @@ final class FaultSchedule {
         simulation.network().setDown(store, true);
         if (store == Store.POSTGRESQL) {
             simulation.stores().fenceLock().dropAllSessions();
-        } else if (simulation.parameters().unreliableStore() == UnreliableStore.REDIS && random.nextBoolean()) {
+        } else if (simulation.parameters().hasUnreliableRedis() && random.nextBoolean()) {
             simulation.stores().simulateRedisDataLoss(); // Redis restarts without its data.
         }
         simulation.scheduler().after(duration, () -> simulation.network().setDown(store, false));
-    }
-
-    private void injectStoreFault() {
-        var maxLag = Duration.ofNanos(random.nextLong(2 * ttlNanos));
-        switch (simulation.parameters().unreliableStore()) {
-            case NEITHER -> {}
-            case REDIS -> {
-                switch (random.nextInt(6)) {
-                    case 0, 1 -> simulation.stores().moveClockForward(Store.REDIS, randomDuration(1_000));
-                    case 2 -> simulation.stores().overwriteWithForeignLease();
-                    case 3 -> simulation.stores().scheduleRedisFailover(Duration.ofNanos(randomFaultNanos()));
-                    default -> simulation.stores().simulateRedisDataLoss();
-                }
-            }
-            case POSTGRESQL -> {
-                if (random.nextInt(3) == 0) {
-                    simulation.stores().moveClockForward(Store.POSTGRESQL, randomDuration(1_000));
-                } else {
-                    simulation.stores().failOverPostgres(simulation.scheduler().now() - maxLag.toNanos() / 2);
-                }
-            }
-        }
     }
 
     /** Returns a random duration from one of three ranges: up to 5% of the TTL, up to the TTL, or 1 to 2.5 TTLs. */

@@ -24,19 +24,19 @@ final class HandoverEnumeration {
         }
         var injections = faultless.possibleInjections();
         assertThat(injections).as("the faults to inject").hasSizeGreaterThan(100);
-        return injections.parallelStream().flatMap(injection -> run(kind, setup, injection, bug).stream());
+        return injections.stream().flatMap(injection -> run(kind, setup, injection, bug).stream());
     }
 
     /** Called reflectively, inside the class loader that contains a mutant. */
     static boolean detects(String kind, String invariant) {
-        try (var _ = CoordinatorLogSilencer.silence()) {
-            return violations(Kind.valueOf(kind), TWO_INSTANCES, PlantedBug.NONE)
-                    .anyMatch(violation -> violation.startsWith(invariant));
-        }
+
+        return violations(Kind.valueOf(kind), TWO_INSTANCES, PlantedBug.NONE)
+                .anyMatch(violation -> violation.startsWith(invariant));
     }
 
     private static Optional<String> run(Kind kind, Setup setup, Injection injection, PlantedBug bug) {
-        return violationIn(new HandoverRun(kind, setup, Optional.of(injection), bug, Trace.SILENT), injection);
+        return SimulatedThreads.onVirtualThread(
+                () -> violationIn(new HandoverRun(kind, setup, Optional.of(injection), bug, Trace.SILENT), injection));
     }
 
     private static Optional<String> violationIn(HandoverRun run, Object fault) {

@@ -1,37 +1,34 @@
 package io.incumbent.election.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.incumbent.Extended;
 import io.incumbent.election.simulation.HandoverRun.Kind;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.LeaseModes.Mode;
 import io.incumbent.election.simulation.LeaseModes.Notifications;
-import io.incumbent.platform.logging.LogCapture;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Injects each single fault at each step of each kind of handover. {@link HandoverRun} has the checks. */
-@ResourceLock(LogCapture.COORDINATOR_LOG)
+@Tag("simulation")
 class HandoverEnumerationTest {
 
     private static final Setup WITHOUT_NOTIFICATIONS =
             new Setup(Mode.POSTGRESQL, Notifications.NONE, List.of(0, 0), Optional.empty());
-
-    @AutoClose
-    @SuppressWarnings("UnusedVariable") // JUnit closes it after each test.
-    private final CoordinatorLogSilencer silencer = CoordinatorLogSilencer.silence();
 
     @ParameterizedTest
     @EnumSource
@@ -79,61 +76,65 @@ class HandoverEnumerationTest {
         }
     }
 
-    static Stream<Arguments> mutants() {
-        return Stream.of(
-                arguments(
-                        "steps down for a nominee that never accepted",
-                        "handover/SuccessorTransitions",
-                        "if (awaiting.isDrained() && isOutOfTime(search)) {",
-                        "if (awaiting.isDrained()) { draft.stepDownFor(awaiting.request()); return; } if (false) {",
-                        Kind.STEP_DOWN,
-                        Invariant.P7_SUCCESSOR_ACCEPTED),
-                arguments(
-                        "accepts although it cannot log in",
-                        "handover/HandoverExecutor",
-                        "prepared -> onClaimPrepared(request, prepared)",
-                        "prepared -> onClaimPrepared(request, true)",
-                        Kind.STEP_DOWN,
-                        Invariant.P7_SUCCESSOR_ACCEPTED),
-                arguments(
-                        "keeps an unused connection open",
-                        "store/ClaimPreparation",
-                        "stores.terms().discardPreparedClaim();",
-                        "",
-                        Kind.STEP_DOWN,
-                        Invariant.P7_NOTHING_LEFT_BEHIND),
-                arguments(
-                        "restarts the wait for a standby after a failed nomination",
-                        "handover/SuccessorTransitions",
-                        "if (canQuery() && !isOutOfTime(search)) {",
-                        "if (awaiting.isDrained()) { startSearch(); } else if (canQuery() && !isOutOfTime(search)) {",
-                        Kind.SHUTDOWN_WITH_LATE_STANDBY,
-                        Invariant.HANDOVER_TIME_LIMIT),
-                arguments(
-                        "applies the cooldown of a rejected command",
-                        "handover/CommandHandler",
-                        "rejections.put(id, reason);",
-                        "",
-                        Kind.STEP_DOWN_AFTER_REJECTION,
-                        Invariant.P7_NOTHING_LEFT_BEHIND),
-                arguments(
-                        "starts the cooldown although no successor has taken over",
-                        "eligibility/Eligibility",
-                        "awaitingSuccessor = awaiting;",
-                        "",
-                        Kind.STEP_DOWN_WITH_COOLDOWN,
-                        Invariant.P6_LEADER_AVAILABLE));
-    }
+    /** Each mutant, and the kind of handover that it affects. */
+    static final Map<CoreMutant, Kind> MUTANTS = Map.of(
+            new CoreMutant(
+                            "steps down for a nominee that never accepted",
+                            "handover/SuccessorTransitions",
+                            "if (awaiting.isDrained() && isOutOfTime(search)) {",
+                            "if (awaiting.isDrained()) { draft.stepDownFor(awaiting.request()); return; } if (false) {",
+                            Invariant.P7_SUCCESSOR_ACCEPTED),
+                    Kind.STEP_DOWN,
+            new CoreMutant(
+                            "accepts although it cannot log in",
+                            "handover/HandoverExecutor",
+                            "prepared -> onClaimPrepared(request, prepared)",
+                            "prepared -> onClaimPrepared(request, true)",
+                            Invariant.P7_SUCCESSOR_ACCEPTED),
+                    Kind.STEP_DOWN,
+            new CoreMutant(
+                            "keeps an unused connection open",
+                            "store/ClaimPreparation",
+                            "stores.terms().discardPreparedClaim();",
+                            "",
+                            Invariant.P7_NOTHING_LEFT_BEHIND),
+                    Kind.STEP_DOWN,
+            new CoreMutant(
+                            "restarts the wait for a standby after a failed nomination",
+                            "handover/SuccessorTransitions",
+                            "if (canQuery() && !isOutOfTime(search)) {",
+                            "if (awaiting.isDrained()) { startSearch(); }"
+                                    + " else if (canQuery() && !isOutOfTime(search)) {",
+                            Invariant.HANDOVER_TIME_LIMIT),
+                    Kind.SHUTDOWN_WITH_LATE_STANDBY,
+            new CoreMutant(
+                            "applies the cooldown of a rejected command",
+                            "handover/CommandHandler",
+                            "rejections.put(id, reason);",
+                            "",
+                            Invariant.P7_NOTHING_LEFT_BEHIND),
+                    Kind.STEP_DOWN_AFTER_REJECTION,
+            new CoreMutant(
+                            "starts the cooldown although no successor has taken over",
+                            "eligibility/Eligibility",
+                            "awaitingSuccessor = awaiting;",
+                            "",
+                            Invariant.P6_LEADER_AVAILABLE),
+                    Kind.STEP_DOWN_WITH_COOLDOWN);
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("mutants")
-    void enumerationDetectsMutant(
-            String name, String file, String original, String mutated, Kind kind, Invariant invariant)
-            throws IOException {
-        var mutant = MutatedCore.of(new CoreMutant(name, file, original, mutated, invariant, 0));
-
-        assertThat(mutant.call(HandoverEnumeration.class, "detects", kind.name(), invariant.name()))
-                .isEqualTo(true);
+    @Extended
+    @TestFactory
+    Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
+        var mutants = List.copyOf(MUTANTS.keySet());
+        var core = new MutatedCore(mutants, directory);
+        return mutants.stream()
+                .map(mutant -> dynamicTest(
+                        mutant.name(),
+                        () -> core.assertDetected(
+                                mutant,
+                                HandoverEnumeration.class,
+                                String.valueOf(MUTANTS.get(mutant)),
+                                mutant.violation())));
     }
 
     private static Duration gapWithoutFault(Kind kind, Setup setup) {

@@ -1,7 +1,7 @@
 package io.incumbent.election.simulation;
 
-/** Thrown when a simulation run violates an invariant. */
-final class InvariantViolation extends RuntimeException {
+/** Thrown when a run violates an invariant. It is an error, so that the code under test does not catch it. */
+final class InvariantViolation extends Error {
 
     private static final long serialVersionUID = 1;
 
@@ -32,7 +32,9 @@ final class InvariantViolation extends RuntimeException {
         RELEASE_ALWAYS_HAPPENS,
         STATUS_NAMES_LEADER,
         STATUS_DETECTS_CRASH,
-        STATUS_RECOVERS
+        STATUS_RECOVERS,
+        /** A directed scenario reaches each state that it waits for. */
+        SCRIPT_COMPLETES
     }
 
     private final transient Invariant invariant;

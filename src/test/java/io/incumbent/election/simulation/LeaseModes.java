@@ -1,18 +1,13 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
-import io.incumbent.election.simulation.SimulationParameters.UnreliableStore;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
  * Decides which store holds the lease of each instance, switches a group between the stores, and injects the faults of
  * a lease in PostgreSQL.
- *
- * <p>A lease in PostgreSQL requires PostgreSQL to be the reliable store, so only such runs can use one, and half of
- * them do. This class uses a separate random generator, so that it does not alter the runs that use Redis.
  */
 final class LeaseModes {
 
@@ -45,10 +40,13 @@ final class LeaseModes {
     private final boolean startsMixed;
     private Store target;
 
-    LeaseModes(Simulation simulation, long seed) {
+    LeaseModes(Simulation simulation) {
         this.simulation = simulation;
-        this.random = new SplittableRandom(Long.reverseBytes(~seed)).split();
-        this.mode = simulation.setup().map(Setup::mode).orElseGet(() -> drawMode(simulation.parameters(), random));
+        this.random = simulation.random();
+        var parameters = simulation.parameters();
+        this.mode = parameters.hasUnreliablePostgresql() && parameters.bug() == PlantedBug.ONLY_STORE_IS_UNRELIABLE
+                ? Mode.POSTGRESQL
+                : parameters.mode();
         this.notifications = simulation.setup().map(Setup::notifications).orElseGet(this::drawNotifications);
         this.ttlNanos = simulation.parameters().timing().ttl().toNanos();
         this.startsMixed = random.nextInt(3) == 0;
@@ -60,13 +58,6 @@ final class LeaseModes {
             return Notifications.LISTEN;
         }
         return random.nextBoolean() ? Notifications.POLLING : Notifications.NONE;
-    }
-
-    private static Mode drawMode(SimulationParameters parameters, RandomGenerator random) {
-        if (parameters.unreliableStore() == UnreliableStore.POSTGRESQL) {
-            return parameters.bug() == PlantedBug.ONLY_STORE_IS_UNRELIABLE ? Mode.POSTGRESQL : Mode.REDIS;
-        }
-        return random.nextBoolean() ? Mode.REDIS : random.nextBoolean() ? Mode.POSTGRESQL : Mode.SWITCHING;
     }
 
     Mode mode() {
@@ -83,9 +74,7 @@ final class LeaseModes {
     }
 
     void injectFaults() {
-        if (mode != Mode.REDIS) {
-            repeat(2 * ttlNanos, this::crashPostgresql);
-        }
+
         if (mode == Mode.SWITCHING) {
             // A slow rollout leaves the group mixed for a long time, often until the end of the run.
             repeat(random.nextBoolean() ? ttlNanos : 4 * ttlNanos, this::switchNextInstance);
@@ -94,13 +83,13 @@ final class LeaseModes {
 
     /** Occasionally crashes PostgreSQL right after it has granted a lease. */
     void onLeaseGrantedByPostgresql() {
-        if (!simulation.healed() && random.nextInt(50) == 0) {
+        if (simulation.shouldInject(Fault.POSTGRESQL_CRASH, 20)) {
             simulation.scheduler().after(random.nextLong(20_000_000), this::crashPostgresql);
         }
     }
 
     /** Restarts PostgreSQL after a crash, which loses recent lease writes but no terms. */
-    private void crashPostgresql() {
+    void crashPostgresql() {
         if (simulation.healed()) {
             return;
         }

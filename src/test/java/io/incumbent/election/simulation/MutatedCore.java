@@ -1,137 +1,118 @@
 package io.incumbent.election.simulation;
 
-import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.TreeScanner;
+import com.sun.source.util.Trees;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.lang.reflect.InvocationTargetException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.tools.DiagnosticCollector;
-import javax.tools.ForwardingJavaFileManager;
-import javax.tools.JavaFileManager;
-import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
-import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Runs the simulation in a separate class loader in which one class of a state machine is replaced by a mutant. */
-final class MutatedCore {
+/**
+ * A copy of the code, in a separate class loader, in which one mutant at a time is active. A mutated method contains
+ * one body for each of its mutants and selects one at run time (mutant schemata). The copy is therefore compiled,
+ * loaded and warmed up only once.
+ */
+public final class MutatedCore {
 
-    private static final Path SOURCES = Path.of("src/main/java/io/incumbent/election");
+    /** The index of the active mutant. Only the copy of this class in the separate class loader uses it. */
+    public static int active = -1;
 
-    private final Map<String, byte[]> mutatedClasses;
+    private final List<CoreMutant> mutants;
+    private final ClassLoader loader;
 
-    private MutatedCore(Map<String, byte[]> mutatedClasses) {
-        this.mutatedClasses = mutatedClasses;
-    }
-
-    static MutatedCore of(CoreMutant mutant) throws IOException {
-        var source = Files.readString(SOURCES.resolve(mutant.file() + ".java"));
-        int index = source.indexOf(mutant.original());
-        if (index < 0 || source.indexOf(mutant.original(), index + 1) >= 0) {
-            throw new IllegalArgumentException(
-                    mutant + ": fragment must occur exactly once in " + mutant.file() + ": " + mutant.original());
+    /** Compiles the mutants into the given temporary directory. */
+    public MutatedCore(List<CoreMutant> mutants, Path directory) throws IOException {
+        this.mutants = mutants;
+        this.loader = new MutantClassLoader(directory);
+        var arguments = new ArrayList<>(
+                List.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", directory.toString()));
+        for (var inFile : mutants.stream()
+                .collect(Collectors.groupingBy(CoreMutant::file))
+                .values()) {
+            var file = directory.resolve(
+                    Path.of(inFile.getFirst().file() + ".java").getFileName());
+            arguments.add(Files.writeString(file, mutate(inFile)).toString());
         }
-        return new MutatedCore(compile(mutant.file(), source.replace(mutant.original(), mutant.mutated())));
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .as("the exit code of the compiler")
+                .isZero();
     }
 
-    /** Runs {@link SeedRunner#findViolatingSeed} against the mutated classes. */
-    OptionalLong findViolatingSeed(InvariantViolation.Invariant invariant, long from) {
-        return (OptionalLong) call(MutatedCore.class, "find", invariant.name(), Long.toString(from));
+    /** Activates the mutant, and calls the copy of the method {@code static boolean detects(String...)} in a class. */
+    public synchronized void assertDetected(CoreMutant mutant, Class<?> detector, String... arguments)
+            throws ReflectiveOperationException {
+        loader.loadClass(MutatedCore.class.getName()).getField("active").setInt(null, mutants.indexOf(mutant));
+        var parameterTypes = Stream.of(arguments).map(_ -> String.class).toArray(Class<?>[]::new);
+        var method = loader.loadClass(detector.getName()).getDeclaredMethod("detects", parameterTypes);
+        method.setAccessible(true);
+        assertThat(method.invoke(null, (Object[]) arguments))
+                .as("'%s' is detected as %s", mutant, mutant.violation())
+                .isEqualTo(true);
     }
 
-    /** Calls a static method, whose parameters are all strings, in a class loader that contains the mutant. */
-    Object call(Class<?> type, String methodName, String... arguments) {
-        try {
-            var parameterTypes = Stream.of(arguments).map(_ -> String.class).toArray(Class<?>[]::new);
-            var method = Class.forName(type.getName(), true, new MutantClassLoader(mutatedClasses))
-                    .getDeclaredMethod(methodName, parameterTypes);
-            method.setAccessible(true);
-            return requireNonNull(method.invoke(null, (Object[]) arguments));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e instanceof InvocationTargetException i ? i.getCause() : e);
+    private String mutate(List<CoreMutant> inFile) throws IOException {
+        var source = inFile.getFirst().source();
+        var bodies = methodBodies(source);
+        var insertions = new TreeMap<Integer, String>();
+        for (var mutant : inFile) {
+            var fragment = mutant.locate();
+            var body = bodies.stream()
+                    .filter(it -> it.start() <= fragment.start() && fragment.end() <= it.end())
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException(mutant + " is outside of a method body"));
+            var mutatedBody = source.substring(body.start(), fragment.start())
+                    + mutant.mutated()
+                    + source.substring(fragment.end(), body.end());
+            var branch = "{ if (%s.active == %d) %s else "
+                    .formatted(MutatedCore.class.getName(), mutants.indexOf(mutant), mutatedBody);
+            insertions.merge(body.start(), branch, String::concat);
+            insertions.merge(body.end(), "}", String::concat);
         }
+        var result = new StringBuilder(source);
+        insertions.descendingMap().forEach(result::insert);
+        return result.toString();
     }
 
-    /** Called reflectively, inside the class loader that contains the mutant. */
-    static OptionalLong find(String invariant, String from) {
-        return new SeedRunner(PlantedBug.NONE)
-                .findViolatingSeed(InvariantViolation.Invariant.valueOf(invariant), Long.parseLong(from));
-    }
+    private record Span(int start, int end) {}
 
-    private static Map<String, byte[]> compile(String file, String source) throws IOException {
-        var compiler = ToolProvider.getSystemJavaCompiler();
-        var errors = new DiagnosticCollector<JavaFileObject>();
-        try (var files = new InMemoryFileManager(compiler.getStandardFileManager(errors, null, null))) {
-            var unit =
-                    new SimpleJavaFileObject(
-                            URI.create("memory:///io/incumbent/election/" + file + ".java"),
-                            JavaFileObject.Kind.SOURCE) {
-                        @Override
-                        public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                            return source;
-                        }
-                    };
-            var options = List.of("-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"));
-            if (!compiler.getTask(null, files, errors, options, null, List.of(unit))
-                    .call()) {
-                throw new IllegalArgumentException(
-                        "mutant does not compile: " + errors.getDiagnostics().getFirst());
+    private static List<Span> methodBodies(String source) throws IOException {
+        var file = SimpleJavaFileObject.forSource(URI.create("memory:///Source.java"), source);
+        var task = (JavacTask) ToolProvider.getSystemJavaCompiler()
+                .getTask(null, null, null, List.of("-proc:none"), null, List.of(file));
+        var unit = task.parse().iterator().next();
+        var positions = Trees.instance(task).getSourcePositions();
+        var bodies = new ArrayList<Span>();
+        new TreeScanner<Boolean, List<Span>>() {
+            @Override
+            public Boolean visitMethod(MethodTree method, List<Span> found) {
+                var body = method.getBody();
+                return body != null
+                        && found.add(new Span((int) positions.getStartPosition(unit, body), (int)
+                                positions.getEndPosition(unit, body)));
             }
-            return files.classes();
-        }
-    }
-
-    /** Collects the compiler's output in memory. */
-    private static final class InMemoryFileManager extends ForwardingJavaFileManager<StandardJavaFileManager> {
-
-        private final Map<String, ByteArrayOutputStream> outputByClassName = new HashMap<>();
-
-        InMemoryFileManager(StandardJavaFileManager files) {
-            super(files);
-        }
-
-        @Override
-        public JavaFileObject getJavaFileForOutput(
-                JavaFileManager.Location location,
-                String name,
-                JavaFileObject.Kind kind,
-                javax.tools.FileObject sibling) {
-            return new SimpleJavaFileObject(URI.create("memory:///" + name.replace('.', '/') + ".class"), kind) {
-                @Override
-                public OutputStream openOutputStream() {
-                    var bytes = new ByteArrayOutputStream();
-                    outputByClassName.put(name, bytes);
-                    return bytes;
-                }
-            };
-        }
-
-        Map<String, byte[]> classes() {
-            var classes = new HashMap<String, byte[]>();
-            outputByClassName.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));
-            return classes;
-        }
+        }.scan(unit, bodies);
+        return bodies;
     }
 
     /** Reloads all Incumbent classes, so that the mutated classes are not visible to other tests. */
     private static final class MutantClassLoader extends ClassLoader {
 
-        private final Map<String, byte[]> mutatedClasses;
+        private final Path directory;
 
-        MutantClassLoader(Map<String, byte[]> mutatedClasses) {
+        MutantClassLoader(Path directory) {
             super(MutatedCore.class.getClassLoader());
-            this.mutatedClasses = mutatedClasses;
+            this.directory = directory;
         }
 
         @Override
@@ -146,18 +127,16 @@ final class MutatedCore {
         }
 
         private Class<?> define(String name) throws ClassNotFoundException {
-            var bytes = mutatedClasses.containsKey(name) ? mutatedClasses.get(name) : readOriginal(name);
-            return defineClass(name, bytes, 0, bytes.length);
-        }
-
-        private byte[] readOriginal(String name) throws ClassNotFoundException {
-            try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
+            var resource = name.replace('.', '/') + ".class";
+            var mutated = directory.resolve(resource);
+            try (var in = Files.exists(mutated) ? Files.newInputStream(mutated) : getResourceAsStream(resource)) {
                 if (in == null) {
                     throw new ClassNotFoundException(name);
                 }
-                return in.readAllBytes();
+                var bytes = in.readAllBytes();
+                return defineClass(name, bytes, 0, bytes.length);
             } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                throw new ClassNotFoundException(name, e);
             }
         }
     }

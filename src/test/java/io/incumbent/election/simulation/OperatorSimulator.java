@@ -4,21 +4,18 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
+import io.incumbent.election.simulation.SimulationParameters.Feature;
 import io.incumbent.election.store.Notification;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
  * Simulates operators who pause the election, cordon instances, and issue step-down and transfer commands.
  * Commands can name a dead successor, race with each other, arrive late, or refer to an old term.
- *
- * <p>Enabled for one in four seeds. It uses a separate random generator, so that it does not alter the random sequence
- * of the rest of the simulation.
  */
 final class OperatorSimulator {
 
@@ -36,10 +33,11 @@ final class OperatorSimulator {
     private final List<Term> termsWithCommands = new ArrayList<>();
     private long lastCommandId;
 
-    OperatorSimulator(Simulation simulation, long seed) {
+    OperatorSimulator(Simulation simulation) {
         this.simulation = simulation;
-        this.random = new SplittableRandom(~seed).split();
-        this.enabled = seed % 4 == 1 || simulation.setup().isPresent();
+        this.random = simulation.random();
+        this.enabled = simulation.parameters().feature() == Feature.OPERATORS
+                || simulation.setup().isPresent();
     }
 
     /** Returns whether operator commands are simulated in this run. */
@@ -227,7 +225,7 @@ final class OperatorSimulator {
         var successor = pickRandom(recovery.runningInstances().stream()
                 .filter(instance -> instance != leader)
                 .toList());
-        boolean queryFails = simulation.handoverRandom().nextBoolean();
+        boolean queryFails = random.nextBoolean();
         if (queryFails) {
             leader.work().failNextStandbyQuery();
         }

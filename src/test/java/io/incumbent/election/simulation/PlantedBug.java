@@ -1,7 +1,7 @@
 package io.incumbent.election.simulation;
 
 /**
- * Deliberate bugs that the simulation must detect. They are planted only in the simulated shell and stores; see
+ * Deliberate bugs that the simulation must detect. They are planted in the simulated environment; see
  * {@link CoreMutant} for bugs in the protocol core. The names are the values of {@code VARIANT} in
  * {@code make simulate}.
  */
@@ -102,5 +102,11 @@ enum PlantedBug {
     /** The status lists a crashed instance as a standby until its heartbeat is stale. */
     STATUS_WAITS_UNTIL_STALE,
     /** The status expects a heartbeat within every TTL even from an older release, so a running standby flaps. */
-    STATUS_ASSUMES_FREQUENT_HEARTBEATS
+    STATUS_ASSUMES_FREQUENT_HEARTBEATS,
+
+    /** A session client measures its deadline from the response instead of from the request. */
+    CLIENT_COUNTS_FROM_THE_RESPONSE,
+
+    /** After an error, a session client closes its connection before its work has stopped. */
+    CLIENT_CLOSES_ON_AN_ERROR
 }

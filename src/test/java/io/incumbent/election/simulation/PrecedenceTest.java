@@ -3,35 +3,32 @@ package io.incumbent.election.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.incumbent.Extended;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.simulation.LeaseModes.Mode;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
-import io.incumbent.platform.logging.LogCapture;
-import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests in virtual time that leadership stays where it is wanted. The first instance starts as the leader. */
-@ResourceLock(LogCapture.COORDINATOR_LOG)
+@Tag("simulation")
 class PrecedenceTest {
 
     private static final int SEEDS = 10;
     private static final Duration FAILOVER = Setup.TIMING.worstCaseFailover();
     private static final Duration FAILBACK_DELAY = Duration.ofSeconds(20);
-
-    @AutoClose
-    @SuppressWarnings("UnusedVariable") // JUnit closes it after each test.
-    private final CoordinatorLogSilencer silencer = CoordinatorLogSilencer.silence();
 
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "POSTGRESQL"})
@@ -98,23 +95,23 @@ class PrecedenceTest {
         simulate(Setup.of(Mode.REDIS, 0, 0, 5), PrecedenceTest::crashWhilePreferredStandbyCannotLogIn);
     }
 
-    @Test
-    void detectsWaitThatRestartsAfterEachFailedBid() throws IOException {
-        var mutant = MutatedCore.of(new CoreMutant(
-                "restarts the wait",
-                "loop/BidPrecedence",
-                "isSuccessor |= reservedForSelf;",
-                "freeSince = Optional.empty();",
-                InvariantViolation.Invariant.P6_LEADER_AVAILABLE,
-                0));
+    static final CoreMutant RESTARTS_WAIT = new CoreMutant(
+            "restarts the wait",
+            "loop/BidPrecedence",
+            "isSuccessor |= reservedForSelf;",
+            "freeSince = Optional.empty();",
+            InvariantViolation.Invariant.P6_LEADER_AVAILABLE);
 
-        assertThatThrownBy(() -> mutant.call(PrecedenceTest.class, "failoverWithoutLogin"))
-                .hasCauseInstanceOf(AssertionError.class);
+    @Test
+    @Extended
+    void detectsWaitThatRestartsAfterEachFailedBid(@TempDir Path directory) throws Exception {
+        new MutatedCore(List.of(RESTARTS_WAIT), directory).assertDetected(RESTARTS_WAIT, PrecedenceTest.class);
     }
 
     /** Called reflectively, inside the class loader that contains the mutant. */
-    static boolean failoverWithoutLogin() {
-        simulate(Setup.of(Mode.REDIS, 0, 0, 5), PrecedenceTest::crashWhilePreferredStandbyCannotLogIn);
+    static boolean detects() {
+        assertDetected(
+                PlantedBug.NONE, Setup.of(Mode.REDIS, 0, 0, 5), PrecedenceTest::crashWhilePreferredStandbyCannotLogIn);
         return true;
     }
 

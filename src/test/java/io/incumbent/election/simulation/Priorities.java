@@ -1,17 +1,12 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
+import io.incumbent.election.simulation.SimulationParameters.Feature;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/**
- * Assigns priorities to the instances, and checks that they decide elections without delaying them.
- *
- * <p>Enabled for one in eight seeds, half of them with failback. It uses a separate random generator, so that it does
- * not alter the random sequence of the rest of the simulation.
- */
+/** Assigns priorities to the instances, and checks that they decide elections without delaying them. */
 final class Priorities {
 
     private final Simulation simulation;
@@ -19,11 +14,11 @@ final class Priorities {
     private final boolean enabled;
     private final boolean failsBack;
 
-    Priorities(Simulation simulation, long seed) {
+    Priorities(Simulation simulation) {
         this.simulation = simulation;
-        this.random = new SplittableRandom(Long.rotateLeft(~seed, 17)).split();
-        this.enabled = seed % 8 == 7;
-        this.failsBack = seed % 16 == 15;
+        this.random = simulation.random();
+        this.failsBack = simulation.parameters().feature() == Feature.FAILBACK;
+        this.enabled = failsBack || simulation.parameters().feature() == Feature.PRIORITIES;
     }
 
     boolean isEnabled() {

@@ -48,11 +48,11 @@ final class RecoveryCheck {
         simulation.recordCoverage(CoverageScenario.RECOVERED_WITHOUT_REDIS, modes.mode() == LeaseModes.Mode.POSTGRESQL);
         simulation.recordCoverage(CoverageScenario.RECOVERED_IN_MIXED_GROUP, modes.isMixed());
         if (simulation.applicationFaults().isEnabled()) {
-            simulation.applicationFaults().checkFailover(this, renewIntervals(1));
+            checkUnhealthyApplications();
             return;
         }
         if (simulation.operators().isEnabled()) {
-            simulation.operators().checkCommands(this, renewIntervals(1));
+            checkCommands();
             return;
         }
         if (simulation.priorities().isEnabled()) {
@@ -105,7 +105,7 @@ final class RecoveryCheck {
      * Checks that a standby takes over after the leader crashes. Failover must complete within one TTL, measured on the
      * slower of the two store clocks. The limit also allows for a standby's clock drift over one renew interval.
      */
-    private void checkCrash() {
+    void checkCrash() {
         if (simulation.restarts().isEnabled() && leader().directory().isLockedBy(leader())) {
             checkRestart();
             return;
@@ -142,7 +142,7 @@ final class RecoveryCheck {
     /**
      * Checks that an instance connected to a copy of the database detects this within two TTLs and does not take over.
      */
-    private void checkCopiedDatabase() {
+    void checkCopiedDatabase() {
         if (runningInstances().size() < 2) {
             return;
         }
@@ -171,6 +171,14 @@ final class RecoveryCheck {
         runFor(modes.mixedGroupDelay());
     }
 
+    void checkUnhealthyApplications() {
+        simulation.applicationFaults().checkFailover(this, renewIntervals(1));
+    }
+
+    void checkCommands() {
+        simulation.operators().checkCommands(this, renewIntervals(1));
+    }
+
     private void checkPriorities() {
         if (runningInstances().size() > 1) {
             crashLeaderAndWait();
@@ -180,7 +188,7 @@ final class RecoveryCheck {
     }
 
     /** Checks that the leader resumes its term after an outage of one store. */
-    private void checkStoreOutage() {
+    void checkStoreOutage() {
         var before = requireLeaderRecord("after settling");
         var store = simulation.random().nextBoolean() ? leader().leaseStore() : Store.POSTGRESQL;
         var duration = Duration.ofNanos(
@@ -195,7 +203,7 @@ final class RecoveryCheck {
         simulation.recordCoverage(CoverageScenario.RESUMPTION_AFTER_OUTAGE_MEASURED);
     }
 
-    private void checkStepDown() {
+    void checkStepDown() {
         if (runningInstances().size() < 2) {
             return;
         }
@@ -248,14 +256,11 @@ final class RecoveryCheck {
                     .multipliedBy(runningInstances().size()));
         }
         long limit = simulation.scheduler().now() + timeout.toNanos();
-        while (simulation.stores().leaseReleasedAt(store) == previousReleaseTime
-                && simulation.scheduler().step(limit)) {
-            simulation.checker().check();
-        }
+        simulation.runUntil(limit, () -> simulation.stores().leaseReleasedAt(store) != previousReleaseTime);
     }
 
     /** Checks that a handover completes quickly even if one of the standbys has just crashed. */
-    private void checkHandover() {
+    void checkHandover() {
         if (runningInstances().size() < 3) {
             return;
         }
@@ -272,7 +277,7 @@ final class RecoveryCheck {
     }
 
     /** Checks that the reservation for a crashed successor expires, even if a store's clock steps back. */
-    private void checkDeadSuccessor() {
+    void checkDeadSuccessor() {
         if (runningInstances().size() < 3) {
             return;
         }
@@ -342,7 +347,7 @@ final class RecoveryCheck {
      * <p>The time limit allows for two extra delays. The leader renews once more in the other store before it detects
      * the partition, and a candidate that is rejected there waits for the retry interval.
      */
-    private void checkPartition() {
+    void checkPartition() {
         if (runningInstances().size() < 2) {
             return;
         }
@@ -359,7 +364,7 @@ final class RecoveryCheck {
      * Checks failover when the leader's renewals reach a store but the responses time out. The leader must stop
      * renewing once its validity period ends.
      */
-    private void checkSlowLink() {
+    void checkSlowLink() {
         if (runningInstances().size() < 2) {
             return;
         }
@@ -388,7 +393,7 @@ final class RecoveryCheck {
     }
 
     /** Checks failover when a crashed leader leaves behind a lease or term that expires hours later, or never. */
-    private void checkNonExpiringRecord() {
+    void checkNonExpiringRecord() {
         if (runningInstances().size() < 2) {
             return;
         }

@@ -1,44 +1,43 @@
 package io.incumbent.election.simulation;
 
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /**
  * The entry point of {@code make simulate}. {@code SEED=123} replays one seed and prints its trace.
- * {@code WORLDS=200000} runs that many seeds without a trace. {@code VARIANT=NO_FENCE} plants the named
- * {@link PlantedBug}.
+ * {@code WORLDS=200000} runs that many seeds without a trace. {@code SCENARIO=sessions} selects a {@link Scenario}
+ * other than {@code swarm}. {@code VARIANT=NO_FENCE} plants the named {@link PlantedBug}.
  */
 final class Replay {
+
+    /** A logger keeps its level only while it is strongly reachable. */
+    private static final Logger LOGGER = Logger.getLogger("io.incumbent");
 
     private Replay() {}
 
     public static void main(String[] args) {
-        var environment = System.getenv();
-        long seed = Long.parseLong(environment.getOrDefault("SEED", "0"));
-        var bug = PlantedBug.valueOf(environment.getOrDefault("VARIANT", "NONE").toUpperCase(Locale.ROOT));
-        if (environment.containsKey("WORLDS")) {
-            long end = seed + Long.parseLong(environment.get("WORLDS"));
-            var failure = new SeedRunner(bug).run(seed, end);
-            System.out.printf(
-                    "seeds %d to %d, %s: %s%n",
-                    seed,
-                    end - 1,
-                    bug,
-                    failure.map(found -> found.message() + ". See " + command(found.seed(), bug))
-                            .orElse("all invariants held"));
-            System.exit(failure.isPresent() ? 1 : 0);
-        }
-        var simulation = new Simulation(seed, bug, new Trace(System.out));
-        try {
-            simulation.run();
-            System.out.printf("seed %d, %s, %s: all invariants held%n", seed, simulation.leaseModes(), bug);
-        } catch (InvariantViolation violation) {
-            System.out.printf("seed %d, %s, %s: %s%n", seed, simulation.leaseModes(), bug, violation.getMessage());
-            System.exit(1);
-        }
+        LOGGER.setLevel(Level.OFF);
+        var scenario = Scenario.named(setting("SCENARIO").orElse("swarm"));
+        long seed = Long.parseLong(setting("SEED").orElse("0"));
+        var bug = PlantedBug.valueOf(setting("VARIANT").orElse("NONE").toUpperCase(Locale.ROOT));
+        var count = setting("WORLDS").map(Long::parseLong);
+        var failure = count.isPresent()
+                ? scenario.runs(seed, count.get())
+                        .parallel()
+                        .flatMap(run -> run.failure(bug, new HashMap<>()))
+                        .findFirst()
+                : new Run(scenario, seed)
+                        .execute(bug, new Trace(System.out), new HashMap<>())
+                        .map(InvariantViolation::getMessage);
+        var seeds = count.map(it -> "seeds " + seed + " to " + (seed + it - 1)).orElse("seed " + seed);
+        System.out.printf("%s, %s, %s: %s%n", scenario.name(), seeds, bug, failure.orElse("all invariants held"));
+        System.exit(failure.isPresent() ? 1 : 0);
     }
 
-    /** Returns the command that replays a seed. */
-    static String command(long seed, PlantedBug bug) {
-        return "make simulate SEED=" + seed + (bug == PlantedBug.NONE ? "" : " VARIANT=" + bug);
+    private static Optional<String> setting(String name) {
+        return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
     }
 }

@@ -1,15 +1,11 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
-import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
  * Simulates process restarts that reuse a runtime directory. Also simulates a program that checks leadership just
  * before the leader crashes and keeps acting on the result.
- *
- * <p>Enabled for about one in three seeds. It uses a separate random generator, so that it does not alter the random
- * sequence of the rest of the simulation.
  */
 final class RestartSimulator {
 
@@ -20,11 +16,11 @@ final class RestartSimulator {
     private long reportedValidityEnd = -1;
     private String crashedLeaderId = "";
 
-    RestartSimulator(Simulation simulation, long seed) {
+    RestartSimulator(Simulation simulation) {
         this.simulation = simulation;
         this.bug = simulation.parameters().bug();
-        this.random = new SplittableRandom(~seed);
-        this.enabled = random.nextInt(3) == 0 && !simulation.parameters().reusedIds();
+        this.random = simulation.random();
+        this.enabled = simulation.parameters().restarts();
     }
 
     boolean isEnabled() {
@@ -45,10 +41,14 @@ final class RestartSimulator {
             case 0 -> new SimulatedDirectory();
             case 1 -> {
                 var all = simulation.instances();
-                yield all.get(random.nextInt(all.size())).directory().copy(bug);
+                yield copyDirectory(all.get(random.nextInt(all.size())));
             }
             default -> predecessor.directory();
         };
+    }
+
+    SimulatedDirectory copyDirectory(SimulatedInstance owner) {
+        return owner.directory().copy(bug);
     }
 
     /** Randomly simulates a program that checked leadership just before the crash and still relies on the result. */

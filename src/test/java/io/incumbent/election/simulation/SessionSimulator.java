@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
@@ -15,25 +14,18 @@ import java.util.random.RandomGenerator;
  */
 final class SessionSimulator {
 
-    /** A violation of the rules for clients, which the simulation must detect. */
-    enum ClientBug {
-        NONE,
-        COUNTS_FROM_THE_RESPONSE,
-        CLOSES_ON_AN_ERROR
-    }
-
     private final Simulation simulation;
     private final RandomGenerator random;
-    private final ClientBug bug;
+
     private final long ttl;
     private final List<SimulatedApplication> applications = new ArrayList<>();
     private final Map<Long, SimulatedSocket> termOwners = new HashMap<>();
     private long latestTerm;
 
-    SessionSimulator(Simulation simulation, long seed, ClientBug bug) {
+    SessionSimulator(Simulation simulation) {
         this.simulation = simulation;
-        this.random = new SplittableRandom(seed).split().split();
-        this.bug = bug;
+        this.random = simulation.random();
+
         this.ttl = simulation.parameters().timing().ttl().toNanos();
     }
 
@@ -52,7 +44,7 @@ final class SessionSimulator {
         }
     }
 
-    private void start(SimulatedInstance instance) {
+    void start(SimulatedInstance instance) {
         applications.add(new SimulatedApplication(this, simulation, instance));
     }
 
@@ -108,6 +100,7 @@ final class SessionSimulator {
             throw new InvariantViolation(
                     Invariant.P9_ONE_SESSION_PER_TERM, "term " + term + " was granted again after term " + latestTerm);
         }
+        simulation.recordCoverage(CoverageScenario.SESSION_TAKEOVER, latestTerm > 0 && term > latestTerm);
         latestTerm = term;
     }
 
@@ -118,8 +111,14 @@ final class SessionSimulator {
         }
     }
 
-    private List<SimulatedApplication> active() {
-        return applications.stream().filter(it -> it.activeTerm().isPresent()).toList();
+    List<SimulatedApplication> active() {
+        var active = new ArrayList<SimulatedApplication>();
+        for (var application : applications) {
+            if (application.isActive()) {
+                active.add(application);
+            }
+        }
+        return active;
     }
 
     /** Checks that the work resumes after the faults, and that it moves on without a wait if its process dies. */
@@ -149,17 +148,5 @@ final class SessionSimulator {
 
     int numberOf(SimulatedApplication application) {
         return applications.indexOf(application);
-    }
-
-    int grantedTerms() {
-        return termOwners.size();
-    }
-
-    ClientBug bug() {
-        return bug;
-    }
-
-    RandomGenerator random() {
-        return random;
     }
 }

@@ -1,9 +1,7 @@
 package io.incumbent.election.simulation;
 
-import io.incumbent.election.simulation.SessionSimulator.ClientBug;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +26,7 @@ final class SimulatedApplication {
     private boolean woken;
     private boolean failed;
     private boolean paused;
+    private boolean hung;
     private boolean dead;
 
     /** The deadline is in real time. */
@@ -44,17 +43,24 @@ final class SimulatedApplication {
     SimulatedApplication(SessionSimulator sessions, Simulation simulation, SimulatedInstance instance) {
         this.sessions = sessions;
         this.simulation = simulation;
-        this.random = sessions.random();
+        this.random = simulation.random();
         this.instance = instance;
         this.clockRate = instance.copyMachineClock().rate();
         after(0, this::connect);
     }
 
-    /** Returns the term if the work is within its deadline and has not ended. This applies during a pause too. */
-    Optional<Long> activeTerm() {
-        return Optional.ofNullable(work)
-                .filter(it -> !dead && now() < it.deadline)
-                .map(it -> it.term);
+    /** Returns whether the work is within its deadline and has not ended. This applies during a pause too. */
+    boolean isActive() {
+        return work != null && !dead && now() < work.deadline;
+    }
+
+    boolean isAwaitingResponse() {
+        return awaitingResponse;
+    }
+
+    /** Makes the work ignore requests to stop, while the client keeps responding. */
+    void hang() {
+        hung = true;
     }
 
     SimulatedInstance instance() {
@@ -175,7 +181,7 @@ final class SimulatedApplication {
     }
 
     private void onGrant(SimulatedSocket from, String[] fields) {
-        long start = sessions.bug() == ClientBug.COUNTS_FROM_THE_RESPONSE ? now() : sentAt;
+        long start = simulation.parameters().bug() == PlantedBug.CLIENT_COUNTS_FROM_THE_RESPONSE ? now() : sentAt;
         long deadline = start + realNanos(Long.parseLong(fields[2]));
         stopIfDue();
         if (from.latestRequest().equals("IDLE") && deadline - now() > period / 4) {
@@ -200,7 +206,7 @@ final class SimulatedApplication {
     private void onError() {
         failed = true;
         stop();
-        if (work == null || sessions.bug() == ClientBug.CLOSES_ON_AN_ERROR) {
+        if (work == null || simulation.parameters().bug() == PlantedBug.CLIENT_CLOSES_ON_AN_ERROR) {
             close();
         }
     }
@@ -230,6 +236,9 @@ final class SimulatedApplication {
             return;
         }
         work.stopping = true;
+        if (hung) {
+            return;
+        }
         long limit = simulation.healed() || random.nextBoolean() ? period / 20 : 3 * period;
         after(random.nextLong(limit), () -> {
             simulation.log(toString(), "has stopped");

@@ -85,8 +85,7 @@ final class SimulatedStoreCalls implements StoreCalls {
                             lockHeld.timeout(), () -> execute(call, reply), () -> reply.accept(Optional.empty()));
         } catch (CallFailed _) {
             reply.accept(Optional.empty());
-        } catch (InvariantViolation violation) {
-            throw violation;
+
         } catch (Exception e) {
             throw new AssertionError("a simulated store may fail only by not responding", e);
         }

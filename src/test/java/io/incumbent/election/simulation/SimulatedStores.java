@@ -8,7 +8,6 @@ import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
-import io.incumbent.election.simulation.SimulationParameters.UnreliableStore;
 import io.incumbent.election.store.Standbys;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -78,7 +77,7 @@ final class SimulatedStores {
             checkGrant(store, bid);
             if (store == Store.POSTGRESQL) {
                 simulation.leaseModes().onLeaseGrantedByPostgresql();
-            } else if (record.isPresent() && shouldInjectFault(UnreliableStore.REDIS, 100)) {
+            } else if (record.isPresent() && simulation.shouldInject(Fault.REDIS_DATA_LOSS, 20)) {
                 simulation.scheduler().after(simulation.random().nextLong(20_000_000), this::simulateRedisDataLoss);
             }
         } else if (bid.equals(lastReleasedBids.get(store))) {
@@ -178,7 +177,7 @@ final class SimulatedStores {
             throw new InvariantViolation(
                     Invariant.NO_FAILOVER_WHILE_PAUSED, bid + " was granted a term during a pause");
         }
-        if (response instanceof TermResponse.Granted && shouldInjectFault(UnreliableStore.POSTGRESQL, 20)) {
+        if (response instanceof TermResponse.Granted && simulation.shouldInject(Fault.POSTGRESQL_FAILOVER, 4)) {
             simulation.recordCoverage(CoverageScenario.CLAIM_LOST_AFTER_COMMIT);
             simulation
                     .scheduler()
@@ -339,12 +338,6 @@ final class SimulatedStores {
         if (!bid.instance().equals(caller.toString())) {
             throw new InvariantViolation(Invariant.RELEASE_NAMES_OWN_BID, caller + " released " + bid);
         }
-    }
-
-    private boolean shouldInjectFault(UnreliableStore store, int oneIn) {
-        return simulation.parameters().unreliableStore() == store
-                && !simulation.healed()
-                && simulation.random().nextInt(oneIn) == 0;
     }
 
     private long now() {

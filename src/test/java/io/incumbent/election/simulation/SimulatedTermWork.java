@@ -36,7 +36,7 @@ final class SimulatedTermWork implements TermWork {
     SimulatedTermWork(Simulation simulation, SimulatedInstance instance) {
         this.simulation = simulation;
         this.instance = instance;
-        this.random = simulation.handoverRandom();
+        this.random = simulation.random();
     }
 
     /** Returns a readiness timeout for this instance. No probe is simulated, so the wait always times out. */

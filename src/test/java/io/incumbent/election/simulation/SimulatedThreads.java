@@ -33,6 +33,12 @@ final class SimulatedThreads implements Threads {
         this.instance = instance;
     }
 
+    /** Runs a simulation on a virtual thread, where passing control to a task needs no context switch in the kernel. */
+    static <T> T onVirtualThread(Supplier<T> simulation) {
+        return CompletableFuture.supplyAsync(simulation, Thread::startVirtualThread)
+                .join();
+    }
+
     @Override
     public void execute(Runnable task) {
         instance.schedule(startDelay.get(), () -> new Task(task).resume());

@@ -10,17 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
- * One simulation run, fully determined by its seed. It injects faults for a while, heals them, and then checks that the
- * election recovers.
+ * One simulation run, fully determined by its scenario and seed. A swarm run injects random faults for a while, heals
+ * them, and then checks that the election recovers. A directed run follows its script.
  */
 final class Simulation implements AutoCloseable {
-
-    /** Seeds that differ by a multiple of this number have the same parameters, but different faults and delays. */
-    static final long SCHEDULE_STEP = 1_000_000;
 
     private final RandomGenerator random;
     private final SimulationParameters parameters;
@@ -42,23 +41,25 @@ final class Simulation implements AutoCloseable {
     private final List<SimulatedInstance> allInstances = new ArrayList<>();
 
     private final Map<CoverageScenario, Integer> coverage = new EnumMap<>(CoverageScenario.class);
-    private final RandomGenerator handoverRandom;
+
     private boolean healed;
     private int startCount;
 
-    /** Creates a run whose parameters and faults are drawn from the seed. */
-    Simulation(long seed, PlantedBug bug, Trace trace) {
-        this(seed, bug, trace, Optional.empty(), Optional.empty());
-    }
-
-    /** Creates a run in which applications attach sessions. It checks their guarantees instead of the status model. */
-    static Simulation withSessions(long seed, SessionSimulator.ClientBug clientBug, Trace trace) {
-        return new Simulation(seed, PlantedBug.NONE, trace, Optional.empty(), Optional.of(clientBug));
+    /** Creates a run whose parameters are drawn from the seed, among those that the scenario accepts. */
+    static Simulation of(Scenario scenario, long seed, PlantedBug bug, Trace trace) {
+        var random = new SplittableRandom(seed ^ ((long) scenario.name().hashCode() << 32));
+        var parameters = Stream.generate(() ->
+                        SimulationParameters.draw(random, bug, scenario.script().isEmpty()))
+                .filter(scenario.precondition())
+                .findFirst()
+                .orElseThrow();
+        return new Simulation(random, parameters, trace, Optional.empty(), scenario.hasSessions());
     }
 
     /** Creates a group without faults, and runs it until the first instance is the leader and all have joined. */
     static Simulation settled(Setup setup, long seed, PlantedBug bug, Trace trace) {
-        var simulation = new Simulation(seed, bug, trace, Optional.of(setup), Optional.empty());
+        var simulation =
+                new Simulation(new SplittableRandom(seed), setup.parameters(bug), trace, Optional.of(setup), false);
         simulation.runFor(Duration.ofMillis(100));
         while (simulation.instances.size() < setup.priorities().size()) {
             simulation.startInstance();
@@ -68,29 +69,25 @@ final class Simulation implements AutoCloseable {
     }
 
     private Simulation(
-            long runSeed,
-            PlantedBug bug,
+            RandomGenerator random,
+            SimulationParameters parameters,
             Trace trace,
             Optional<Setup> setup,
-            Optional<SessionSimulator.ClientBug> clientBug) {
-        long seed = runSeed % SCHEDULE_STEP;
-        var scenarioRandom = new SplittableRandom(seed);
+            boolean hasSessions) {
         this.setup = setup;
-        this.random = runSeed == seed ? scenarioRandom : new SplittableRandom(runSeed);
-        this.handoverRandom = new SplittableRandom(Long.reverse(seed)).split();
-        this.parameters = setup.map(fixed -> fixed.parameters(bug))
-                .orElseGet(() -> SimulationParameters.draw(scenarioRandom, bug));
+        this.random = random;
+        this.parameters = parameters;
         this.trace = trace;
-        this.leaseModes = new LeaseModes(this, seed);
-        this.priorities = new Priorities(this, seed);
+        this.leaseModes = new LeaseModes(this);
+        this.priorities = new Priorities(this);
         this.network = new SimulatedNetwork(this);
         this.stores = new SimulatedStores(this, newClock(), newClock());
         this.checker = new InvariantChecker(this);
         this.statusChecker = new StatusChecker(this, allInstances);
-        this.restarts = new RestartSimulator(this, seed);
-        this.operators = new OperatorSimulator(this, seed);
-        this.applications = new ApplicationFaults(this, seed);
-        this.sessions = clientBug.map(it -> new SessionSimulator(this, seed, it));
+        this.restarts = new RestartSimulator(this);
+        this.operators = new OperatorSimulator(this);
+        this.applications = new ApplicationFaults(this);
+        this.sessions = hasSessions ? Optional.of(new SessionSimulator(this)) : Optional.empty();
         if (setup.isPresent()) {
             healed = true;
             network.heal();
@@ -106,11 +103,17 @@ final class Simulation implements AutoCloseable {
      *
      * @throws InvariantViolation as soon as an invariant is violated
      */
-    void run() {
-        try {
-            runPhases();
-        } finally {
-            close();
+    void run(Scenario scenario) {
+        scenario.script().ifPresentOrElse(script -> script.accept(new FaultScripts(this)), this::runSwarm);
+    }
+
+    private void runSwarm() {
+        injectRandomFaults();
+        heal();
+        // Production never reuses IDs. With reused IDs, the safety invariants still hold, but electing the next leader
+        // can take a long time.
+        if (!parameters.reusedIds()) {
+            sessions.ifPresentOrElse(SessionSimulator::checkRecovery, () -> new RecoveryCheck(this).run());
         }
     }
 
@@ -124,7 +127,7 @@ final class Simulation implements AutoCloseable {
         runUntil(scheduler.now() + time.toNanos());
     }
 
-    private void runPhases() {
+    private void injectRandomFaults() {
         long ttl = parameters.timing().ttl().toNanos();
         new FaultSchedule(this).injectFaults();
         leaseModes.injectFaults();
@@ -132,16 +135,20 @@ final class Simulation implements AutoCloseable {
         operators.issueCommands();
         sessions.ifPresent(SessionSimulator::injectFaults);
         runUntil(4 * ttl + random.nextLong(4 * ttl));
-        heal();
-        // Production never reuses IDs. With reused IDs, the safety invariants still hold, but electing the next leader
-        // can take a long time.
-        if (!parameters.reusedIds()) {
-            sessions.ifPresentOrElse(SessionSimulator::checkRecovery, () -> new RecoveryCheck(this).run());
-        }
+    }
+
+    /** Decides whether an enabled fault strikes right now, at a moment when it is most likely to do harm. */
+    boolean shouldInject(Fault fault, int oneIn) {
+        return !healed && parameters.faults().contains(fault) && random.nextInt(oneIn) == 0;
     }
 
     void runUntil(long limit) {
-        while (scheduler.step(limit)) {
+        runUntil(limit, () -> false);
+    }
+
+    /** Runs until the condition holds, but not beyond the given time. */
+    void runUntil(long limit, BooleanSupplier condition) {
+        while (!condition.getAsBoolean() && scheduler.step(limit)) {
             if (trace != Trace.SILENT) {
                 trace.printStores(scheduler.now(), leaseModes.mode(), stores);
             }
@@ -153,7 +160,7 @@ final class Simulation implements AutoCloseable {
         }
     }
 
-    private void heal() {
+    void heal() {
         log("simulation", () -> "healed");
         healed = true;
         network.heal();
@@ -294,11 +301,6 @@ final class Simulation implements AutoCloseable {
 
     RandomGenerator random() {
         return random;
-    }
-
-    /** Returns a separate generator for {@link SimulatedTermWork}, which leaves the main random sequence unchanged. */
-    RandomGenerator handoverRandom() {
-        return handoverRandom;
     }
 
     SimulationParameters parameters() {

@@ -2,13 +2,17 @@ package io.incumbent.election.simulation;
 
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.Timing.RedisOutage;
+import io.incumbent.election.simulation.LeaseModes.Mode;
 import java.time.Duration;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
  * The parameters of one simulation run, drawn from its seed before it starts.
  *
  * @param unreliableStore the one store that may lose acknowledged writes, or whose wall clock may jump ahead
+ * @param restarts whether a restarted process can reuse a runtime directory
+ * @param faults the kinds of faults that occur at random times, which is none in a directed run
  * @param drift the maximum deviation of a clock's rate from real time, in either direction
  * @param lossProbability the probability that a message is lost
  * @param duplicationProbability the probability that a message is delivered twice
@@ -23,6 +27,10 @@ record SimulationParameters(
         int instanceCount,
         Timing timing,
         UnreliableStore unreliableStore,
+        Mode mode,
+        Feature feature,
+        boolean restarts,
+        List<Fault> faults,
         double drift,
         boolean extremeRates,
         boolean clockNearOverflow,
@@ -43,7 +51,16 @@ record SimulationParameters(
         POSTGRESQL
     }
 
-    static SimulationParameters draw(RandomGenerator random, PlantedBug bug) {
+    /** The optional feature that a run uses. */
+    enum Feature {
+        NONE,
+        OPERATORS,
+        HEALTH_CHECKS,
+        PRIORITIES,
+        FAILBACK
+    }
+
+    static SimulationParameters draw(RandomGenerator random, PlantedBug bug, boolean randomFaults) {
         var unreliableStore = pick(random, UnreliableStore.NEITHER, UnreliableStore.REDIS, UnreliableStore.POSTGRESQL);
         // When riding through a Redis outage, only PostgreSQL protects leadership, so it must be reliable.
         boolean rideThrough = unreliableStore != UnreliableStore.POSTGRESQL && random.nextInt(3) == 0;
@@ -51,22 +68,41 @@ record SimulationParameters(
         // The safety guarantee assumes that any two clock rates differ by less than margin / ttl. Each clock may
         // therefore drift by just under half of that.
         double drift = 0.499 * timing.margin().toNanos() / timing.ttl().toNanos();
+        // A lease in PostgreSQL also requires PostgreSQL to be reliable.
+        var mode = unreliableStore == UnreliableStore.POSTGRESQL
+                ? Mode.REDIS
+                : pick(random, Mode.REDIS, Mode.REDIS, Mode.POSTGRESQL, Mode.SWITCHING);
+        boolean reusedIds = random.nextInt(12) == 0;
         return new SimulationParameters(
                 bug,
                 3 + random.nextInt(3),
                 bug == PlantedBug.NO_MARGIN ? withoutMargin(timing) : timing,
                 unreliableStore,
+                mode,
+                random.nextBoolean()
+                        ? pick(random, Feature.values())
+                        : pick(random, Feature.NONE, Feature.NONE, Feature.OPERATORS),
+                !reusedIds && random.nextInt(3) == 0,
+                randomFaults ? Fault.draw(random, unreliableStore, mode) : List.of(),
                 random.nextInt(4) == 0 ? 0 : drift,
                 random.nextBoolean(),
                 random.nextInt(3) > 0,
                 random.nextBoolean(),
-                pick(random, 0.0, 0.01, 0.05, 0.15),
-                pick(random, 0.0, 0.01, 0.1, 0.3),
-                pick(random, 0.0, 0.002, 0.02, 0.1),
+                randomFaults && random.nextBoolean() ? pick(random, 0.01, 0.05, 0.15) : 0,
+                randomFaults && random.nextBoolean() ? pick(random, 0.01, 0.1, 0.3) : 0,
+                randomFaults && random.nextBoolean() ? pick(random, 0.002, 0.02, 0.1) : 0,
                 timing.ttl().dividedBy(1 + random.nextInt(8)),
                 1 + random.nextInt(10),
                 random.nextInt(3) == 0,
-                random.nextInt(12) == 0);
+                reusedIds);
+    }
+
+    boolean hasUnreliableRedis() {
+        return unreliableStore == UnreliableStore.REDIS;
+    }
+
+    boolean hasUnreliablePostgresql() {
+        return unreliableStore == UnreliableStore.POSTGRESQL;
     }
 
     /**

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.incumbent.run.lifecycle.JobSimulation.Bug;
 import java.util.HashSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that a job starts at most once per window, and that no tick is lost in silence. */
+@Tag("simulation")
 class JobSimulationTest {
 
     private static final int SEEDS = 1_500;

@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Drives the lifecycle with seeded random sequences of events, and checks its invariants after every step. */
+@Tag("simulation")
 class ProgramSimulationTest {
 
     private static final int SEEDS = 2_000;

@@ -15,15 +15,6 @@ import java.util.SplittableRandom;
  */
 final class SupervisorSimulation {
 
-    /** The state machine under test, with the signature of {@link Supervision#step}. */
-    interface Machine {
-        Step step(State state, Event event, long now);
-    }
-
-    interface MachineFactory {
-        Machine create(Duration stopTimeout, boolean once);
-    }
-
     private static final long MILLISECOND = 1_000_000;
     private static final long NEVER = State.NEVER;
     private static final long MAX_KILL_DELAY = 100 * MILLISECOND;
@@ -35,7 +26,7 @@ final class SupervisorSimulation {
     private record ModelProcess(int pid, boolean daemon, boolean ignoresSigterm, boolean unkillable) {}
 
     private final SplittableRandom random;
-    private final Machine machine;
+    private final Supervision machine;
     private final long stopTimeout;
     private final boolean once;
     private final Queue<Action> agenda =
@@ -63,11 +54,11 @@ final class SupervisorSimulation {
     private boolean survivorsReported;
     private int expectedExitCode = Supervision.EXIT_DEADLINE_EXPIRED;
 
-    SupervisorSimulation(long seed, MachineFactory factory) {
+    SupervisorSimulation(long seed) {
         random = new SplittableRandom(seed);
         stopTimeout = upTo(4000);
         once = chance(30);
-        machine = factory.create(Duration.ofNanos(stopTimeout), once);
+        machine = new Supervision(Duration.ofNanos(stopTimeout), once);
     }
 
     /** Runs until the supervisor exits, and returns its exit code. */
