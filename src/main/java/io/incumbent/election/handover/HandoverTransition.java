@@ -131,7 +131,7 @@ final class HandoverTransition {
 
     private void onMessage(HandoverMessage message) {
         if (message.isRequest() && message.successor().equals(machine.instance())) {
-            apply(draft.nominee.onRequest(message));
+            apply(draft.nominee.onRequest(message, now));
         } else if (draft.phase instanceof Phase.AwaitingReply awaiting && message.isReplyTo(awaiting.request())) {
             successors.onReply(awaiting, message);
         } else if (draft.phase instanceof Phase.AwaitingRouting awaiting

@@ -23,17 +23,23 @@ import java.util.Optional;
  * @param accepting false once the instance is shutting down. A nomination that was already accepted remains valid.
  * @param request the latest request from a leader
  * @param reply the reply to that request, or empty while the claim is being prepared
+ * @param nextResend the earliest time at which the reply is sent again, or empty if it has not been resent yet
  */
 record Nominee(
         boolean accepting,
         Optional<HandoverMessage> request,
         Optional<HandoverMessage> reply,
-        Optional<Accepted> accepted) {
+        Optional<Accepted> accepted,
+        Optional<Deadline> nextResend) {
 
-    static final Nominee INITIAL = new Nominee(true, Optional.empty(), Optional.empty(), Optional.empty());
+    static final Nominee INITIAL =
+            new Nominee(true, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     /** How long a nomination remains valid. It must outlast the leader's wait for the successor to become ready. */
     static final Duration NOMINATION_TTL = Duration.ofSeconds(5);
+
+    /** Limits the rate of replies, because a process that resumes after a pause receives many requests at once. */
+    private static final Duration MIN_RESEND_INTERVAL = HandoverMachine.RESEND_INTERVAL.dividedBy(2);
 
     private static final Comparator<HandoverMessage> ORDER =
             Comparator.comparing(HandoverMessage::term).thenComparingLong(HandoverMessage::number);
@@ -57,26 +63,28 @@ record Nominee(
     record Step(Nominee nominee, List<HandoverCommand> commands) {}
 
     Nominee stopAccepting() {
-        return new Nominee(false, request, reply, accepted);
+        return new Nominee(false, request, reply, accepted, nextResend);
     }
 
     /**
      * Prepares the claim for a new request. A repeated request means that the leader has not received the reply, so the
      * reply is also stored where the leader polls for it.
      */
-    Step onRequest(HandoverMessage received) {
+    Step onRequest(HandoverMessage received, long now) {
         int order = request.map(latest -> ORDER.compare(received, latest)).orElse(1);
         // A leader of an earlier release does not number its requests, so any of them may be a new one.
         if (order > 0 || (order == 0 && received.number() == 0 && reply.isPresent())) {
             return new Step(
-                    new Nominee(accepting, Optional.of(received), Optional.empty(), accepted),
+                    new Nominee(accepting, Optional.of(received), Optional.empty(), accepted, Optional.empty()),
                     List.of(new HandoverCommand.PrepareClaim(received)));
         }
-        var commands =
-                reply.filter(sent -> order == 0 && (sent.kind() != Kind.ACCEPTED || accepted.isPresent())).stream()
-                        .<HandoverCommand>map(HandoverCommand.Resend::new)
-                        .toList();
-        return new Step(this, commands);
+        var validReply = reply.filter(sent -> order == 0 && (sent.kind() != Kind.ACCEPTED || accepted.isPresent()));
+        if (validReply.isEmpty() || (nextResend.isPresent() && !nextResend.get().hasPassed(now))) {
+            return new Step(this, List.of());
+        }
+        return new Step(
+                new Nominee(accepting, request, reply, accepted, Optional.of(Deadline.after(MIN_RESEND_INTERVAL, now))),
+                List.of(new HandoverCommand.Resend(validReply.get())));
     }
 
     Step onClaimPrepared(HandoverMessage prepared, boolean canTakeOver, long now) {
@@ -87,7 +95,7 @@ record Nominee(
         var answer = prepared.reply(canTakeOver && accepting ? agreement : Kind.DECLINED);
         var nomination = answer.kind() == Kind.ACCEPTED ? Optional.of(new Accepted(prepared, now)) : accepted;
         return new Step(
-                new Nominee(accepting, request, Optional.of(answer), nomination),
+                new Nominee(accepting, request, Optional.of(answer), nomination, nextResend),
                 List.of(new HandoverCommand.Publish(answer)));
     }
 
@@ -95,6 +103,6 @@ record Nominee(
     Nominee withoutEndedNomination(Role role, long now) {
         return accepted.isEmpty() || accepted.get().isValid(role, now)
                 ? this
-                : new Nominee(accepting, request, reply, Optional.empty());
+                : new Nominee(accepting, request, reply, Optional.empty(), nextResend);
     }
 }

@@ -245,6 +245,19 @@ class HandoverMachineTest {
     }
 
     @Test
+    void nomineeRepliesOnceToBacklogOfRepeatedRequests() {
+        become(STANDBY);
+        notified(NOMINATION);
+        send(new HandoverEvent.ClaimPrepared(NOMINATION, true));
+        var resend = new Resend(NOMINATION.reply(Kind.ACCEPTED));
+
+        assertThat(notified(NOMINATION)).containsExactly(resend);
+        assertThat(notified(NOMINATION)).isEmpty();
+        elapse(HandoverMachine.RESEND_INTERVAL);
+        assertThat(notified(NOMINATION)).containsExactly(resend);
+    }
+
+    @Test
     void readinessReportMayOvertakeAcceptance() {
         machine = new HandoverMachine("self", TIMING, seconds(2));
         nominate();
