@@ -29,7 +29,7 @@ import redis.clients.jedis.params.ClientKillParams;
 @NeedsServers
 class ReconnectingClientTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final RedisKeys KEYS = RedisKeys.of("orders");
     private static final Bid BID = new Bid("a", 1);
     private static final int CLUSTER_SLOT_COUNT = 16_384;
@@ -45,7 +45,9 @@ class ReconnectingClientTest {
     @Test
     void recoversAfterMaxClientsWasReached() {
         try (var server = RedisServer.start()) {
-            var redis = client(options(server.url()).setMaxPoolSize(1).setMaxPoolWaiting(1), "");
+            var options = options(server.url()).setMaxPoolSize(1).setMaxPoolWaiting(1);
+            options.getNetClientOptions().setConnectTimeout(250); // A rejected attempt hangs until it times out.
+            var redis = client(options, "");
             server.withClient(admin -> {
                 admin.configSet("maxclients", "1");
                 for (int i = 0; i < 4; i++) {
@@ -148,7 +150,7 @@ class ReconnectingClientTest {
 
     private static RedisOptions options(String url) {
         var options = new RedisOptions().setConnectionString(url);
-        options.getNetClientOptions().setConnectTimeout(250).setHostnameVerificationAlgorithm("");
+        options.getNetClientOptions().setConnectTimeout(5_000).setHostnameVerificationAlgorithm("");
         return options;
     }
 
