@@ -84,7 +84,7 @@ require-%:
 	@scripts/require $*
 
 ##### Long-running tests and benchmarks
-simulate: $(BUILT) ## Replay one simulation seed with its trace, or run many. SEED=42 WORLDS=200000 VARIANT=
+simulate: $(BUILT) ## Replay a simulation with its trace, or run many. SCENARIO= SEED=42 WORLDS=200000 VARIANT=
 	@$(if $(SEED)$(WORLDS),,$(error Specify a seed, for example: make simulate SEED=42))
 	@exec scripts/run-class io.incumbent.election.simulation.Replay
 stress-pools: $(BUILT) ## Run 200 threads against small pools while connections are killed. SECONDS=60

@@ -22,12 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogCapture extends Handler implements AutoCloseable {
 
-    /**
-     * The JUnit resource lock for the coordinator's log. Simulation tests take it exclusively. Tests that capture
-     * that log take it in read mode, because a capture would let a concurrent simulation flood the output.
-     */
-    public static final String COORDINATOR_LOG = "coordinator-log";
-
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final @Nullable String testClass = TestClassTracker.current();
