@@ -4,6 +4,7 @@ import io.incumbent.cli.http.HttpConnector;
 import java.time.Duration;
 import java.util.Optional;
 import org.awaitility.Awaitility;
+import org.eclipse.microprofile.context.spi.ContextManagerProvider;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
@@ -22,6 +23,8 @@ public final class TestDefaults implements LauncherSessionListener {
     public void launcherSessionOpened(LauncherSession session) {
         // The first connector configures the JDK's HTTP client, which works only before any library has used it.
         var _ = new HttpConnector(TIMEOUT, Optional.empty());
+        // Outside Quarkus, Mutiny loads this provider on first use, which fails if two threads do so at the same time.
+        var _ = ContextManagerProvider.instance();
 
         Awaitility.setDefaultTimeout(TIMEOUT);
         // Awaitility's uncaught exception handler is global. If it were enabled, an exception that one test throws on
