@@ -161,7 +161,7 @@ final class PostgresOperatorService implements OperatorService {
                 ? new Outcome.Done(Optional.of(leader))
                 : new Outcome.Rejected(
                         "another-leads",
-                        "The leader stepped down, but %s was elected before the requested instance could take over."
+                        "The term ended, but %s was elected before the requested instance could take over."
                                 .formatted(leader.instance()));
     }
 
