@@ -409,6 +409,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
+          <!-- Nothing reads the XML reports, and each one repeats the class path and the output. -->
+          <statelessTestsetReporter><disable>true</disable></statelessTestsetReporter>
           <trimStackTrace>false</trimStackTrace>
           <groups>${test.tags}</groups>
           <excludedGroups>${test.tags.excluded}</excludedGroups>
