@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts instances with configuration files as Windows editors save them, while both stores are down. */
 @NeedsProcesses
+@Extended
 class ConfigFileTest {
 
     @Test
-    @Extended
     void appliesFirstKeyOfFileWithByteOrderMark(@TempDir Path directory) throws Exception {
         var file = Files.createDirectory(directory.resolve("config")).resolve("application.properties");
         Files.writeString(file, "\uFEFFincumbent.election.group=orders \r\n");

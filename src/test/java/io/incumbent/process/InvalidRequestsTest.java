@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the server detects it.
  */
 @NeedsProcesses
+@Extended
 class InvalidRequestsTest {
 
     private static final String LONG_PLACEHOLDER = "LONG";
