@@ -5,31 +5,34 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** A Java source file, for tests that check rules about the code base. */
-record SourceFile(Path path, String text) {
+/**
+ * A Java source file, for tests that check rules about the code base.
+ *
+ * @param code the text without its comments
+ */
+record SourceFile(Path path, String text, String code) {
 
     private static final Pattern COMMENT = Pattern.compile("/\\*.*?\\*/|(?<!\\S)//[^\\n]*", Pattern.DOTALL);
     private static final Pattern PACKAGE = Pattern.compile("^package io\\.incumbent\\.?([\\w.]*);", Pattern.MULTILINE);
     private static final Pattern PROJECT_TYPE = Pattern.compile("\\bio\\.incumbent\\.([a-z][a-z.]*)\\.[A-Z*]");
     private static final Pattern IMPORT = Pattern.compile("^import (?:static )?([\\w.*]+);", Pattern.MULTILINE);
 
+    private static final Map<Path, SourceFile> CACHE = new ConcurrentHashMap<>();
+
     /** Reads all Java files of the given source sets, such as "main" or "test". */
     static List<SourceFile> readAll(String... sourceSets) {
         return List.of(sourceSets).stream()
                 .flatMap(sourceSet -> javaFiles(Path.of("src", sourceSet, "java")).stream())
-                .map(SourceFile::read)
+                .map(path -> CACHE.computeIfAbsent(path, SourceFile::read))
                 .toList();
     }
 
     String name() {
         return path.getFileName().toString();
-    }
-
-    /** Returns the source without its comments. */
-    String code() {
-        return COMMENT.matcher(text).replaceAll("");
     }
 
     /** Returns the package name relative to {@code io.incumbent}. */
@@ -67,7 +70,8 @@ record SourceFile(Path path, String text) {
 
     private static SourceFile read(Path path) {
         try {
-            return new SourceFile(path, Files.readString(path));
+            var text = Files.readString(path);
+            return new SourceFile(path, text, COMMENT.matcher(text).replaceAll(""));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

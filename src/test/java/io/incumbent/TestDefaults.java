@@ -26,6 +26,8 @@ public final class TestDefaults implements LauncherSessionListener {
         // Outside Quarkus, Mutiny loads this provider on first use, which fails if two threads do so at the same time.
         var _ = ContextManagerProvider.instance();
 
+        // Every TLS context passes its key through an in-memory key store, which hashes the password 10,000 times.
+        System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
         Awaitility.setDefaultTimeout(TIMEOUT);
         // Awaitility's uncaught exception handler is global. If it were enabled, an exception that one test throws on
         // purpose would fail other tests that run in parallel.

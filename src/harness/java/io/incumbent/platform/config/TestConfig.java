@@ -4,10 +4,15 @@ import io.incumbent.election.wiring.ElectionConfig;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Builds configuration mappings from key-value pairs, the same way the application does. */
 public final class TestConfig {
+
+    /** Mappings are immutable, and building one searches the class path. */
+    private static final Map<List<Object>, Object> MAPPINGS = new ConcurrentHashMap<>();
 
     /** A one-second TTL. A busy machine can end such a term at any time, so the test must tolerate that. */
     public static final Map<String, String> QUICK = Map.of(
@@ -48,7 +53,9 @@ public final class TestConfig {
     }
 
     public static <T> T of(Class<T> mapping, Map<String, String> values) {
-        return config(mapping, values).getConfigMapping(mapping);
+        return mapping.cast(
+                MAPPINGS.computeIfAbsent(List.of(mapping, new HashMap<>(values)), _ -> config(mapping, values)
+                        .getConfigMapping(mapping)));
     }
 
     private static SmallRyeConfig config(Class<?> mapping, Map<String, String> values) {

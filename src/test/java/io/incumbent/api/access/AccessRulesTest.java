@@ -41,12 +41,23 @@ import org.jose4j.jws.AlgorithmIdentifiers;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.lang.JoseException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AccessRulesTest {
 
     private static final String TOKEN = "old-token-of-24-characters";
+
+    private static RsaJsonWebKey firstTemplate;
+    private static RsaJsonWebKey secondTemplate;
+
+    @BeforeAll
+    static void generateKeys() throws JoseException {
+        firstTemplate = RsaJwkGenerator.generateJwk(2048);
+        secondTemplate = RsaJwkGenerator.generateJwk(2048);
+    }
 
     @Test
     void disablesQueueInProductionUntilAuthenticationIsConfigured() {
@@ -169,8 +180,8 @@ class AccessRulesTest {
      */
     @Test
     void mapsJwtSubjectOrGroupToRole() throws Exception {
-        var firstKey = generateKey("1");
-        var secondKey = generateKey("2");
+        var firstKey = copyOf(firstTemplate, "1");
+        var secondKey = copyOf(secondTemplate, "2");
         var servedKey = new AtomicReference<>(firstKey);
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/keys", exchange -> {
@@ -210,8 +221,8 @@ class AccessRulesTest {
 
     @Test
     void triesEverySigningKeyWhenKeyIdIsMissing(@TempDir Path directory) throws Exception {
-        var oldKey = RsaJwkGenerator.generateJwk(2048);
-        var newKey = RsaJwkGenerator.generateJwk(2048);
+        var oldKey = copyOf(firstTemplate, null);
+        var newKey = copyOf(secondTemplate, null);
         newKey.setAlgorithm(AlgorithmIdentifiers.RSA_PSS_USING_SHA256);
         var file = Files.writeString(directory.resolve("keys"), new JsonWebKeySet(oldKey).toJson());
         var access = configureWithSigningKeys(file.toString());
@@ -227,7 +238,7 @@ class AccessRulesTest {
 
     @Test
     void prefixesDistinguishSubjectsFromGroups(@TempDir Path directory) throws Exception {
-        var key = generateKey("key");
+        var key = copyOf(firstTemplate, "key");
         var file = Files.writeString(directory.resolve("keys"), new JsonWebKeySet(key).toJson());
         var access = configure(
                 Optional.of(Authentication.BEARER),
@@ -250,7 +261,7 @@ class AccessRulesTest {
 
     @Test
     void loadsSigningKeysFromProviderWithPrivateCa(@TempDir Path directory) throws Exception {
-        var key = generateKey("1");
+        var key = copyOf(firstTemplate, "1");
         var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(CertificateFiles.serverContext("here")));
         server.createContext("/keys", exchange -> {
@@ -295,8 +306,9 @@ class AccessRulesTest {
                         "incumbent.access.operators", "system:serviceaccount:ops:deployer"));
     }
 
-    private static RsaJsonWebKey generateKey(String id) throws JoseException {
-        var key = RsaJwkGenerator.generateJwk(2048);
+    private static RsaJsonWebKey copyOf(RsaJsonWebKey template, @Nullable String id) {
+        var key = new RsaJsonWebKey(template.getRsaPublicKey());
+        key.setPrivateKey(template.getPrivateKey());
         key.setKeyId(id);
         return key;
     }

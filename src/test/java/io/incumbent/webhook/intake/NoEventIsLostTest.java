@@ -149,9 +149,10 @@ class NoEventIsLostTest {
     /** Waits until the target has processed the signals, and returns their bodies by idempotency key. */
     private static Map<String, String> awaitDeliveries(Collection<String> signals) {
         dispatcher.wake();
-        var processed = await().atMost(Duration.ofSeconds(90))
+        await().atMost(Duration.ofSeconds(90))
                 .pollInterval(Duration.ofMillis(5))
-                .until(target::processed, requests -> requests.keySet().containsAll(signals));
+                .until(() -> target.processed().keySet().containsAll(signals));
+        var processed = target.processed();
         var bodies = new HashMap<String, String>();
         processed.forEach((key, request) -> {
             if (signals.contains(key)) {

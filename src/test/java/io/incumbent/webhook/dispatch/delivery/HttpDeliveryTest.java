@@ -390,7 +390,7 @@ class HttpDeliveryTest {
             var _ = delivery.deliver(signal(1, "k"), () -> true);
             sent++;
         }
-        await().untilAsserted(() -> assertThat(receiver.requests()).hasSize(200));
+        await().untilAsserted(() -> assertThat(receiver.requests().size()).isEqualTo(200));
 
         assertThat(receiver.maxPending()).isBetween(2, 4);
         assertThat(receiver.connections()).isLessThanOrEqualTo(4);

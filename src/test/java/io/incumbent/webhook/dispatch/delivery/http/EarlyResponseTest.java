@@ -9,8 +9,10 @@ import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.trusting
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.webhook.dispatch.delivery.TestDelivery;
+import java.io.IOException;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,17 +50,19 @@ class EarlyResponseTest {
 
     private static RawServer respondingToHeaders(String scheme, String response) {
         return RawServer.withScript(tcp -> {
-            var peer = scheme.equals("http")
-                    ? tcp
-                    : new RawServer.Peer(
-                            CertificateFiles.serverContext("here")
-                                    .getSocketFactory()
-                                    .createSocket(tcp.socket(), null, false),
-                            tcp.requests());
+            var peer = scheme.equals("http") ? tcp : withTls(tcp);
             peer.readHeaders();
             peer.send(response);
             tcp.reset();
         });
+    }
+
+    private static RawServer.Peer withTls(RawServer.Peer tcp) throws IOException {
+        var socket = (SSLSocket)
+                CertificateFiles.serverContext("here").getSocketFactory().createSocket(tcp.socket(), null, false);
+        // Without the C2 compiler, AES-GCM is so slow that the large body blocks an event loop that other tests share.
+        socket.setEnabledCipherSuites(new String[] {"TLS_CHACHA20_POLY1305_SHA256"});
+        return new RawServer.Peer(socket, tcp.requests());
     }
 
     private static TargetClient client(String scheme, int port) {
