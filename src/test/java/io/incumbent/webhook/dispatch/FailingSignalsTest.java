@@ -89,8 +89,9 @@ class FailingSignalsTest {
             default -> Reply.status(200);
         });
         queue.insertSignals(100, "failing");
-        var settings = Map.of(
-                "initial-backoff", "1ms", "max-backoff", "1ms", "timeout", "10m", "breaker-initial-delay", "10ms");
+        // The circuit breaker must stay closed. Otherwise its five probes would limit the retries before the slots do.
+        var settings =
+                Map.of("initial-backoff", "1ms", "max-backoff", "1ms", "timeout", "10m", "breaker-failures", "1000");
         try (var dispatcher = startDispatcher(8, settings)) {
             deliverHealthySignal(dispatcher);
             await().until(() -> target.pending().size() == 6);

@@ -48,6 +48,9 @@ class ThrottlingTargetTest {
         queue.insertSignals(1, "throttled");
         try (var dispatcher = startDispatcher(Map.of("tenant-pointer", "/kind"))) {
             await().atMost(TIMEOUT).until(() -> queue.statusCounts().equals("FAILED=1"));
+            assertThat(gauge("tenants.held"))
+                    .as(() -> queue.queryValue("SELECT detail FROM deliveries"))
+                    .isEqualTo(1);
             queue.insertSignals(100, "throttled");
             queue.insertSignals(50, "healthy");
             dispatcher.wake();

@@ -25,6 +25,9 @@ public final class TestDelivery {
 
     public static final Vertx VERTX = Vertx.vertx(new VertxOptions().setUseDaemonThread(true));
 
+    /** With the production timeouts, a stalled machine would add failed attempts that a test does not expect. */
+    private static final Map<String, String> LONG_TIMEOUTS = Map.of("connect-timeout", "1m", "timeout", "1m");
+
     private TestDelivery() {}
 
     /**
@@ -36,7 +39,7 @@ public final class TestDelivery {
             URI url, int maxInFlight, Map<String, String> settings, MeterRegistry meters) {
         var config = TestConfig.of(
                 DeliveryConfig.class,
-                settings.entrySet().stream()
+                TestConfig.merged(LONG_TIMEOUTS, settings).entrySet().stream()
                         .collect(toMap(entry -> "incumbent.delivery." + entry.getKey(), Map.Entry::getValue)));
         return new HttpDelivery(
                 "orders",
