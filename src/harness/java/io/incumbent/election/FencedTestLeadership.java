@@ -28,7 +28,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class FencedTestLeadership implements Leadership, AutoCloseable {
 
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
+    /** Long enough that a stalled machine does not cancel fenced work. */
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     private final LeadershipStoreFixture store;
     private final LeadershipStoreFixture.Instance instance;

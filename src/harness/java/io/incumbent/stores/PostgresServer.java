@@ -9,9 +9,11 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.flywaydb.core.Flyway;
 
 /** A real PostgreSQL server on the loopback address that tests can restart, crash, pause and replicate. */
@@ -21,6 +23,8 @@ public final class PostgresServer implements AutoCloseable {
 
     /** The empty password for trust authentication. Only servers in a {@link ProcessGroup} require a password. */
     private static final String NO_PASSWORD = "";
+
+    private static final Pattern CHANGES_FUTURE_SESSIONS = Pattern.compile("(?i)ALTER\\s+(ROLE|USER|DATABASE)");
 
     private final int port;
     private final String password;
@@ -77,7 +81,7 @@ public final class PostgresServer implements AutoCloseable {
         try {
             int port = builder.start().getPort();
             var server = new PostgresServer(port, NO_PASSWORD, PostgresDataDirectory.of(dataDirectory));
-            Runtime.getRuntime().addShutdownHook(new Thread(server::close));
+            Runtime.getRuntime().addShutdownHook(new Thread(server::destroy));
             return server;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -148,6 +152,9 @@ public final class PostgresServer implements AutoCloseable {
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
+        if (shared) {
+            TestConnections.allowReuse(url(name));
+        }
         return url(name);
     }
 
@@ -209,14 +216,17 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     public static void execute(String url, String... statements) {
-        try (var connection = connect(url);
-                var statement = connection.createStatement()) {
-            for (var sql : statements) {
-                statement.execute(sql);
-            }
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
+        if (Arrays.stream(statements).anyMatch(CHANGES_FUTURE_SESSIONS.asPredicate())) {
+            TestConnections.forbidReuse(url);
         }
+        TestConnections.use(url, connection -> {
+            try (var statement = connection.createStatement()) {
+                for (var sql : statements) {
+                    statement.execute(sql);
+                }
+            }
+            return true;
+        });
     }
 
     /** Applies a setting to future sessions of {@link #USER} in the given database. */
@@ -234,9 +244,15 @@ public final class PostgresServer implements AutoCloseable {
                 "ALTER ROLE %s IN DATABASE %s %s".formatted(USER, url.substring(url.lastIndexOf('/') + 1), change));
     }
 
-    /** Stops the server, whatever its state, and deletes its files. This method is idempotent. */
+    /** Stops the server, whatever its state, and deletes its files. The shared server runs until the JVM exits. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        if (!shared) {
+            destroy();
+        }
+    }
+
+    private synchronized void destroy() {
         standbys.forEach(PostgresStandby::close);
         standbys.clear();
         files.signal("CONT");

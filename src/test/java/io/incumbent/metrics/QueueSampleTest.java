@@ -4,35 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
-import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import io.incumbent.webhook.query.QueueCounts;
+import java.net.URL;
 import java.sql.SQLException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
 class QueueSampleTest {
 
-    private static PostgresServer server;
-    private static String url;
-
-    @BeforeAll
-    static void start() {
-        server = PostgresServer.start();
-        try (var queue = new QueueDatabase(server)) {
-            url = queue.url;
-        }
-    }
-
-    @AfterAll
-    static void close() {
-        server.close();
-    }
+    private static final String URL = PostgresServer.shared().migratedDatabase();
 
     @Test
     void countsEachStateWithinGroup() throws SQLException {
-        PostgresServer.execute(url, "TRUNCATE deliveries");
+        PostgresServer.execute(URL, "TRUNCATE deliveries");
         insert("orders", 3, "'QUEUED', false, NULL", "0, now() - interval '7 minutes', NULL");
         insert("orders", 2, "'FAILED', false, NULL", "1, now() + interval '1 hour', NULL");
         insert("orders", 4, "'PROCESSING', false, NULL", "1, now() + interval '1 hour', NULL");
@@ -68,28 +52,28 @@ class QueueSampleTest {
                 """;
         try {
             PostgresServer.execute(
-                    url,
+                    URL,
                     insertInstancesSql.formatted(
                             "('a', 90, 0, 'standing'), ('left', 90, 60, 'draining'), ('killed', 90, 50, 'standing'),"
                                     + " ('killed again', 49, 40, 'standing')"));
             assertThat(read().stale()).isEqualTo(1);
 
-            PostgresServer.execute(url, insertInstancesSql.formatted("('new', 39, 0, 'standing')"));
+            PostgresServer.execute(URL, insertInstancesSql.formatted("('new', 39, 0, 'standing')"));
             assertThat(read().stale()).isZero();
 
             PostgresServer.execute(
-                    url,
+                    URL,
                     insertInstancesSql.formatted(
                             "('b', 30, 20, 'standing'), ('c', 30, 20, 'standing'), ('d', 10, 0, 'standing')"));
             assertThat(read().stale()).isEqualTo(1);
         } finally {
-            PostgresServer.execute(url, "TRUNCATE instance_metadata");
+            PostgresServer.execute(URL, "TRUNCATE instance_metadata");
         }
     }
 
     @Test
     void reportsZeroCountsForEmptyQueue() throws SQLException {
-        PostgresServer.execute(url, "TRUNCATE deliveries");
+        PostgresServer.execute(URL, "TRUNCATE deliveries");
 
         var sample = read();
         assertThat(sample.connectionsAvailable()).isPositive();
@@ -105,14 +89,14 @@ class QueueSampleTest {
 
     @Test
     void capsCountsAtLimit() throws SQLException {
-        PostgresServer.execute(url, "TRUNCATE deliveries");
+        PostgresServer.execute(URL, "TRUNCATE deliveries");
         insert("orders", QueueCounts.MAX_COUNT + 5, "'QUEUED', false, NULL", "0, now(), NULL");
 
         assertThat(read().queue().queued()).isEqualTo(QueueCounts.MAX_COUNT);
     }
 
     private static QueueSample read() throws SQLException {
-        try (var connection = PostgresServer.connect(url)) {
+        try (var connection = PostgresServer.connect(URL)) {
             return QueueSample.read(connection, "orders");
         }
     }
@@ -124,7 +108,7 @@ class QueueSampleTest {
      * @param times the SQL values for {@code attempt}, {@code due_at} and {@code finished_at}
      */
     private static void insert(String group, int count, String state, String times) {
-        PostgresServer.execute(url, """
+        PostgresServer.execute(URL, """
                 INSERT INTO deliveries
                     (signal, group_name, source, status, held, ordering_key, attempt, due_at, finished_at)
                 SELECT gen_random_uuid(), '%s', 'shop', %s, %s FROM generate_series(1, %d)

@@ -27,10 +27,9 @@ import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.database.connection.SearchPath;
 import io.incumbent.stores.PostgresServer;
+import io.incumbent.stores.TestConnections;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.security.SecureRandom;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,20 +127,13 @@ public final class LeadershipStoreFixture {
     }
 
     public static List<String> rows(String url, String query) {
-        try (var connection = PostgresServer.connect(url);
-                var rows = connection.createStatement().executeQuery(query)) {
-            var results = new ArrayList<String>();
-            while (rows.next()) {
-                var columns = new ArrayList<String>();
-                for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-                    columns.add(String.valueOf(rows.getString(i)));
-                }
-                results.add(String.join(" ", columns));
+        return TestConnections.query(url, query, row -> {
+            var columns = new ArrayList<String>();
+            for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+                columns.add(String.valueOf(row.getString(i)));
             }
-            return results;
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
+            return String.join(" ", columns);
+        });
     }
 
     /** Starts recording the commit mode of every change to the leadership row. See {@link #recordedCommitModes}. */
@@ -164,7 +156,7 @@ public final class LeadershipStoreFixture {
                 + interval + "'");
     }
 
-    /** A test instance that opens a new connection for each call. */
+    /** A test instance that keeps no session state between calls. */
     public static final class Instance {
 
         public final InstanceIdentity identity;
@@ -293,17 +285,8 @@ public final class LeadershipStoreFixture {
             return withConnection(retention::deleteBatch);
         }
 
-        private <T> T withConnection(Call<T> call) {
-            try (var connection = PostgresServer.connect(url)) {
-                return call.on(connection);
-            } catch (SQLException e) {
-                throw new IllegalStateException(e);
-            }
+        private <T> T withConnection(ConnectionPool.Work<T> work) {
+            return TestConnections.use(url, work);
         }
-    }
-
-    @FunctionalInterface
-    interface Call<T> {
-        T on(Connection connection) throws SQLException;
     }
 }

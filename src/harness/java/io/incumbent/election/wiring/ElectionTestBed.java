@@ -7,12 +7,13 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.election.Term;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
+import io.incumbent.stores.TestConnections;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.mutiny.core.Vertx;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,31 +38,44 @@ public final class ElectionTestBed implements AutoCloseable {
     /** A row of the leadership history. */
     record HistoryRow(long term, String instance, @Nullable String reason) {}
 
-    private final PostgresServer postgres =
-            PostgresServer.start(Map.of("max_connections", "300", "synchronous_commit", "on"));
-    private final RedisServer redis = RedisServer.start();
+    private final PostgresServer postgres;
+
     private final Vertx vertx = Vertx.vertx();
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private final List<TestCoordinator> coordinators = new ArrayList<>();
     private final Map<String, String> settings;
-    private String url = "";
+    private RedisServer redis = RedisServer.start();
+    private String url;
     private UnaryOperator<String> urlMapper = UnaryOperator.identity();
 
     /**
-     * Starts the stores.
+     * Starts Redis, and uses the shared PostgreSQL server.
      *
      * @param settings the configuration shared by all coordinators
      */
     public ElectionTestBed(Map<String, String> settings) {
-        this.settings = settings;
-        reset();
+        this(PostgresServer.shared(), settings);
     }
 
-    /** Closes all coordinators, flushes Redis and switches to a new database. */
+    private ElectionTestBed(PostgresServer postgres, Map<String, String> settings) {
+        this.postgres = postgres;
+        this.settings = settings;
+        url = postgres.migratedDatabase();
+    }
+
+    /** Starts both stores, for tests that disrupt or reconfigure PostgreSQL. */
+    public static ElectionTestBed withOwnPostgres(Map<String, String> settings) {
+        return new ElectionTestBed(
+                PostgresServer.start(Map.of("max_connections", "300", "synchronous_commit", "on")), settings);
+    }
+
+    /** Closes all coordinators, and switches to new stores. */
     void reset() {
         coordinators.forEach(TestCoordinator::close);
         coordinators.clear();
-        redis.withClient(jedis -> jedis.flushAll());
+        // A bid that is still in flight could take the lease after a flush.
+        redis.close();
+        redis = RedisServer.start();
         meters.clear();
         url = postgres.migratedDatabase();
     }
@@ -218,27 +232,10 @@ public final class ElectionTestBed implements AutoCloseable {
         coordinators.forEach(TestCoordinator::close);
         vertx.close().await().atMost(Duration.ofSeconds(60));
         redis.close();
-        try {
-            postgres.close();
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
+        postgres.close();
     }
 
-    private <T> List<T> query(String sql, RowReader<T> reader) {
-        try (var connection = PostgresServer.connect(url);
-                var rows = connection.createStatement().executeQuery(sql)) {
-            var results = new ArrayList<T>();
-            while (rows.next()) {
-                results.add(reader.read(rows));
-            }
-            return results;
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private interface RowReader<T> {
-        T read(java.sql.ResultSet row) throws SQLException;
+    private <T> List<T> query(String sql, Sql.RowMapper<T> mapper) {
+        return TestConnections.query(url, sql, mapper);
     }
 }

@@ -26,7 +26,7 @@ public final class FenceHold {
      * @throws IllegalStateException if no fenced work reaches it in time
      */
     public void awaitReached() throws InterruptedException {
-        if (!reached.await(10, TimeUnit.SECONDS)) {
+        if (!reached.await(60, TimeUnit.SECONDS)) {
             throw new IllegalStateException("no fenced work reached " + point);
         }
     }

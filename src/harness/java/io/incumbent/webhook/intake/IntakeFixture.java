@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.election.FenceTimeout;
 import io.incumbent.election.FencedTestLeadership;
-import io.incumbent.election.fence.FenceConfig;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.webhook.intake.source.Source;
@@ -33,7 +32,7 @@ final class IntakeFixture {
         var config = config(settings);
         var wakeup = new LocalWakeup();
         wakeup.onSignalsDue(wakeups::incrementAndGet);
-        FenceTimeout fence = TestConfig.of(FenceConfig.class, Map.of())::limit;
+        FenceTimeout fence = () -> FencedTestLeadership.DEFAULT_TIMEOUT;
         writer = new SignalWriter(
                 leadership,
                 leadership.connections(),

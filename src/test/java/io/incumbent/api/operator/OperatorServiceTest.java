@@ -144,7 +144,7 @@ class OperatorServiceTest {
         await("the connection is terminated").until(() -> LeadershipStoreFixture.rows(
                         testBed.url(),
                         "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity"
-                                + " WHERE query LIKE 'SELECT refused%'")
+                                + " WHERE datname = current_database() AND query LIKE 'SELECT refused%'")
                 .contains("t"));
         drainAllowed.countDown();
 

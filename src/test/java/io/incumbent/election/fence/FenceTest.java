@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 @NeedsServers
 class FenceTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String INSERT = "INSERT INTO effect VALUES ('done')";
 
     private static LeadershipStoreFixture store;
@@ -185,7 +185,7 @@ class FenceTest {
             awaitLatch(finishSignal);
             return insert(connection, currentTerm);
         }));
-        assertThat(transactionStarted.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(transactionStarted.await(1, TimeUnit.MINUTES)).isTrue();
 
         var claim = runAsync(() -> b.claim(1));
         await().until(() -> !store.rows("SELECT 1 FROM pg_stat_activity WHERE datname = current_database()"
@@ -248,13 +248,13 @@ class FenceTest {
         store.advanceTime("11 s");
         var transactionStarted = new CountDownLatch(1);
         var resumeSignal = new CountDownLatch(1);
-        var paused = runAsync(() -> fence.run(bid, term, (connection, currentTerm) -> {
+        var paused = runAsync(() -> newFence(Duration.ofSeconds(2)).run(bid, term, (connection, currentTerm) -> {
             insert(connection, currentTerm);
             transactionStarted.countDown();
             awaitLatch(resumeSignal); // To the server, an idle session looks the same as a paused process.
             return 1;
         }));
-        assertThat(transactionStarted.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(transactionStarted.await(1, TimeUnit.MINUTES)).isTrue();
 
         // The test resumes the transaction only after the claim succeeds. Without the fence timeout, the claim and the
         // transaction would wait for each other forever.
@@ -262,7 +262,7 @@ class FenceTest {
         resumeSignal.countDown();
 
         assertThat(paused)
-                .failsWithin(Duration.ofSeconds(5))
+                .failsWithin(TIMEOUT)
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(FenceException.class);

@@ -79,7 +79,7 @@ class LeadershipNotifierTest {
 
     @Test
     void notifiesListenersOfExpiryWhileStoresHang() {
-        try (var testBed = new ElectionTestBed(TestConfig.QUICK)) {
+        try (var testBed = ElectionTestBed.withOwnPostgres(TestConfig.QUICK)) {
             var instance = testBed.start(1).getFirst();
             testBed.awaitLeader();
             var roles = new CopyOnWriteArrayList<PublicRole>();

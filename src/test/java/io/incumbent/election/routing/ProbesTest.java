@@ -127,7 +127,7 @@ class ProbesTest {
     }
 
     private static boolean isUp(AsyncHealthCheck check) {
-        return check.call().await().atMost(Duration.ofSeconds(10)).getStatus() == Status.UP;
+        return check.call().await().atMost(Duration.ofSeconds(60)).getStatus() == Status.UP;
     }
 
     /** Probes read the current leadership state on every request, so readiness fails immediately after a change. */

@@ -45,7 +45,7 @@ class PooledElectionTest {
 
     @BeforeAll
     static void setUp() {
-        testBed = new ElectionTestBed(TestConfig.QUICK);
+        testBed = ElectionTestBed.withOwnPostgres(TestConfig.QUICK);
         bouncer =
                 PgBouncer.start(testBed.postgres(), Map.of("default_pool_size", Integer.toString(SERVER_CONNECTIONS)));
         testBed.connectThrough(PooledElectionTest::pooledUrl);

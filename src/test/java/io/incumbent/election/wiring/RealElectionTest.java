@@ -29,7 +29,7 @@ class RealElectionTest {
 
     @BeforeAll
     static void setUp() {
-        testBed = new ElectionTestBed(TestConfig.STABLE_AND_FREQUENT);
+        testBed = ElectionTestBed.withOwnPostgres(TestConfig.STABLE_AND_FREQUENT);
     }
 
     @AfterEach

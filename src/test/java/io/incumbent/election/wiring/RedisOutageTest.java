@@ -47,8 +47,7 @@ class RedisOutageTest {
         vertx = Vertx.vertx();
         client = RedisClients.create(vertx, "redis://127.0.0.1:" + proxy.port(), READ_IDLE_TIMEOUT);
         lease = RedisClients.lease(RedisAPI.api(client), RedisKeys.of("orders"), Duration.ofSeconds(10));
-        assertThat(lease.acquire(OUR_BID, Optional.empty(), Duration.ofSeconds(5)))
-                .isInstanceOf(Granted.class);
+        await().ignoreExceptions().until(() -> lease.acquire(OUR_BID, Optional.empty(), TIMEOUT) instanceof Granted);
     }
 
     @AfterEach

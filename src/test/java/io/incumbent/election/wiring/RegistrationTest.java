@@ -31,7 +31,7 @@ class RegistrationTest {
 
     @BeforeAll
     static void start() {
-        testBed = new ElectionTestBed(
+        testBed = ElectionTestBed.withOwnPostgres(
                 TestConfig.merged(TestConfig.STABLE_AND_FREQUENT, Map.of("incumbent.instance.name", "web")));
     }
 

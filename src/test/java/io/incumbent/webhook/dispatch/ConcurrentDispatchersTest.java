@@ -71,7 +71,7 @@ class ConcurrentDispatchersTest {
                 var queue = new QueueDatabase(testBed.url())) {
             var coordinators = testBed.start(2);
             testBed.awaitLeader();
-            queue.execute("ALTER SYSTEM SET log_min_duration_statement = 60", "SELECT pg_reload_conf()");
+
             var workerOne = queue.worker("one", coordinators.get(0).leadership());
             var workerTwo = queue.worker("two", coordinators.get(1).leadership());
             // The claim lease must outlast any stall on a loaded machine. If it expired, the signal would legitimately

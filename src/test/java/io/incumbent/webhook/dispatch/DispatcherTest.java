@@ -86,17 +86,18 @@ class DispatcherTest {
     void stopWaitsForInFlightDeliveries() {
         var dispatcher = new TestDispatcher(
                 queue.worker("a", ALL),
-                Map.of("incumbent.dispatch.drain-timeout", "20s"),
+                Map.of("incumbent.dispatch.drain-timeout", "10m"),
                 this::deliverWithPendingOutcome);
         queue.insertSignals(3);
         dispatcher.wake();
         await().until(() -> startedSignals.size() == 3);
-        var stopped = CompletableFuture.runAsync(dispatcher::stop);
+        var stopping = Thread.ofPlatform().start(dispatcher::stop);
+        await("the drain has started").until(() -> stopping.getState() == Thread.State.TIMED_WAITING);
         queue.insertSignals(1);
 
         pendingOutcome.complete(new Completed("200"));
 
-        assertThat(stopped).succeedsWithin(Duration.ofSeconds(10));
+        await("the drain has ended").until(() -> !stopping.isAlive());
         assertThat(queue.statusCounts()).as("nothing is claimed after the stop").isEqualTo("COMPLETED=3 QUEUED=1");
     }
 
@@ -182,7 +183,8 @@ class DispatcherTest {
             notifier.notifyInstances("orders");
             await().untilAtomic(wakeups, equalTo(2));
 
-            queue.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE 'LISTEN%'");
+            queue.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+                    + " WHERE datname = current_database() AND query LIKE 'LISTEN%'");
 
             await("a wakeup for possibly missed notifications").untilAtomic(wakeups, equalTo(3));
             notifier.notifyInstances("orders");
@@ -190,9 +192,9 @@ class DispatcherTest {
         } finally {
             subscription.close();
         }
-        await("the listener's connection is closed")
-                .until(() -> queue.queryColumn("SELECT pid FROM pg_stat_activity WHERE query LIKE 'LISTEN%'")
-                        .isEmpty());
+        await("the listener's connection is closed").until(() -> queue.queryColumn("SELECT pid FROM pg_stat_activity"
+                        + " WHERE datname = current_database() AND query LIKE 'LISTEN%'")
+                .isEmpty());
     }
 
     private CompletionStage<Outcome> deliverImmediately(

@@ -200,8 +200,9 @@ class BodyKeyTest {
             statement.execute("DELETE FROM deliveries WHERE signal = '%s'".formatted(latestId));
             statement.execute("DELETE FROM signals WHERE id = '%s'".formatted(latestId));
             var response = sendAsync(fixture, "{}");
-            await().until(() ->
-                    !leader.rows("SELECT 1 FROM pg_locks WHERE NOT granted").isEmpty());
+            await().until(() -> !leader.rows("SELECT 1 FROM pg_stat_activity"
+                            + " WHERE datname = current_database() AND wait_event_type = 'Lock'")
+                    .isEmpty());
             retention.commit();
 
             assertAccepted(response.get(30, TimeUnit.SECONDS));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
-import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.intake.IntakeResult.Accepted;
 import io.incumbent.webhook.intake.IntakeResult.Conflict;
 import io.incumbent.webhook.intake.IntakeResult.Duplicate;
@@ -20,7 +19,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,20 +34,13 @@ class BodyMismatchTest {
     private static final SignalParser PARSER = SignalRequests.parser(SETTINGS);
     private static final SignalKey EVENT_ID = SignalKey.ofEventId("evt_1");
 
-    private static PostgresServer server;
     private static String url;
     private FencedTestLeadership leader;
     private IntakeFixture fixture;
 
     @BeforeAll
     static void startServer() {
-        server = PostgresServer.start();
-        url = LeadershipStoreFixture.on(server).url;
-    }
-
-    @AfterAll
-    static void closeServer() {
-        server.close();
+        url = LeadershipStoreFixture.create().url;
     }
 
     @BeforeEach

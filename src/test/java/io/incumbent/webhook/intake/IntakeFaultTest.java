@@ -73,6 +73,10 @@ class IntakeFaultTest {
     @ParameterizedTest
     @EnumSource(Point.class)
     void stalledLeaderStoresNothingAfterTakeover(Point point) throws Exception {
+        // The takeover waits for the fence timeout of the stalled transaction.
+        leader.close();
+        leader = FencedTestLeadership.at(url, "c", Duration.ofSeconds(3));
+        leader.acquireLeadership();
         var pause = leader.holdAt(point);
         var response = IntakeFixture.of(leader, Map.of()).send("k", "{}");
         pause.awaitReached();
@@ -180,7 +184,7 @@ class IntakeFaultTest {
         assertThat(response.join()).isInstanceOf(Accepted.class);
         assertThat(pendingAtResponse)
                 .as("requests blocking shutdown at the time of the response")
-                .succeedsWithin(Duration.ofSeconds(10))
+                .succeedsWithin(Duration.ofSeconds(60))
                 .isEqualTo(1.0);
         // Shutdown waits only for the response. The request releases its slot slightly later, so poll for that.
         await().until(() -> fixture.pendingRequests() == 0);
@@ -220,8 +224,8 @@ class IntakeFaultTest {
         fixture.sendAndWait("without leading", "{}");
 
         assertThat(leader.rows("SELECT DISTINCT how FROM seen"))
-                .containsExactly("idle_in_transaction_session_timeout=2000 lock_timeout=2000 statement_timeout=2000"
-                        + " transaction_isolation=read committed transaction_timeout=2000");
+                .containsExactly("idle_in_transaction_session_timeout=30000 lock_timeout=30000 statement_timeout=30000"
+                        + " transaction_isolation=read committed transaction_timeout=30000");
     }
 
     @Test

@@ -474,7 +474,7 @@ class IntakeTest {
             var futures = new ArrayList<Future<O>>();
             for (var input : inputs) {
                 futures.add(threads.submit(() -> {
-                    barrier.await(10, TimeUnit.SECONDS);
+                    barrier.await(60, TimeUnit.SECONDS);
                     return task.run(input);
                 }));
             }

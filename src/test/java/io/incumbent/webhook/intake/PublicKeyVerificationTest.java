@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
-import io.incumbent.stores.PostgresServer;
 import java.security.KeyPairGenerator;
 import java.time.InstantSource;
 import java.util.HexFormat;
@@ -42,8 +41,7 @@ class PublicKeyVerificationTest {
         };
         var sources = Map.of("default.scheme", "discord", "default.secret", newPublicKey(), "open.scheme", "none");
 
-        try (var server = PostgresServer.start();
-                var leader = FencedTestLeadership.at(LeadershipStoreFixture.on(server).url, "a")) {
+        try (var leader = FencedTestLeadership.at(LeadershipStoreFixture.create().url, "a")) {
             leader.acquireLeadership();
             var fixture =
                     IntakeFixture.ofSources(leader, Map.of("max-waiting", "" + MAX_WAITING), sources, blockingClock);

@@ -16,6 +16,7 @@ import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.stores.PostgresServer;
+import io.incumbent.stores.TestConnections;
 import io.incumbent.webhook.signal.LocalWakeup;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.SQLException;
@@ -157,9 +158,9 @@ public final class QueueDatabase implements AutoCloseable {
             var pool = AgroalDataSource.from(
                     new AgroalDataSourceConfigurationSupplier().connectionPoolConfiguration(poolConfig -> poolConfig
                             .maxSize(10)
-                            .acquisitionTimeout(Duration.ofSeconds(5))
+                            .acquisitionTimeout(Duration.ofMinutes(1))
                             .exceptionSorter(new PostgreSQLExceptionSorter())
-                            .connectionValidator(ConnectionValidator.sqlValidator("SELECT 1", 1))
+                            .connectionValidator(ConnectionValidator.sqlValidator("SELECT 1", 60))
                             .connectionFactoryConfiguration(factoryConfig -> factoryConfig
                                     .jdbcUrl(url + "?ApplicationName=" + POOL_APPLICATION_NAME)
                                     .jdbcTransactionIsolation(TransactionIsolation.READ_COMMITTED)
@@ -245,16 +246,7 @@ public final class QueueDatabase implements AutoCloseable {
 
     /** Runs a query and returns the first column of each row. */
     public List<String> queryColumn(String query) {
-        try (var connection = PostgresServer.connect(url);
-                var rows = connection.createStatement().executeQuery(query)) {
-            var values = new ArrayList<String>();
-            while (rows.next()) {
-                values.add(String.valueOf(rows.getString(1)));
-            }
-            return values;
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
+        return TestConnections.query(url, query, row -> String.valueOf(row.getString(1)));
     }
 
     public String queryValue(String query) {

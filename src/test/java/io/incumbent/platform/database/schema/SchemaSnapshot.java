@@ -1,9 +1,8 @@
 package io.incumbent.platform.database.schema;
 
-import io.incumbent.stores.PostgresServer;
+import io.incumbent.stores.TestConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -87,17 +86,7 @@ final class SchemaSnapshot {
     }
 
     static List<String> query(String url, String sql) {
-        try (var connection = PostgresServer.connect(url);
-                var statement = connection.createStatement();
-                var row = statement.executeQuery(sql)) {
-            var lines = new ArrayList<String>();
-            while (row.next()) {
-                lines.add(row.getString(1));
-            }
-            return lines;
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
+        return TestConnections.query(url, sql, row -> row.getString(1));
     }
 
     static int backendPid(Connection connection) throws SQLException {
