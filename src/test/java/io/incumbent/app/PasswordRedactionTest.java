@@ -28,6 +28,7 @@ import java.util.Map;
 import org.jboss.logmanager.ExtLogRecord;
 import org.jboss.logmanager.Level;
 import org.jboss.logmanager.formatters.PatternFormatter;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Puts arbitrary passwords into the settings without encoding them, and searches the report of {@code incumbent check},
  * the startup error and the log for any part of them. {@code PasswordOutputTest} does the same with real processes.
  */
+@Isolated("Reading a setting replaces its entry in KnownSecrets")
 class PasswordRedactionTest {
 
     private static final int SEEDS = Slice.all() ? 400 : 50;

@@ -13,10 +13,12 @@ import io.smallrye.config.SmallRyeConfigBuilder;
 import java.net.BindException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the error messages for values that SmallRye Config cannot parse or would misinterpret. */
+@Isolated("Reading a setting replaces its entry in KnownSecrets")
 class StartupErrorMessageTest {
 
     @ParameterizedTest(name = "{0}={1}")
