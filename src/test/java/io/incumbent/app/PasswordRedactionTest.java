@@ -3,6 +3,7 @@ package io.incumbent.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.incumbent.Extended;
 import io.incumbent.RandomPassword;
 import io.incumbent.Seeds;
 import io.incumbent.Slice;
@@ -60,6 +61,7 @@ class PasswordRedactionTest {
             incumbent.redis.sentinel-password | PASSWORD
             incumbent.application.health-url | http://app:PASSWORD@localhost:3000/health
             """)
+    @Extended
     void noOutputContainsPartOfPassword(String key, String template) {
         Seeds.forEach(SEEDS, random -> {
             var password = RandomPassword.next(random);

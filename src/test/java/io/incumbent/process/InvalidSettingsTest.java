@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * tested here, because unit tests cover the individual messages.
  */
 @NeedsProcesses
+@Extended
 class InvalidSettingsTest {
 
     private static InstanceCluster cluster;
@@ -48,7 +49,6 @@ class InvalidSettingsTest {
         "INCUMBENT_LEDGER_FORGET_AFTER, 1s, incumbent.history.instance-retention",
         "QUARKUS_HTTP_SSL_CERTIFICATE_FILES, tls.crt, quarkus.http.ssl.certificate"
     })
-    @Extended
     void exitsWithOneLineError(String variable, String value, String key) throws Exception {
         assertThat(failedStartupOutput(Map.of(variable, value)))
                 .singleElement(as(STRING))
@@ -61,7 +61,6 @@ class InvalidSettingsTest {
     }
 
     @Test
-    @Extended
     void rejectsConflictingValuesForRenamedKey() throws Exception {
         assertThat(failedStartupOutput(
                         Map.of("INCUMBENT_ELECTION_HEARTBEAT", "2s", "INCUMBENT_ELECTION_RENEW_INTERVAL", "1s")))
@@ -70,7 +69,6 @@ class InvalidSettingsTest {
     }
 
     @Test
-    @Extended
     void reportsPortThatIsAlreadyInUse() throws Exception {
         try (var occupied = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var port = Integer.toString(occupied.getLocalPort());
@@ -84,7 +82,6 @@ class InvalidSettingsTest {
     }
 
     @Test
-    @Extended
     void lastLineNamesCauseOfOtherFailure() throws Exception {
         assertThat(failedStartupOutput(Map.of("QUARKUS_TLS_TRUST_STORE_PEM_CERTS", "/missing/ca.crt")))
                 .last(as(STRING))

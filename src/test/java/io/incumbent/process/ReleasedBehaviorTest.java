@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dincumbent.binary} pointing to that release.
  */
 @NeedsProcesses
+@Extended
 class ReleasedBehaviorTest {
     private static final Path FIXTURE_DIRECTORY = Path.of("src/test/resources/released");
     private static final String TOKEN = "token-of-an-operator";

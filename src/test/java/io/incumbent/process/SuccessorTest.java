@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * available.
  */
 @NeedsProcesses
+@Extended
 class SuccessorTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -103,7 +104,6 @@ class SuccessorTest {
 
     /** A load balancer keeps routing to the former leader for a while. The long drain delay keeps it running. */
     @Test
-    @Extended
     void formerLeaderStoresWebhooksForItsSuccessor() throws Exception {
         try (var target = HttpReceiver.start()) {
             var settings = InstanceCluster.withOverrides(
@@ -143,7 +143,6 @@ class SuccessorTest {
 
     /** During a rollout, the standby may also be stopped while the leader is draining its deliveries. */
     @Test
-    @Extended
     void resumesDeliveryWhenSuccessorDisappears() throws Exception {
         try (var target = HttpReceiver.start()) {
             var settings = InstanceCluster.withOverrides(
@@ -188,7 +187,6 @@ class SuccessorTest {
 
     /** The standby is stopping too, so the leader finds no successor and steps down after the wait times out. */
     @Test
-    @Extended
     void allInstancesExitWhenStoppedSimultaneously() throws Exception {
         cluster.start(InstanceCluster.FREQUENT_RENEWALS);
         cluster.start(InstanceCluster.FREQUENT_RENEWALS);
@@ -204,7 +202,6 @@ class SuccessorTest {
     }
 
     @Test
-    @Extended
     void handsOverDespiteUnresponsiveStandby() throws Exception {
         var settings = InstanceCluster.withOverrides(InstanceCluster.FREQUENT_RENEWALS, LONG_SUCCESSOR_WAIT);
         for (int i = 0; i < 3; i++) {

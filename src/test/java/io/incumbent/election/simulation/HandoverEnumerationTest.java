@@ -47,6 +47,7 @@ class HandoverEnumerationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STEP_DOWN_WITH_COOLDOWN", "SHUTDOWN"})
+    @Extended
     void handoverDoesNotDependOnNotifications(Kind kind) {
         assertThat(HandoverEnumeration.violations(kind, WITHOUT_NOTIFICATIONS, PlantedBug.NONE))
                 .isEmpty();

@@ -3,6 +3,7 @@ package io.incumbent.election.wiring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.election.postgres.AbandonedSignalsCheck;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.redis.OtherDatabaseGuard;
@@ -63,6 +64,7 @@ class MovedDatabaseTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Extended
     void prefersStandbyOverInstanceWithDifferentDatabase(boolean isCopy) {
         testBed.start(1);
         var leader = testBed.awaitLeader();

@@ -124,6 +124,7 @@ class ConcurrentDispatchersTest {
     }
 
     @Test
+    @Extended
     void slowWorkerKeepsClaimsByExtendingThem() {
         try (var queue = new QueueDatabase()) {
             queue.insertSignals(50);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.logging.LogCapture;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the setup in a database that also has other applications, roles and installations. */
 @Timeout(120)
 @NeedsServers
+@Extended
 class SharedDatabaseTest {
 
     private static final String NAME = "incumbent.schema.name";

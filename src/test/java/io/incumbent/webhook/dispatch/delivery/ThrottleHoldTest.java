@@ -2,6 +2,7 @@ package io.incumbent.webhook.dispatch.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.platform.time.TestTicker;
 import io.incumbent.webhook.dispatch.delivery.TenantHolds.Tenant;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
@@ -94,6 +95,7 @@ class ThrottleHoldTest {
     }
 
     @Test
+    @Extended
     void limitsNumberOfHeldTenants() {
         for (int i = 1; i <= TenantHolds.MAX_TENANTS + 1; i++) {
             tenantHolds.hold(new Tenant("shop", "\"" + i + "\""), Duration.ofSeconds(i), ticker.nanos());

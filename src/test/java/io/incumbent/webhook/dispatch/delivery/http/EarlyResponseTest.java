@@ -8,6 +8,7 @@ import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.send;
 import static io.incumbent.webhook.dispatch.delivery.http.ClientFixture.trusting;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Extended;
 import io.incumbent.webhook.dispatch.delivery.TestDelivery;
 import java.io.IOException;
 import java.net.URI;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests targets that reset the connection while the request body is still being written. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Extended
 class EarlyResponseTest {
 
     private static final String LARGE_BODY = "x".repeat(6_000_000);
