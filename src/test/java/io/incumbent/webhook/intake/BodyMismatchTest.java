@@ -39,7 +39,7 @@ class BodyMismatchTest {
     private IntakeFixture fixture;
 
     @BeforeAll
-    static void startServer() {
+    static void createDatabase() {
         url = LeadershipStoreFixture.create().url;
     }
 
