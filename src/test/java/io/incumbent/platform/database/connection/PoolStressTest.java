@@ -118,7 +118,7 @@ class PoolStressTest {
     private static boolean awaitBarrier(Connection connection, CyclicBarrier barrier) throws SQLException {
         try (var statement = connection.createStatement()) {
             statement.execute("SELECT 1");
-            barrier.await(60, TimeUnit.SECONDS);
+            barrier.await(5, TimeUnit.SECONDS);
             return true;
         } catch (Exception e) {
             throw new SQLException("not all threads obtained a connection", e);
