@@ -91,6 +91,7 @@ public final class ElectionTestBed implements AutoCloseable {
 
     /** Starts {@code count} more coordinators and returns all coordinators started so far. */
     @SafeVarargs
+    @SuppressWarnings("varargs") // In an incremental build, javac does not see that TestConfig.merged is safe too.
     public final List<TestCoordinator> start(int count, Map<String, String>... overrides) {
         var effectiveSettings = TestConfig.merged(settings, TestConfig.merged(overrides));
         for (int i = 0; i < count; i++) {
