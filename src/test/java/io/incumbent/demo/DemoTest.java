@@ -19,7 +19,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Runs the demo as a user would, on free ports. */
+/** Runs the demo as a user would, on free ports. The patterns match commands and values instead of sentences. */
 @NeedsProcesses
 @Extended
 @JvmOnly("The demo starts the jar")
@@ -38,22 +38,23 @@ class DemoTest {
         var demo = start(Map.of("TTL", "8s", "INSTANCES", "2", "FIRST_PORT", Integer.toString(ports.postgres())));
         var reader = Thread.ofVirtual().start(() -> demo.inputReader().lines().forEach(lines::add));
         try {
-            var directory =
-                    Path.of(awaitLine(reader, "Temporary files.*: (\\S+)").group(1));
+            var directory = Path.of(
+                    awaitLine(reader, " (/\\S*/incumbent-demo[^/\\s]*)$").group(1));
             var curlExample = awaitLine(reader, "^ +curl .*:(\\d+)/signals -H");
             int leader = Integer.parseInt(curlExample.group(1)) == ports.http(1) ? 1 : 2;
-            awaitLine(reader, "instance " + leader + "  is the leader \\(term \\d+\\); ID \\S+");
             var pid = awaitLine(reader, "^ +kill -9 (\\d+)$").group(1);
-            awaitLine(reader, "accepted signal demo-\\d+ in term (\\d+); delivered in term \\1");
+            awaitLine(reader, "instance " + leader + " .*signal demo-\\d+.*term (\\d+).*term \\1");
+            assertThat(directory).isDirectory();
 
             ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
 
-            awaitLine(reader, "instance " + leader + "  was killed \\(SIGKILL\\)");
-            // Both messages are correct. The demo reports the loss of the leader only once: when it sees the exit, or
-            // earlier if the instance has not responded for a second, which a stalled machine can cause at any time.
-            awaitLine(reader, "instance " + leader + "  (was killed|stopped responding).* while it was the leader");
-            awaitLine(reader, "Signals now go to port " + ports.http(3 - leader) + "\\.");
-            awaitLine(reader, "instance " + leader + "  is restarting with a new ID");
+            awaitLine(reader, "instance " + leader + " .*SIGKILL.*PID " + pid);
+            var otherPid = "(?!" + pid + "\\b)\\d+";
+            // The demo prints the port of the new leader, and the command that kills it.
+            awaitLine(reader, "port " + ports.http(3 - leader));
+            awaitLine(reader, "^ +kill -9 " + otherPid + "$");
+            // The demo restarts the instance that was killed.
+            awaitLine(reader, "instance " + leader + " .*PID " + otherPid);
 
             demo.toHandle().destroy(); // Sends SIGTERM. Process.destroy() would also close the output stream.
 
