@@ -87,11 +87,15 @@ class ReshardedClusterTest {
                     .as("the copy of the term in Redis")
                     .isEqualTo(Long.toString(term));
 
-            redisCli(0, "--cluster fix " + address(0) + " --cluster-yes");
+            // The repair is not atomic, and it can leave the slot open while the leader writes to it. redis-cli refuses
+            // to reshard until the slot is closed and all nodes have learned about the migration.
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                var repair = redisCli(0, "--cluster fix " + address(0) + " --cluster-yes");
+                assertThat(redisCli(0, "--cluster check " + address(0)))
+                        .as(() -> repair)
+                        .doesNotContain("[ERR]", "[WARNING]");
+            });
             assertThat(assertRemainsLeader(cluster, leader)).isEqualTo(term);
-            // redis-cli refuses to reshard until all nodes have learned about the previous migration.
-            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(redisCli(0, "--cluster check " + address(0)))
-                    .doesNotContain("[ERR]", "[WARNING]"));
             var reshard = "--cluster reshard %s --cluster-from %s --cluster-to %s --cluster-slots %d --cluster-yes"
                     .formatted(
                             address(0),
