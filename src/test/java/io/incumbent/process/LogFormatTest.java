@@ -93,7 +93,8 @@ class LogFormatTest {
         assertThat(log).allMatch(LOG_LINE.asMatchPredicate().or(STACK_TRACE.asMatchPredicate()));
         assertThat(log)
                 .anyMatch(line -> line.contains(" ERROR ") && line.contains(">>>>> leadership gained term="))
-                .anyMatch(line -> line.matches(".* source=default key=\"order 17\" term=\\d+ trace=" + TRACE_ID))
+                .anyMatch(line -> line.contains("signal accepted signal=")
+                        && line.matches(".* source=default key=\"order 17\" term=\\d+ trace=" + TRACE_ID))
                 .noneMatch(line -> line.contains("--enable-native-access"));
     }
 
