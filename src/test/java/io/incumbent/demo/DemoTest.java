@@ -42,6 +42,7 @@ class DemoTest {
                     awaitLine(reader, " (/\\S*/incumbent-demo[^/\\s]*)$").group(1));
             var curlExample = awaitLine(reader, "^ +curl .*:(\\d+)/signals -H");
             int leader = Integer.parseInt(curlExample.group(1)) == ports.http(1) ? 1 : 2;
+            awaitLine(reader, "instance " + leader + " .*leader.*term \\d+.*ID \\S+");
             var pid = awaitLine(reader, "^ +kill -9 (\\d+)$").group(1);
             awaitLine(reader, "instance " + leader + " .*signal demo-\\d+.*term (\\d+).*term \\1");
             assertThat(directory).isDirectory();
