@@ -1,5 +1,6 @@
 package io.incumbent.process;
 
+import io.incumbent.run.JobNotices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,9 +28,6 @@ final class CronAudit {
 
     /** Incumbent rounds the recorded invocation times. */
     private static final Duration ROUNDING = Duration.ofMillis(1);
-
-    /** This notice is about an earlier tick, so it does not explain the tick that prints it. */
-    private static final String PREVIOUS_RUN_NOTICE = "the outcome of the previous run";
 
     /** The earliest and the latest time at which an invocation can have begun. */
     record Bounds(Instant earliest, Instant latest) {
@@ -60,8 +58,9 @@ final class CronAudit {
             return !killed && exitCode != 0 && exitCode != SKIPPED;
         }
 
+        /** Ignores the notice about the previous run, which does not explain the tick that prints it. */
         boolean printed() {
-            return output.lines().anyMatch(line -> !line.isBlank() && !line.contains(PREVIOUS_RUN_NOTICE));
+            return output.lines().anyMatch(line -> !line.isBlank() && !JobNotices.isUnknownOutcome(line));
         }
     }
 

@@ -6,6 +6,7 @@ import io.incumbent.process.CronAudit.Bounds;
 import io.incumbent.process.CronAudit.Invocation;
 import io.incumbent.process.CronAudit.Outcome;
 import io.incumbent.process.CronAudit.Run;
+import io.incumbent.run.JobNotices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,7 +48,7 @@ class CronAuditTest {
 
     @Test
     void skipNeedsLineOrRunInItsWindow() {
-        var earlierNotice = "the outcome of the previous run of job \"a\" is unknown";
+        var earlierNotice = JobNotices.unknownOutcome("backup", "host", Instant.parse("2026-01-01T03:00:00Z"));
 
         assertThat(audit(List.of(skipped(1, 60, "skipping job"))).violations()).isEmpty();
         assertThat(audit(List.of(skipped(1, 60, earlierNotice))).violations()).hasSize(1);
