@@ -327,6 +327,12 @@ paths:
                          name: web-1, candidacy: standing, priority: 0, mayTakeOver: false, ttlMillis: 9000, marginMillis: 1000,
                          heartbeatMillis: 3000, address: null, role: leader, roleLabel: Leader, actions: [cordon]}
                     runs: []
+                    work:
+                      state: running
+                      failing: false
+                      failures:
+                        - {term: 7, instance: web-0-1c9e04ab, hostname: web-0, failedAt: "2026-01-02T03:04:30Z",
+                           cause: exited, exitCode: 3, quick: true}
                     deliveries: {dead: 0, oldestWaitingSeconds: 0.4, failing: false, pauses: []}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
@@ -1677,7 +1683,7 @@ components:
       description: The status of the election group. The text fields are meant for people and may be reworded.
       type: object
       required: [group, asOf, reportedBy, state, title, reason, action, runbook, runbookUrl, leader, standbys,
-                worstCaseFailoverMillis, pause, outage, instances, runs, deliveries]
+                worstCaseFailoverMillis, pause, outage, instances, runs, work, deliveries]
       properties:
         deliveries: {anyOf: [{$ref: "#/components/schemas/DeliveryHealth"}, {type: "null"}],
           description: The state of the deliveries. Null if PostgreSQL could not be queried.}
@@ -1689,8 +1695,8 @@ components:
         state: {type: string, enum: [healthy, no_standby, degraded, paused, idle, no_leader, unknown],
           examples: [healthy],
           description: "The overall state. There is a leader in the first four states. `degraded` means that the
-            leader's renewal is overdue, that the responding instance cannot reach a store, or that every recent
-            delivery has failed. `idle` means that the
+            leader's renewal is overdue, that the responding instance cannot reach a store, that the work keeps failing
+            or is holding up a failback, or that every recent delivery has failed. `idle` means that the
             group is between the runs of a job, and needs no leader. `unknown` means that the
             responding instance is not the leader and cannot query PostgreSQL."}
         title: {type: string, examples: ["Leader: web-0"], description: A short headline.}
@@ -1720,6 +1726,40 @@ components:
         runs: {type: [array, "null"], items: {$ref: "#/components/schemas/JobRun"},
           description: "The five most recent runs of the group's job, newest first. Null if PostgreSQL could not be
             queried."}
+        work: {anyOf: [{$ref: "#/components/schemas/Work"}, {type: "null"}],
+          description: "The group's work. Null if there is neither a state nor a recent failure to report, or if
+            PostgreSQL could not be queried."}
+    Work:
+      description: The long-running program of `incumbent run`, or the work of an application session.
+      type: object
+      required: [state, failing, failures]
+      properties:
+        state: {type: [string, "null"], examples: [running],
+          description: "The state of the leader's work. One of `running`, `stopping`, `overdue` (a failback has waited
+            longer than the stop timeout) or `stopped`. More values may be added. Null if there is no leader, or if the
+            leader has no such work or runs an earlier release."}
+        failing: {type: boolean,
+          description: "Whether the work has had three or more quick failures in a row, the latest within the last hour,
+            and has not run for a minute since."}
+        failures: {type: array, items: {$ref: "#/components/schemas/WorkFailure"},
+          description: "The group's five most recent failures in the last 24 hours, newest first."}
+    WorkFailure:
+      description: A failure of the work.
+      type: object
+      required: [term, instance, hostname, failedAt, cause, exitCode, quick]
+      properties:
+        term: {type: integer, format: int64, examples: [7], description: The term in which the work failed.}
+        instance: {type: string, examples: [web-0-1c9e04ab], description: The ID of the instance on which it failed.}
+        hostname: {type: string, examples: [web-0], description: The name of that instance's host or pod.}
+        failedAt: {type: string, $ref: "#/components/schemas/Instant",
+          description: When the work failed (database clock).}
+        cause: {type: string, examples: [exited],
+          description: "One of `exited` (the program exited with an error), `reported` (the session reported a failure),
+            `disconnected` (the session ended), `unresponsive` (the session missed its deadline) or `unhealthy` (the
+            application failed its health checks). More values may be added."}
+        exitCode: {type: [integer, "null"], format: int32, examples: [3],
+          description: The program's exit code. Null for any other cause.}
+        quick: {type: boolean, description: Whether the work failed within a minute of starting.}
     GroupLeader:
       description: The leader of the group.
       type: object
@@ -1951,8 +1991,8 @@ components:
             Null for a gap."}
         whyLost: {type: [string, "null"], examples: [expired],
           description: "Why the leadership ended. One of `stepped_down`, `shutdown`, `unhealthy`, `failback`, `crashed`,
-            `exited`, `detached`, `expired`, `superseded`, `split_brain` or `unverified`. More values may be added. Null
-            while the period is ongoing, and for a gap."}
+            `exited`, `failed`, `detached`, `expired`, `superseded`, `split_brain` or `unverified`. More values may be
+            added. Null while the period is ongoing, and for a gap."}
         cause: {type: [string, "null"], examples: [redis_unreachable],
           description: "Why there was no leader. If an instance reported a cause, this is one of `redis_unreachable`,
             `database_unreachable`, `read_back_unreachable`, `candidacy`, `impossible_record` or `other_database`.
@@ -1978,6 +2018,9 @@ components:
           description: The run of a job that started in this term. Omitted if there is none.}
         idle: {type: boolean,
           description: "True for a gap between the runs of a job, which is not an outage. Omitted otherwise."}
+        workOverran: {type: boolean,
+          description: "True if the work did not stop within the time limit of the handover that ended this term.
+            Omitted otherwise."}
     Pool:
       description: The utilization of a connection pool.
       type: object

@@ -26,6 +26,19 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
  ORDER BY i.started_at, i.instance
    FOR KEY SHARE OF route;
 
+-- name: select_work
+-- Returns one row for each of the latest failures, or a single row if there is none. This is not part of
+-- select_snapshot, which the CLI must be able to run before migration 15 has been applied.
+SELECT statement_timestamp() AS now, l.term AS latest_term, l.elected_at, l.renewed_at, i.work,
+       (SELECT max(work_stable_at) FROM instance_metadata WHERE group_name = :group_name) AS stable_at,
+       f.term, f.instance, f.hostname, f.failed_at, f.cause, f.exit_code, f.quick
+  FROM (SELECT) route
+  LEFT JOIN leadership l ON l.group_name = :group_name
+  LEFT JOIN instance_metadata i ON i.instance = l.instance
+  LEFT JOIN work_failures f ON f.group_name = :group_name
+ ORDER BY f.failed_at DESC, f.number DESC LIMIT :limit
+   FOR KEY SHARE OF route;
+
 -- name: select_latest_term
 SELECT pg_is_in_recovery() AS standby, l.term, l.instance, l.released_at IS NOT NULL AS released,
        greatest(0, floor(1000 * extract(epoch FROM least(l.expires_at, clock_timestamp() + l.ttl)
@@ -42,6 +55,8 @@ SELECT pg_is_in_recovery() AS standby, l.term, l.instance, l.released_at IS NOT 
 --
 -- A gap is idle if it follows a term in which a job ran. An invocation that skips the job leaves a short term without a
 -- run, so the nearest earlier term of any other kind decides. If the retention has deleted it, the next one decides.
+--
+-- work_overran is read through JSON, because the CLI also runs this before migration 15 has added the column.
 WITH decisive AS NOT MATERIALIZED (
     SELECT term, run_started_at IS NOT NULL AS has_run FROM leadership_history
      WHERE group_name = :group_name
@@ -49,6 +64,7 @@ WITH decisive AS NOT MATERIALIZED (
             AND lost_at - gained_at < interval '1 minute') IS NOT TRUE)
 SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, lost_reason, cause, cause_detail,
        seen_by, renewed_at, lost_detail, run_started_at, run_ended_at, run_outcome, run_exit_code,
+       to_jsonb(history_row) @> '{"work_overran": true}' AS work_overran,
        statement_timestamp() AS now,
        e.term IN (SELECT l.term FROM leadership l WHERE l.group_name = :group_name AND l.released_at IS NULL
                      AND l.expires_at > statement_timestamp()) AS is_live,
@@ -70,7 +86,7 @@ SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, 
               lost_reason, NULL::text AS cause, NULL::text AS cause_detail, NULL::text AS seen_by,
               NULL::timestamptz AS renewed_at, coalesce(lost_detail, ordered) AS lost_detail,
               '-infinity'::timestamptz AS gap_from, false AS follows_term,
-              run_started_at, run_ended_at, run_outcome, run_exit_code
+              run_started_at, run_ended_at, run_outcome, run_exit_code, h AS history_row
          FROM leadership_history h
          LEFT JOIN LATERAL (
               SELECT format('operator command %s, %s', o.id,
@@ -89,7 +105,8 @@ SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, 
         ORDER BY term DESC LIMIT :limit)
         UNION ALL
       (SELECT 'gap', term, instance, hostname, began_at, ended_at, NULL, NULL,
-              cause, cause_detail, seen_by, renewed_at, NULL, began_at, ended_by <> term, NULL, NULL, NULL, NULL
+              cause, cause_detail, seen_by, renewed_at, NULL, began_at, ended_by <> term,
+              NULL, NULL, NULL, NULL, NULL
          FROM leadership_gap
         WHERE group_name = :group_name
           AND (:instance::text IS NULL OR instance = :instance)
@@ -101,7 +118,8 @@ SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, 
         ORDER BY term DESC, leadership_gap.began_at DESC LIMIT :limit)
         UNION ALL
        SELECT 'gap', l.term, l.instance, l.hostname, began_at, NULL, NULL, NULL,
-              coalesce(h.lost_reason, 'expired'), NULL, NULL, l.renewed_at, NULL, began_at, true, NULL, NULL, NULL, NULL
+              coalesce(h.lost_reason, 'expired'), NULL, NULL, l.renewed_at, NULL, began_at, true,
+              NULL, NULL, NULL, NULL, NULL
          FROM leadership l
         CROSS JOIN LATERAL (SELECT coalesce(l.released_at, l.expires_at) AS began_at) AS gap
          LEFT JOIN leadership_history h ON h.group_name = l.group_name AND h.term = l.term

@@ -44,6 +44,9 @@ public interface LeadershipQueries {
     /** Reads the latest term and all registered instances. */
     GroupSnapshot snapshot();
 
+    /** Reads the state and the latest failures of the work. */
+    WorkSnapshot work();
+
     /**
      * The latest term at the time of the query.
      *
@@ -96,6 +99,7 @@ public interface LeadershipQueries {
      *     the release
      * @param run the run of a job that started in this term
      * @param idle whether this is a gap between the runs of a job, which is not an outage
+     * @param workOverran whether the work did not stop within the time limit of the handover that ended this term
      */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -123,7 +127,8 @@ public interface LeadershipQueries {
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
             JobRun run,
 
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean idle) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean idle,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean workOverran) {
 
         /** Returns this gap as an outage with the given cause. */
         public Entry asOutage(@Nullable String newCause) {
@@ -144,7 +149,8 @@ public interface LeadershipQueries {
                     lostDetail,
                     releaseReason,
                     run,
-                    false);
+                    false,
+                    workOverran);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.incumbent.election.history;
 
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
 import jakarta.inject.Singleton;
 import java.sql.ResultSet;
@@ -17,6 +18,8 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
 
     /** The SQLSTATE {@code read_only_sql_transaction}. */
     private static final String READ_ONLY_TRANSACTION = "25006";
+
+    private static final String UNDEFINED_TABLE = "42P01";
 
     /** How many terms are searched for a run. Each invocation that is elected and skips the job uses up one term. */
     private static final int SEARCHED_TERMS = 10_000;
@@ -71,6 +74,20 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
                 runner.query(GroupSnapshotQuery.statement(runner.group(), true), GroupSnapshotQuery::readRow));
     }
 
+    @Override
+    public WorkSnapshot work() {
+        try {
+            return WorkSnapshotQuery.combine(
+                    runner.query(WorkSnapshotQuery.statement(runner.group()), WorkSnapshotQuery::readRow));
+        } catch (DatabaseUnavailableException e) {
+            // During an upgrade, the CLI is replaced before any instance has migrated the database.
+            if (e.getCause() instanceof SQLException cause && UNDEFINED_TABLE.equals(cause.getSQLState())) {
+                return WorkSnapshot.NONE;
+            }
+            throw e;
+        }
+    }
+
     private static Optional<LatestTerm> readLatestTerm(ResultSet row) throws SQLException {
         if (row.getBoolean("standby")) {
             throw new SQLException(
@@ -104,6 +121,7 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
                 row.getString("lost_detail"),
                 row.getString("release_reason"),
                 JobRun.read(row).orElse(null),
-                row.getBoolean("idle"));
+                row.getBoolean("idle"),
+                row.getBoolean("work_overran"));
     }
 }

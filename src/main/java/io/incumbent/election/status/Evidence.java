@@ -4,6 +4,7 @@ import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.LeadershipQueries.Entry;
+import io.incumbent.election.history.WorkSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param snapshot the term and the instances, or empty if the PostgreSQL primary did not respond
  * @param history the most recent history entries, newest first
  * @param runs the most recent runs of the group's job, newest first. None is newer than the snapshot's term.
+ * @param work the state and the failures of the work
  * @param leaderlessImpact a sentence that describes the consequences of having no leader
  */
 public record Evidence(
@@ -26,4 +28,5 @@ public record Evidence(
         Optional<GroupSnapshot> snapshot,
         List<Entry> history,
         List<JobRun> runs,
+        WorkSnapshot work,
         Optional<String> leaderlessImpact) {}

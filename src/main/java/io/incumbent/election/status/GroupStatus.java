@@ -2,6 +2,7 @@ package io.incumbent.election.status;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.incumbent.election.history.JobRun;
+import io.incumbent.election.history.WorkSnapshot;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +27,8 @@ public record GroupStatus(
         @Nullable Pause pause,
         @Nullable Outage outage,
         @Nullable List<InstanceStatus> instances,
-        @Nullable List<JobRun> runs) {
+        @Nullable List<JobRun> runs,
+        @Nullable Work work) {
 
     /** Returns a copy with another verdict, for conditions that are outside the election. */
     public GroupStatus withVerdict(State state, String title, String reason, @Nullable String action) {
@@ -46,7 +48,8 @@ public record GroupStatus(
                 pause,
                 outage,
                 instances,
-                runs);
+                runs,
+                work);
     }
 
     /** The overall state of the group. */
@@ -56,7 +59,7 @@ public record GroupStatus(
         HEALTHY,
         /** There is a leader, but no standby can take over. */
         NO_STANDBY,
-        /** There is a leader, but its renewal is overdue, a store is unreachable, or every delivery fails. */
+        /** There is a leader, but its renewal is overdue, a store is unreachable, or the work or deliveries fail. */
         DEGRADED,
         /** There is a leader, and an operator has paused automatic failover. */
         PAUSED,
@@ -75,6 +78,10 @@ public record GroupStatus(
     /** The current leader. */
     @RegisterForReflection
     public record Leader(String instance, String name, String hostname, long term, Instant since) {}
+
+    /** The state of the leader's program or application session, and the group's recent failures. */
+    @RegisterForReflection
+    public record Work(@Nullable String state, boolean failing, List<WorkSnapshot.Failure> failures) {}
 
     /** When and why an operator paused automatic failover. */
     @RegisterForReflection

@@ -27,7 +27,7 @@ final class Outages {
 
     /** The reasons for a release before which the leader was still able to act. */
     private static final Set<String> GRACEFUL =
-            Set.of("stepped_down", "shutdown", "failback", "exited", "detached", "unhealthy");
+            Set.of("stepped_down", "shutdown", "failback", "exited", "failed", "detached", "unhealthy");
 
     private Outages() {}
 
@@ -123,6 +123,7 @@ final class Outages {
                     case "stepped_down" -> "stepped down";
                     case "failback" -> "handed over to an instance of higher priority";
                     case "exited" -> "stepped down because its program exited";
+                    case "failed" -> "stepped down because its work failed";
                     case "detached" -> "stepped down because its application session ended";
                     case "unhealthy" -> "stepped down because its application was unhealthy";
                     case "superseded" -> "was superseded by a higher term";

@@ -40,6 +40,7 @@ public final class StatusEvaluator {
     private final Optional<Leader> leader;
     private final List<InstanceStatus> instances;
     private final Optional<LeadershipState.Pause> pause;
+    private final WorkHealth work;
 
     private StatusEvaluator(Evidence evidence) {
         this.evidence = evidence;
@@ -49,6 +50,7 @@ public final class StatusEvaluator {
         this.leader = roles.isPresent() ? roles.get().leader() : local.flatMap(Roles::selfAsLeader);
         this.instances = roles.map(known -> known.instances(Optional.empty())).orElse(List.of());
         this.pause = roles.isPresent() ? term.flatMap(TermRow::pause) : local.flatMap(LeadershipState::pause);
+        this.work = new WorkHealth(evidence.work());
     }
 
     public static GroupStatus evaluate(Evidence evidence) {
@@ -75,7 +77,8 @@ public final class StatusEvaluator {
                         .orElse(null),
                 ongoingOutage().or(this::lastOutage).orElse(null),
                 roles.isPresent() ? listedInstances() : null,
-                roles.isPresent() ? evidence.runs() : null);
+                roles.isPresent() ? evidence.runs() : null,
+                work.describe(leader).orElse(null));
     }
 
     /** Every invocation of a job leaves a stopped instance behind, so only the most recent leader is listed. */
@@ -142,6 +145,10 @@ public final class StatusEvaluator {
                     .withAction("If this persists, check the leader's log and its connection to the stores.")
                     .withRunbook("IncumbentTrustLow");
         }
+        var degradation = work.degradation(current);
+        if (degradation.isPresent()) {
+            return degradation.get().withReasonSuffix(pauseSentence());
+        }
         if (pause.isPresent()) {
             var reason = "%s holds term %d.%s If the leader crashes, no standby will take over."
                     .formatted(current.name(), current.term(), pauseSentence());
@@ -183,6 +190,7 @@ public final class StatusEvaluator {
         var sentences = new ArrayList<String>();
         sentences.add(
                 ongoingOutage().map(outage -> outage.description() + ".").orElse("No leader has been elected yet."));
+        work.failureSentence().ifPresent(sentences::add);
         boolean noCandidate = !hasRole(Role.STANDBY) && !hasRole(Role.SUSPENDED);
         if (noCandidate) {
             sentences.add(describeOtherInstances());

@@ -6,6 +6,7 @@ import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.incumbent.election.history.LeadershipQueries.Filter;
+import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import java.time.Duration;
@@ -52,13 +53,22 @@ public final class StatusReader {
         List<JobRun> runs = snapshot.flatMap(GroupSnapshot::term)
                 .map(latest -> queries.runs(latest.term(), RECENT_RUNS))
                 .orElse(List.of());
-        return StatusEvaluator.evaluate(new Evidence(group, now(), local, snapshot, history, runs, leaderlessImpact));
+        var work = snapshot.isPresent() ? queries.work() : WorkSnapshot.NONE;
+        return StatusEvaluator.evaluate(
+                new Evidence(group, now(), local, snapshot, history, runs, work, leaderlessImpact));
     }
 
     /** Returns what this instance knows about the group without querying PostgreSQL. */
     public GroupStatus statusWithoutDatabase(String group) {
-        return StatusEvaluator.evaluate(
-                new Evidence(group, now(), localState.get(), Optional.empty(), List.of(), List.of(), Optional.empty()));
+        return StatusEvaluator.evaluate(new Evidence(
+                group,
+                now(),
+                localState.get(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                WorkSnapshot.NONE,
+                Optional.empty()));
     }
 
     /**

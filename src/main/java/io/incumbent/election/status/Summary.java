@@ -16,6 +16,10 @@ record Summary(State state, String title, String reason, Optional<String> action
         this(state, title, reason, Optional.empty(), Optional.empty());
     }
 
+    Summary withReasonSuffix(String suffix) {
+        return new Summary(state, title, reason + suffix, action, runbook);
+    }
+
     Summary withAction(String action) {
         return new Summary(state, title, reason, Optional.of(action), runbook);
     }

@@ -28,7 +28,8 @@ class StatusResponseTest {
                 null,
                 null,
                 List.of(),
-                List.of());
+                List.of(),
+                null);
 
         var failing = StatusResponse.of(healthy, new DeliveryHealth(0, 0, true, List.of()))
                 .election();

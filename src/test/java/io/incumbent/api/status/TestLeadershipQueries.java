@@ -5,6 +5,7 @@ import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.LeadershipQueries;
+import io.incumbent.election.history.WorkSnapshot;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
 import java.time.Duration;
@@ -38,6 +39,7 @@ public class TestLeadershipQueries implements LeadershipQueries {
                     null,
                     null,
                     null,
+                    false,
                     false),
             termEntry(
                     7,
@@ -78,6 +80,12 @@ public class TestLeadershipQueries implements LeadershipQueries {
             Optional.empty());
     private static final GroupSnapshot SNAPSHOT =
             new GroupSnapshot(Instant.parse("2026-01-02T03:05:11.250Z"), true, Optional.of(TERM), List.of(INSTANCE));
+    private static final WorkSnapshot WORK = new WorkSnapshot(
+            SNAPSHOT.now(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of(new WorkSnapshot.Failure(
+                    7, "web-0-1c9e04ab", "web-0", Instant.parse("2026-01-02T03:04:30Z"), "reported", null, true)));
 
     private final AtomicBoolean onVirtualThread = new AtomicBoolean();
     private volatile @Nullable RuntimeException failure;
@@ -133,6 +141,11 @@ public class TestLeadershipQueries implements LeadershipQueries {
         return returnOrThrow(SNAPSHOT);
     }
 
+    @Override
+    public WorkSnapshot work() {
+        return returnOrThrow(WORK);
+    }
+
     private static LeadershipQueries.Entry termEntry(
             long term,
             String instance,
@@ -158,6 +171,7 @@ public class TestLeadershipQueries implements LeadershipQueries {
                 null,
                 null,
                 null,
+                false,
                 false);
     }
 

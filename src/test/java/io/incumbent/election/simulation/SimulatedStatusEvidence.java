@@ -8,6 +8,7 @@ import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
+import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.status.Evidence;
@@ -80,6 +81,7 @@ final class SimulatedStatusEvidence {
                 partitioned ? Optional.empty() : Optional.of(snapshot()),
                 List.of(),
                 List.of(),
+                WorkSnapshot.NONE,
                 Optional.empty());
     }
 

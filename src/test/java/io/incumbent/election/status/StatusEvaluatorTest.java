@@ -15,11 +15,15 @@ import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Entry;
+import io.incumbent.election.history.WorkSnapshot;
+import io.incumbent.election.history.WorkSnapshot.Failure;
+import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
 import io.incumbent.platform.logging.OutageLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,7 @@ class StatusEvaluatorTest {
     private Optional<LeadershipState> local = Optional.empty();
     private Optional<Pause> pause = Optional.empty();
     private List<Entry> history = List.of();
+    private WorkSnapshot work = WorkSnapshot.NONE;
 
     @Test
     void reportsLeaderThatResumedUnderSameTermAfterRedisOutage() {
@@ -80,6 +85,7 @@ class StatusEvaluatorTest {
         "failback, true, 20",
         "unhealthy, false, 20",
         "detached, false, 20",
+        "failed, false, 20",
         "crashed, false, 2020"
     })
     void measuresGracefulReleaseFromTheRelease(String reason, boolean planned, long millis) {
@@ -209,13 +215,31 @@ class StatusEvaluatorTest {
         assertThat(status.outage()).isNull();
     }
 
+    @Test
+    void failingWorkOutranksPauseAndMissingStandbyButNotMissingLeader() {
+        pause = Optional.of(new Pause(ago(60), Optional.empty()));
+        var failures = Collections.nCopies(3, new Failure(7, A, "host", ago(25), "exited", 3, true));
+        work = new WorkSnapshot(
+                NOW, Optional.of(new Holder(7, TTL, Optional.of("running"))), Optional.empty(), failures);
+
+        var withLeader = evaluate(term(A, 1), instance(A, 1));
+        assertThat(withLeader.state()).isEqualTo(State.DEGRADED);
+        assertThat(withLeader.reason()).contains("keeps failing", "failover is paused");
+        assertThat(withLeader.work()).isEqualTo(new GroupStatus.Work("running", true, failures));
+
+        var afterCrash = evaluate(term(A, 20), instance(A, 20));
+        assertThat(afterCrash.state()).isEqualTo(State.NO_LEADER);
+        assertThat(afterCrash.reason()).contains("keeps failing");
+        assertThat(afterCrash.work()).isEqualTo(new GroupStatus.Work(null, true, failures));
+    }
+
     private GroupStatus evaluate(TermRow term, InstanceRow... instances) {
         return evaluate(Optional.of(snapshot(term, instances)));
     }
 
     private GroupStatus evaluate(Optional<GroupSnapshot> snapshot) {
         return StatusEvaluator.evaluate(
-                new Evidence("orders", NOW, local, snapshot, history, List.of(), Optional.empty()));
+                new Evidence("orders", NOW, local, snapshot, history, List.of(), work, Optional.empty()));
     }
 
     private static GroupSnapshot snapshot(TermRow term, InstanceRow... instances) {
@@ -297,6 +321,7 @@ class StatusEvaluatorTest {
                 null,
                 releaseReason,
                 null,
+                false,
                 false);
     }
 

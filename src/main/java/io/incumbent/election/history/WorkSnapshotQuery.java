@@ -1,0 +1,71 @@
+package io.incumbent.election.history;
+
+import io.incumbent.election.history.WorkSnapshot.Failure;
+import io.incumbent.election.history.WorkSnapshot.Holder;
+import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.connection.SqlStatement;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads a {@link WorkSnapshot}. */
+public final class WorkSnapshotQuery {
+
+    /** Only this many failures are kept for each instance name, so a longer list could have holes. */
+    private static final int MAX_FAILURES = 20;
+
+    private static final SqlStatement SELECT_WORK = SqlStatement.load("election/history.sql", "select_work");
+
+    /** One row of the result. */
+    record Row(Instant now, Optional<Holder> holder, Optional<Instant> stableAt, Optional<Failure> failure) {}
+
+    private WorkSnapshotQuery() {}
+
+    public static WorkSnapshot read(Connection connection, String group) throws SQLException {
+        return combine(statement(group).query(connection, WorkSnapshotQuery::readRow));
+    }
+
+    static SqlStatement statement(String group) {
+        return SELECT_WORK.with("group_name", group).with("limit", MAX_FAILURES);
+    }
+
+    static WorkSnapshot combine(List<Row> rows) {
+        var first = rows.getFirst();
+        var failures = rows.stream().flatMap(row -> row.failure().stream()).toList();
+        return new WorkSnapshot(first.now(), first.holder(), first.stableAt(), failures);
+    }
+
+    static Row readRow(ResultSet row) throws SQLException {
+        return new Row(
+                instant(row, "now"),
+                row.getObject("latest_term") == null ? Optional.empty() : Optional.of(readHolder(row)),
+                Sql.optionalInstant(row, "stable_at"),
+                row.getString("instance") == null ? Optional.empty() : Optional.of(readFailure(row)));
+    }
+
+    private static Holder readHolder(ResultSet row) throws SQLException {
+        return new Holder(
+                row.getLong("latest_term"),
+                Duration.between(instant(row, "elected_at"), instant(row, "renewed_at")),
+                Sql.optionalString(row, "work"));
+    }
+
+    private static Failure readFailure(ResultSet row) throws SQLException {
+        return new Failure(
+                row.getLong("term"),
+                row.getString("instance"),
+                row.getString("hostname"),
+                instant(row, "failed_at"),
+                row.getString("cause"),
+                row.getObject("exit_code", Integer.class),
+                row.getBoolean("quick"));
+    }
+
+    private static Instant instant(ResultSet row, String column) throws SQLException {
+        return Sql.optionalInstant(row, column).orElseThrow();
+    }
+}
