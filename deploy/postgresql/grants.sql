@@ -34,6 +34,8 @@ BEGIN
         'SELECT, INSERT, UPDATE, DELETE ON %I.leadership_orders',
         'SELECT, INSERT, UPDATE, DELETE ON %I.instance_metadata',
         'SELECT ON %I.instances',
+        'SELECT, INSERT, UPDATE, DELETE ON %I.work_failures',
+        'SELECT ON %I.instance_failures',
         'SELECT ON %I.database_identity',
         'SELECT, INSERT, UPDATE, DELETE ON %I.signals',
         'SELECT, INSERT, UPDATE, DELETE ON %I.deliveries',

@@ -28,16 +28,22 @@ ON CONFLICT (instance) DO UPDATE SET
        candidacy = CASE WHEN excluded.candidacy = 'draining'
                           OR i.candidacy IN ('standing', 'unhealthy', 'detached', 'backoff', 'ineligible')
                         THEN excluded.candidacy ELSE i.candidacy END,
-       handover_message = excluded.handover_message,
+       handover_message = excluded.handover_message, work = nullif(:work, ''),
+       work_stable_at = CASE WHEN :work_is_stable THEN clock_timestamp() ELSE i.work_stable_at END,
        last_heartbeat_at = CASE WHEN :is_heartbeat THEN clock_timestamp() ELSE i.last_heartbeat_at END,
        released_bid = greatest(i.released_bid, excluded.released_bid);
 
 -- name: list_standbys
 -- Lists the possible successors. Standbys confirm once per renew interval, so a confirmation older than two intervals
 -- is ignored. An instance with a priority sends a heartbeat just as often, so it counts as gone after one TTL.
-SELECT i.instance, i.priority, coalesce(i.stands_by_for = :term AND i.last_heartbeat_at
+SELECT i.instance, i.priority, failures.*, coalesce(i.stands_by_for = :term AND i.last_heartbeat_at
            BETWEEN clock_timestamp() - 2 * i.heartbeat AND clock_timestamp() + 2 * i.heartbeat, false) AS confirmed
-  FROM instances v JOIN instance_metadata i USING (instance)
+  FROM instances v JOIN instance_metadata i USING (instance) CROSS JOIN LATERAL (
+    SELECT array_agg(f.instance ORDER BY f.term, f.number) AS failed_instances,
+           array_agg(greatest(0, 1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
+                     ORDER BY f.term, f.number) AS failure_ages,
+           array_agg(f.quick ORDER BY f.term, f.number) AS quick_failures
+      FROM instance_failures f WHERE f.instance = i.instance) failures
  WHERE v.group_name = :group_name AND v.may_take_over
    AND (i.priority IS NULL OR i.last_heartbeat_at >= clock_timestamp() - i.ttl)
  ORDER BY i.last_heartbeat_at DESC;

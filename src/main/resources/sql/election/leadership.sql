@@ -162,6 +162,7 @@ released AS (
        SET released_at = clock.at, successor = nullif(:successor, ''), reservation = :reservation_ms * interval '1 ms'
       FROM clock
      WHERE l.group_name = :group_name AND l.bid = :bid AND l.released_at IS NULL)
-UPDATE leadership_history h SET lost_reason = :reason, lost_at = greatest(h.gained_at, clock.at)
+UPDATE leadership_history h
+   SET lost_reason = :reason, lost_at = greatest(h.gained_at, clock.at), work_overran = h.term = :overran_term
   FROM clock
  WHERE h.group_name = :group_name AND h.bid = :bid AND h.lost_at IS NULL;

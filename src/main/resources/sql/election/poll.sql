@@ -31,20 +31,27 @@ cooldown AS (
        AND NOT EXISTS (SELECT FROM leadership_history later
                         WHERE later.group_name = h.group_name AND later.term > h.term AND later.instance = h.instance
                           AND later.lost_reason IS DISTINCT FROM 'unverified')),
-preferred AS (
+standbys AS (
     SELECT coalesce(array_agg(m.instance), '{}') AS instances,
            coalesce(array_agg(coalesce(m.priority, 0)), '{}') AS priorities
       FROM instance_metadata m
-     WHERE m.group_name = :group_name AND coalesce(m.priority, 0) > :priority AND m.candidacy = 'standing'
+     WHERE m.group_name = :group_name AND m.instance <> :instance AND m.candidacy = 'standing'
        AND m.last_heartbeat_at BETWEEN clock_timestamp() - m.ttl AND clock_timestamp() + m.ttl
-       AND NOT EXISTS (SELECT FROM leadership l WHERE l.group_name = m.group_name AND l.instance = m.instance))
+       AND NOT EXISTS (SELECT FROM leadership l WHERE l.group_name = m.group_name AND l.instance = m.instance)),
+failures AS (
+    SELECT array_agg(f.instance ORDER BY f.term, f.number) AS failed_instances,
+           array_agg(greatest(0, 1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
+                     ORDER BY f.term, f.number) AS failure_ages,
+           array_agg(f.quick ORDER BY f.term, f.number) AS quick_failures
+      FROM standbys JOIN instance_failures f ON f.instance = ANY (standbys.instances || :instance::text))
 SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', false) AS cordoned,
        cooldown.millis AS cooldown_millis,
        (SELECT max(u.id) FROM leadership_orders u
          WHERE u.group_name = :group_name AND u.instance = :instance AND u.action = 'uncordon') AS latest_uncordon,
        o.id, o.term, o.instance AS successor,
        o.ordered_at NOT BETWEEN clock_timestamp() - greatest('10 s', 2 * i.heartbeat) AND clock_timestamp() AS expired,
-       preferred.instances AS preferred_instances, preferred.priorities AS preferred_priorities,
+       standbys.instances AS standby_instances, standbys.priorities AS standby_priorities, failures.*,
+       (SELECT max(number) FROM work_failures WHERE instance = :instance) AS last_saved_failure,
        holder.candidacy IN ('standing', 'cordoned', 'backoff') AS holder_may_resume,
        (SELECT h.instance = :instance
                AND coalesce(h.lost_reason, 'stepped_down') IN ('stepped_down', 'unhealthy', 'failback')
@@ -55,7 +62,7 @@ SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', f
            AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation AS reserved_for_self,
        left(CASE WHEN :nominee <> '' THEN (SELECT handover_message FROM instance_metadata WHERE instance = :nominee)
                  WHEN l.expires_at > clock_timestamp() THEN holder.handover_message END, 600) AS handover_message
-  FROM cooldown CROSS JOIN preferred
+  FROM cooldown CROSS JOIN standbys CROSS JOIN failures
   LEFT JOIN instance_metadata i ON i.instance = :instance
   LEFT JOIN leadership l ON l.group_name = :group_name
   LEFT JOIN instance_metadata holder

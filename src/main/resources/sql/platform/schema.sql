@@ -59,10 +59,13 @@ WITH expected (tab, columns, privileges) AS (VALUES
     ('delivery_pauses',
      ARRAY['group_name', 'paused_at', 'reason', 'source'],
      ARRAY['SELECT', 'INSERT', 'DELETE']),
+    ('instance_failures',
+     ARRAY['cause', 'failed_at', 'failed_instance', 'instance', 'number', 'quick', 'term'],
+     ARRAY['SELECT']),
     ('instance_metadata',
      ARRAY['address', 'candidacy', 'connections_max', 'group_name', 'handover_message', 'heartbeat', 'hostname',
            'instance', 'last_heartbeat_at', 'margin', 'name', 'nonce', 'priority', 'released_bid', 'stale_after',
-           'stands_by_for', 'started_at', 'takes_orders', 'ttl', 'version'],
+           'stands_by_for', 'started_at', 'takes_orders', 'ttl', 'version', 'work', 'work_stable_at'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('instances',
      ARRAY['address', 'candidacy', 'connections_max', 'group_name', 'heartbeat', 'held_term', 'hostname',
@@ -80,7 +83,7 @@ WITH expected (tab, columns, privileges) AS (VALUES
     ('leadership_history',
      ARRAY['bid', 'gained_at', 'gained_reason', 'group_name', 'hostname', 'instance', 'lost_at',
            'lost_detail', 'lost_reason', 'run_command_digest', 'run_ended_at', 'run_exit_code', 'run_invoked',
-           'run_outcome', 'run_started_at', 'term'],
+           'run_outcome', 'run_started_at', 'term', 'work_overran'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('leadership_lease',
      ARRAY['bid', 'expires_at', 'group_name', 'notification_count', 'notifications', 'released_at',
@@ -101,6 +104,10 @@ WITH expected (tab, columns, privileges) AS (VALUES
     ('signals',
      ARRAY['body', 'body_digest', 'content_type', 'group_name', 'headers', 'id', 'json', 'key', 'key_use',
            'received_at', 'received_by', 'received_term', 'source', 'traceparent', 'tracestate'],
+     ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
+    ('work_failures',
+     ARRAY['cause', 'exit_code', 'failed_at', 'forgiven', 'group_name', 'hostname', 'instance', 'name', 'number',
+           'quick', 'term'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE'])),
 expected_column (tab, name) AS (SELECT tab, unnest(columns) FROM expected),
 expected_index (name) AS (SELECT unnest(
@@ -112,7 +119,7 @@ expected_index (name) AS (SELECT unnest(
           'leadership_history_began', 'leadership_history_instance', 'leadership_history_open',
           'leadership_history_pk', 'leadership_history_reason', 'leadership_lease_pk',
           'leadership_orders_pk', 'leadership_orders_term', 'leadership_pk', 'schedules_pk',
-          'schema_compatibility_pk', 'signals_key_once', 'signals_pk']))
+          'schema_compatibility_pk', 'signals_key_once', 'signals_pk', 'work_failures_name', 'work_failures_pk']))
 SELECT kind, string_agg(part, ', ') AS parts FROM (
     SELECT 1 AS kind, tab || '.' || name AS part FROM expected_column
      WHERE NOT EXISTS (SELECT FROM pg_attribute
@@ -157,7 +164,7 @@ SELECT string_agg(DISTINCT coalesce(quote_ident(r.rolname), 'PUBLIC'), ', ') AS 
  WHERE c.oid IN (SELECT to_regclass(unnest(ARRAY[
        'database_identity', 'deliveries', 'instance_metadata', 'instances', 'leadership', 'leadership_gap',
        'leadership_history', 'leadership_lease', 'leadership_orders', 'schedules', 'schema_compatibility', 'signals',
-       'delivery_pauses', 'incumbent_schema_history'])))
+       'delivery_pauses', 'work_failures', 'incumbent_schema_history'])))
    AND a.privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER')
    AND CASE WHEN a.grantee = 0 THEN true
             WHEN r.oid = c.relowner OR r.rolname = current_user OR r.rolname = ANY (:expected_roles::text[]) THEN false

@@ -1,7 +1,6 @@
 package io.incumbent.app;
 
 import io.incumbent.api.connection.ServerConnections;
-import io.incumbent.election.TermWork;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.election.redis.RedisStartupCheck;
 import io.incumbent.election.routing.Routing;
@@ -173,7 +172,9 @@ class ServiceLifecycle {
                 trafficPool.expectNoTraffic();
             }
             routing.start();
-            handover.initialize(new LeaderWork(), routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay());
+            handover.initialize(
+                    new LeaderWork(dispatch, program, sessions),
+                    routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay());
             coordinator.start();
             redisCheck.start();
             dispatch.start();
@@ -249,29 +250,6 @@ class ServiceLifecycle {
         sessions.stop();
         database.stop();
         logQueue.ifPresent(LogQueue::beginShutdown);
-    }
-
-    /**
-     * The work to drain before a handover. Deliveries in progress finish first, in the term in which they started. The
-     * program or the attached application stops afterward, because it may be their target.
-     */
-    private final class LeaderWork implements TermWork {
-
-        @Override
-        public void drain() throws InterruptedException {
-            dispatch.pause();
-            if (program.isPresent()) {
-                program.get().drain();
-            }
-            sessions.drain();
-        }
-
-        @Override
-        public void resume() {
-            sessions.resume();
-            program.ifPresent(ProgramLoop::resume);
-            dispatch.resume();
-        }
     }
 
     private static void exitOnDatabaseTimeout() {

@@ -16,6 +16,8 @@ public enum EndReason {
     CRASHED,
     /** The supervised program exited on its own. */
     EXITED,
+    /** The program kept failing and a standby was available, or the session reported a failure. */
+    FAILED,
     /** The application session that the term belonged to ended, or no session was ready to take the term. */
     DETACHED,
     /** The term expired because it was not renewed. The next leader records this reason. */

@@ -4,7 +4,6 @@ import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.Loop;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.time.Ticker;
@@ -50,6 +49,7 @@ public final class ProgramLoop {
     private final ProgramExit exit;
     private final Lifecycle lifecycle;
     private final Duration stopLimit;
+    private final ProgramLog log = new ProgramLog();
     private final Thread thread = Thread.ofPlatform().name("program").daemon().unstarted(this::run);
 
     /**
@@ -219,14 +219,25 @@ public final class ProgramLoop {
     private void apply(ProgramEvent event) {
         var step = lifecycle.step(state, event, ticker.nanos());
         state = step.state();
-        step.commands().forEach(this::execute);
+        for (var command : step.commands()) {
+            execute(command);
+            log.record(command);
+        }
+        if (!options.once()) {
+            records.work().reportState(state.work());
+        }
     }
 
     private void execute(ProgramCommand command) {
         switch (command) {
-            case ProgramCommand.CountFailures(var term) ->
-                query(() ->
-                        new ProgramEvent.FailuresCounted(term, records.exits().consecutiveFailures()));
+            case ProgramCommand.CountFailures(var term) -> {
+                var _ = records.work()
+                        .failures()
+                        .thenAccept(failures -> submit(() -> apply(new ProgramEvent.FailuresCounted(term, failures))));
+            }
+            case ProgramCommand.ReportFailure(var failure, boolean restarts) ->
+                records.work().reportFailure(failure, restarts);
+            case ProgramCommand.ReportOverrun(var term) -> records.work().reportOverrun(term);
             case ProgramCommand.RecordRun _ -> query(records.runs()::recordRun);
             case ProgramCommand.ReadRuns _ -> query(records.runs()::readRuns);
             case ProgramCommand.RecordResult(var term, var result) ->
@@ -235,24 +246,11 @@ public final class ProgramLoop {
             case ProgramCommand.UnblockRelease _ -> currentRun.complete(null);
             case ProgramCommand.Start(var trust) -> startProgram(trust);
             case ProgramCommand.ExtendDeadline(long until) -> process.ifPresent(it -> it.extendDeadline(until));
-            case ProgramCommand.Terminate(boolean renewalsFailing) -> {
-                process.ifPresent(program -> program.signal(Kernel.SIGTERM));
-                if (renewalsFailing) {
-                    LOG.warn("lease renewals are failing; sending SIGTERM to the program");
-                }
-            }
+            case ProgramCommand.Terminate _ -> process.ifPresent(program -> program.signal(Kernel.SIGTERM));
             case ProgramCommand.Kill _ -> process.ifPresent(ProgramProcess::kill);
-            case ProgramCommand.ReportDelayedStart(int failures, var delay) ->
-                LOG.warn(LogMessage.of("program failed shortly after startup in recent terms; delaying its start")
-                        .with("terms", failures)
-                        .with("pauseMs", delay.toMillis()));
-            case ProgramCommand.ReportRestart(int exitCode, var delay) ->
-                LOG.warn(LogMessage.of("program exited; restarting it after a delay")
-                        .with("status", exitCode)
-                        .with("pauseMs", delay.toMillis()));
-            case ProgramCommand.ReportHistoryTimeout(var waited) ->
-                LOG.warn("PostgreSQL did not return the program's exit history within " + DurationText.of(waited)
-                        + "; starting the program anyway");
+            case ProgramCommand.ReportDelayedStart _,
+                    ProgramCommand.ReportRestart _,
+                    ProgramCommand.ReportHistoryTimeout _ -> {}
             case ProgramCommand.StepDownAndExit(var term, int exitCode) -> exit.programExited(term, exitCode);
             case ProgramCommand.ReportUnknownOutcome(var run) -> exit.reportUnknownOutcome(run);
             case ProgramCommand.EndJob(var ending) -> exit.jobEnded(ending);

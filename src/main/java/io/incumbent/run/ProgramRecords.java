@@ -1,13 +1,14 @@
 package io.incumbent.run;
 
+import io.incumbent.election.WorkMonitor;
 import java.util.Optional;
 
 /**
- * What earlier runs of the program have left in PostgreSQL.
+ * Where the runs of the program are recorded.
  *
  * @param runLog the runs of a job, or empty if the program is a daemon
  */
-record ProgramRecords(ExitHistory exits, Optional<RunLog> runLog) {
+record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog) {
 
     /** Returns the run log, which only the lifecycle of a job uses. */
     RunLog runs() {

@@ -6,11 +6,13 @@ import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.ProgramExitListener;
+import io.incumbent.election.WorkMonitor;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.OutageLog;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
@@ -35,6 +37,7 @@ public class ProgramService {
             RunMode runMode,
             @CommandLineArguments String[] arguments,
             Leadership leadership,
+            WorkMonitor work,
             ProgramExitListener exitListener,
             LeadershipEvents notifier,
             InstanceIdentity identity,
@@ -59,6 +62,7 @@ public class ProgramService {
             this.loop = Optional.empty();
             return;
         }
+        OutageLog.logRecoveriesAsWarnings();
         var options = ProgramOptions.decode(RunMode.parameters(arguments));
         var history = new ExitHistory(leadership, identity.group());
         var window = options.job().map(JobOptions::window).orElse(Duration.ZERO);
@@ -77,7 +81,7 @@ public class ProgramService {
                 policy,
                 leadership,
                 notifier,
-                new ProgramRecords(history, runs),
+                new ProgramRecords(work, runs),
                 ticker,
                 loops.create("program", Work.CALLS_STORES),
                 new ApplicationExit(leadership, history, exitListener, cleanup, notices)));

@@ -5,9 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.cli.TestCli;
 import io.incumbent.election.LeadershipState;
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.TestLeadership;
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.loop.LeadershipNotifier;
+import io.incumbent.election.store.ActiveCommands;
+import io.incumbent.election.store.Peers;
+import io.incumbent.election.store.Poll;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
@@ -66,12 +71,14 @@ class ProgramLoopTest {
                 exits.add(reason);
             }
         };
+        var eligibility = new Eligibility(ticker, _ -> {}, true);
+        eligibility.onPoll(new Poll(ActiveCommands.NONE, Peers.NONE, RecentFailures.NONE, 0), 0, Duration.ofSeconds(3));
         return new ProgramLoop(
                 options,
                 policy,
                 leadership,
                 notifier,
-                new ProgramRecords(new ExitHistory(leadership, "default"), Optional.empty()),
+                new ProgramRecords(eligibility.work(), Optional.empty()),
                 ticker,
                 new Loops(ticker, new SimpleMeterRegistry()).create("program", Work.CALLS_STORES),
                 exit);

@@ -267,7 +267,7 @@ public final class LeadershipStoreFixture {
         }
 
         Poll poll(Set<Long> rejectedCommands, Optional<String> nominee) {
-            var query = new PollQuery(identity, advertisement.priority());
+            var query = new PollQuery(identity);
             return withConnection(connection -> query.poll(connection, rejectedCommands, nominee));
         }
 

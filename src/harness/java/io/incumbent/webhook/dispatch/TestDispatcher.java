@@ -86,7 +86,7 @@ public final class TestDispatcher implements AutoCloseable {
     }
 
     void pause() {
-        dispatcher.pause();
+        dispatcher.pause(() -> false);
     }
 
     void resume() {

@@ -1,5 +1,6 @@
 package io.incumbent.election.eligibility;
 
+import io.incumbent.election.store.Rank;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -29,6 +30,10 @@ public final class Advertisement {
 
     public int priority() {
         return priority;
+    }
+
+    public Rank rank() {
+        return new Rank(priority, eligibility.backoff().failures());
     }
 
     /** Returns the message that a peer has apparently not received as a notification. The peer polls for it. */

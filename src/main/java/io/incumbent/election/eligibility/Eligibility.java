@@ -3,7 +3,9 @@ package io.incumbent.election.eligibility;
 import io.incumbent.election.eligibility.Ineligibility.ByOperator;
 import io.incumbent.election.eligibility.Ineligibility.ForElection;
 import io.incumbent.election.protocol.Event;
+import io.incumbent.election.store.Poll;
 import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +15,10 @@ import java.util.function.Predicate;
 
 /**
  * Decides whether this instance may bid, and whether a leader may hand over to it. The second question is the stricter
- * one, because a handover ends the term of a leader that could have continued. This class is thread-safe.
+ * one, because a handover ends the term of a leader that could have continued.
+ *
+ * <p>Failed work does not make an instance ineligible, but ranks it last. Programs, sessions and health checks all
+ * report their failures to {@link #work}. This class is thread-safe.
  */
 public final class Eligibility {
 
@@ -33,6 +38,8 @@ public final class Eligibility {
 
     private final Ticker ticker;
     private final Consumer<Event> inbox;
+    private final FailureBackoff backoff;
+    private final WorkTracker work;
     private volatile Map<Source, Ineligibility> reasons = Map.of();
     private volatile boolean awaitingSuccessor;
     private final AtomicLong version = new AtomicLong();
@@ -46,7 +53,32 @@ public final class Eligibility {
     public Eligibility(Ticker ticker, Consumer<Event> inbox, boolean enabled) {
         this.ticker = ticker;
         this.inbox = inbox;
+        this.backoff = new FailureBackoff(ticker);
+        this.work = new WorkTracker(ticker, backoff, () -> reasons.containsKey(Source.SHUTDOWN), () -> {
+            version.incrementAndGet();
+            inbox.accept(new Event.Tick());
+        });
         reportQuietly(Source.CONFIGURATION, enabled ? Optional.empty() : Optional.of(new Ineligibility.Disabled()));
+    }
+
+    public WorkTracker work() {
+        return work;
+    }
+
+    public FailureBackoff backoff() {
+        return backoff;
+    }
+
+    /** Applies the stored failures, and the time that has passed since the previous poll. */
+    public void onPoll(Poll poll, long sentAt, Duration renewInterval) {
+        backoff.onPoll(poll, sentAt);
+        work.refresh();
+        refreshBackoff(renewInterval);
+    }
+
+    /** Begins or ends the backoff after failed health checks. */
+    public void refreshBackoff(Duration renewInterval) {
+        report(Source.BACKOFF, backoff.ineligibility(renewInterval));
     }
 
     /** Returns why this instance may not bid, or empty if it may. */
@@ -86,7 +118,7 @@ public final class Eligibility {
         return forSuccession().map(Ineligibility::candidacy).orElse(STANDING);
     }
 
-    /** Returns a number that increases whenever the candidacy may have changed. */
+    /** Returns a number that increases whenever the candidacy or the state of the work may have changed. */
     public long version() {
         return version.get();
     }

@@ -55,7 +55,7 @@ public sealed interface Ineligibility {
         }
     }
 
-    /** The application is healthy again, but recently made this instance step down. See {@link HealthBackoff}. */
+    /** The application is healthy again, but recently made this instance step down. See {@link FailureBackoff}. */
     record Backoff() implements Ineligibility {
 
         @Override

@@ -1,6 +1,5 @@
 package io.incumbent.election.handover;
 
-import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.handover.HandoverState.PendingRequest;
@@ -55,7 +54,7 @@ final class DraftStep {
     }
 
     void drain(Search search, Optional<Successor> successor) {
-        emit(new HandoverCommand.DrainWork());
+        emit(request().isFailback() ? new HandoverCommand.DrainWithoutLimit() : new HandoverCommand.DrainWork());
         phase = new Phase.Draining(search, successor, Optional.of(after(LONG_DRAIN)));
     }
 
@@ -98,7 +97,7 @@ final class DraftStep {
         return waitsCanceled
                 || requests.stream()
                         .map(PendingRequest::request)
-                        .anyMatch(request -> request.reason() == EndReason.DETACHED
+                        .anyMatch(request -> request.followsEndOfSession()
                                 && request.leadershipIn(role).isPresent());
     }
 

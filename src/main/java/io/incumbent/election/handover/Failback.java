@@ -6,21 +6,23 @@ import io.incumbent.election.loop.PollListener;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.Rank;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Hands leadership over to an instance of higher priority once that instance has been eligible for the failback delay.
- * Only the leader measures the delay, so it starts again with each term and does not undo a switchover at once.
+ * Only the leader measures the delay, so it starts again with each term and does not undo a switchover at once. If the
+ * work has failed on that instance, the failback also waits for its backoff.
  */
 public final class Failback implements PollListener {
 
@@ -28,21 +30,26 @@ public final class Failback implements PollListener {
 
     private final Duration delay;
     private final Duration retryDelay;
+    private final Duration renewInterval;
+    private final int priority;
     private final Handover handover;
     private final Map<String, Deadline> dueAt = new TreeMap<>();
     private final AtomicBoolean inProgress = new AtomicBoolean();
     private Optional<Term> term = Optional.empty();
 
-    public Failback(Duration delay, Timing timing, Handover handover) {
+    public Failback(Duration delay, Timing timing, int priority, Handover handover) {
         this.delay = delay;
         // An attempt can interrupt the work, so even a short delay must not make it repeat continuously.
         this.retryDelay = Collections.max(List.of(delay, timing.ttl()));
+        this.renewInterval = timing.renewInterval();
+        this.priority = priority;
         this.handover = handover;
     }
 
     @Override
     public void onPoll(Poll poll, Role role, long sentAt) {
-        var preferred = poll.peers().preferred();
+        var preferred = new TreeMap<>(poll.peers().standbys());
+        preferred.values().removeIf(rank -> rank.priority() <= priority);
         var currentTerm = role.verifiedRecord(sentAt).map(LeaderRecord::term);
         if (!currentTerm.equals(term)) {
             dueAt.clear();
@@ -50,10 +57,12 @@ public final class Failback implements PollListener {
         term = currentTerm;
         dueAt.keySet().retainAll(preferred.keySet());
         preferred.keySet().forEach(instance -> dueAt.putIfAbsent(instance, Deadline.after(delay, sentAt)));
-        var successor = dueAt.entrySet().stream()
-                .filter(entry -> entry.getValue().hasPassed(sentAt))
-                .map(Map.Entry::getKey)
-                .max(Comparator.comparing(instance -> preferred.getOrDefault(instance, 0)));
+        var successor = preferred.entrySet().stream()
+                .filter(entry ->
+                        Objects.requireNonNull(dueAt.get(entry.getKey())).hasPassed(sentAt))
+                .filter(entry -> !entry.getValue().failures().isBackingOff(renewInterval))
+                .max(Map.Entry.comparingByValue(Rank.order(renewInterval)))
+                .map(Map.Entry::getKey);
         if (currentTerm.isPresent()
                 && successor.isPresent()
                 && poll.commands().pause().isEmpty()

@@ -9,6 +9,7 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.Notification.HandoverMessage;
+import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -36,6 +37,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     private final CommandHandler commands;
     private final List<PollListener> listeners;
 
+    private volatile Peers peers = Peers.NONE;
     private volatile Deadline dueAt;
     private volatile Deadline earliestNextPoll;
     private long lastSentPoll;
@@ -76,7 +78,12 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         }
     }
 
-    private void requestPoll() {
+    boolean knowsFailedStandby() {
+        return peers.standbys().values().stream()
+                .anyMatch(rank -> rank.failures().count() > 0);
+    }
+
+    void requestPoll() {
         dueAt = new Deadline(ticker.nanos()).later(earliestNextPoll);
         inbox.accept(new Event.Tick());
     }
@@ -111,6 +118,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
             return;
         }
         lastAppliedPoll = number;
+        peers = poll.peers();
         commands.apply(poll, role, sentAt, this::requestPoll);
         listeners.forEach(listener -> listener.onPoll(poll, role, sentAt));
         if (poll.peers().handoverMessage().flatMap(Notification::parse).orElse(null)

@@ -1,5 +1,6 @@
 package io.incumbent.election.handover;
 
+import io.incumbent.election.EndReason;
 import io.incumbent.election.ProgramExitListener;
 import io.incumbent.election.Term;
 import io.incumbent.election.TermWork;
@@ -114,8 +115,8 @@ public final class Handover implements TransitionListener, NotificationListener,
     }
 
     /** Starts ending a term whose application session has ended, without waiting for a standby. */
-    public void onSessionEnded(Term term) {
-        stepDown(StepDownRequest.detached(term), _ -> {});
+    public void onSessionEnded(Term term, EndReason reason) {
+        stepDown(StepDownRequest.sessionEnded(term, reason), _ -> {});
     }
 
     @Override

@@ -27,6 +27,9 @@ sealed interface HandoverCommand {
     /** Drains the work. The response is {@link HandoverEvent.DrainFinished}. */
     record DrainWork() implements HandoverCommand {}
 
+    /** Drains the work for a failback. The response can also be {@link HandoverEvent.DrainOverdue}. */
+    record DrainWithoutLimit() implements HandoverCommand {}
+
     record ResumeWork() implements HandoverCommand {}
 
     /** Sends the election the event that ends the term. */

@@ -35,6 +35,11 @@ sealed interface HandoverEvent {
 
     record DrainFinished(boolean succeeded) implements HandoverEvent {}
 
+    /** The session is still working after the stop timeout. {@link OverdueWorkStopped} follows when it has stopped. */
+    record DrainOverdue() implements HandoverEvent {}
+
+    record OverdueWorkStopped() implements HandoverEvent {}
+
     /**
      * The attempt to prepare the claim has completed.
      *

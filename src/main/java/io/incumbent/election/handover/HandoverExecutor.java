@@ -15,10 +15,12 @@ import io.incumbent.election.store.Threads;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
@@ -107,7 +109,8 @@ final class HandoverExecutor {
                         () -> stores.terms().announceStepDown(term),
                         standbys -> results.accept(new HandoverEvent.StandbysListed(sentAt, standbys)));
             case HandoverCommand.Publish(var notification) -> stores.publish(notification);
-            case HandoverCommand.DrainWork _ -> startDrain(work);
+            case HandoverCommand.DrainWork _ -> startDrain(work, true);
+            case HandoverCommand.DrainWithoutLimit _ -> startDrain(work, false);
             case HandoverCommand.ResumeWork _ -> work.resume();
             case HandoverCommand.StepDown(var event, var successor) -> {
                 LOG.info(LogMessage.of("stepping down").with("successor", successor.orElse("none")));
@@ -147,25 +150,39 @@ final class HandoverExecutor {
         inbox.accept(new Event.Tick()); // The election loop has to schedule the next poll.
     }
 
-    private void startDrain(TermWork termWork) {
+    private void startDrain(TermWork termWork, boolean limited) {
         try {
-            threads.execute(() -> drain(termWork));
+            threads.execute(() -> drain(termWork, limited));
         } catch (RuntimeException | Error e) {
             LOG.error(LogMessage.of("cannot start a thread to drain the work, so the handover is abandoned"), e);
             results.accept(new HandoverEvent.DrainFinished(false));
         }
     }
 
-    private void drain(TermWork termWork) {
+    private void drain(TermWork termWork, boolean limited) {
         boolean succeeded = false;
+        Optional<CompletionStage<?>> overdue = Optional.empty();
         try {
-            termWork.drain();
+            if (limited) {
+                termWork.drain();
+            } else {
+                overdue = termWork.drainWithoutLimit();
+            }
             succeeded = true;
         } catch (InterruptedException | RuntimeException e) {
             LOG.error(LogMessage.of("cannot drain the work in progress, so the handover is abandoned"), e);
         } finally {
-            results.accept(new HandoverEvent.DrainFinished(succeeded));
+            results.accept(
+                    overdue.isPresent()
+                            ? new HandoverEvent.DrainOverdue()
+                            : new HandoverEvent.DrainFinished(succeeded));
         }
+        overdue.ifPresent(stopped -> {
+            LOG.warn("the application has not stopped within incumbent.application.stop-timeout, so the failback"
+                    + " waits for it. To enforce the time limit, run 'incumbent step-down'.");
+            var _ = stopped.thenRun(() ->
+                    threads.schedule(Duration.ZERO, () -> results.accept(new HandoverEvent.OverdueWorkStopped())));
+        });
     }
 
     private void writeHeartbeat() {

@@ -47,6 +47,16 @@ final class HandoverTransition {
                     onDrainFinished(draining, succeeded);
                 }
             }
+            case HandoverEvent.DrainOverdue _ -> {
+                if (draft.phase instanceof Phase.Draining draining) {
+                    draft.phase = new Phase.AwaitingStop(draining.search(), draining.successor());
+                }
+            }
+            case HandoverEvent.OverdueWorkStopped _ -> {
+                if (draft.phase instanceof Phase.AwaitingStop(var search, var successor)) {
+                    draft.drain(search, successor); // Deliveries have resumed in the meantime.
+                }
+            }
             case HandoverEvent.ClaimPrepared(var request, var canTakeOver) ->
                 apply(draft.nominee.onClaimPrepared(request, canTakeOver, now));
             case HandoverEvent.HeartbeatWritten _ -> {
@@ -80,6 +90,11 @@ final class HandoverTransition {
                 draft.emit(new HandoverCommand.LogLongWait(draining));
                 draft.phase = new Phase.Draining(draining.search(), draining.successor(), Optional.empty());
             }
+            case Phase.AwaitingStop _
+            when draft.requests.size() > 1 || draft.leadership().isEmpty() -> {
+                draft.emit(new HandoverCommand.ResumeWork());
+                draft.finish("another request to step down takes precedence");
+            }
             case Phase.AwaitingReply awaiting
             when !draft.holds(awaiting.request().term()) -> {
                 if (awaiting.isDrained()) {
@@ -106,7 +121,7 @@ final class HandoverTransition {
                 draft.requests.clear();
             }
             case Phase.Idle _, Phase.Delaying _, Phase.Querying _, Phase.AwaitingStandby _, Phase.Draining _ -> {}
-            case Phase.AwaitingReply _, Phase.AwaitingRouting _, Phase.SteppingDown _ -> {}
+            case Phase.AwaitingStop _, Phase.AwaitingReply _, Phase.AwaitingRouting _, Phase.SteppingDown _ -> {}
             case Phase.Leaving _, Phase.WritingHeartbeat _ -> {}
         }
     }

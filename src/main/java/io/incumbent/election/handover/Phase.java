@@ -73,7 +73,7 @@ sealed interface Phase {
     /**
      * The last query found no suitable standby or failed, and the leader is backing off before the next one.
      *
-     * @param fallback a standby that is available, although one with a higher priority may still confirm
+     * @param fallback a standby that is available, although one with a better rank may still confirm
      */
     record AwaitingStandby(Search search, Optional<Search.Successor> fallback, boolean queryFailed, Deadline until)
             implements Timed {
@@ -93,6 +93,22 @@ sealed interface Phase {
         @Override
         public String waitingFor() {
             return "the work in progress to finish";
+        }
+    }
+
+    /**
+     * A failback is pending, because the session has not stopped within the stop timeout. Any other request overrides
+     * the failback, because those requests are how stuck work is removed.
+     */
+    record AwaitingStop(Search search, Optional<Search.Successor> successor) implements Phase {
+        @Override
+        public String waitingFor() {
+            return "the application to stop its work";
+        }
+
+        @Override
+        public Optional<Deadline> wakeAt() {
+            return Optional.empty();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.incumbent.election.handover;
 
+import io.incumbent.election.store.Rank;
 import io.incumbent.election.store.Standbys;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
  * The progress of one request's search for a successor.
  *
  * @param deadline the end of the search. A standby that fails does not extend it.
- * @param preferenceUntil how long to wait for a standby with a higher priority than those that have confirmed
+ * @param preferenceUntil how long to wait for a standby with a better rank than those that have confirmed
  * @param backoff the delay before the next query
  * @param failures the standbys that have declined or have not replied, in order
  */
@@ -43,21 +44,24 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
     }
 
     /**
-     * Chooses the standby with the highest priority, and among equals the one that confirmed most recently. Without a
+     * Chooses the standby with the best rank, and among equals the one that confirmed most recently. Without a
      * confirmed standby, the search ends only if no other instance is alive and the request has no explicit timeout.
      */
-    Choice choose(Standbys standbys, StepDownRequest request, long now) {
+    Choice choose(Standbys standbys, StepDownRequest request, Duration renewInterval, long now) {
+        var order = Comparator.comparing(standbys::rankOf, Rank.order(renewInterval));
         Predicate<String> isCandidate = instance -> request.allowsSuccessor(instance)
+                // The poll that began a failback may have missed the latest failure.
+                && !(request.isFailback()
+                        && standbys.rankOf(instance).failures().isBackingOff(renewInterval))
                 && failures.stream().noneMatch(failure -> failure.instance().equals(instance));
         var alive = standbys.alive().stream().filter(isCandidate).toList();
         return standbys.confirmed().stream()
                 .filter(isCandidate)
-                .max(Comparator.comparing(standbys::priorityOf))
+                .max(order)
                 .map(best -> new Choice(
                         Optional.of(new Successor(best, standbys.supportsPreparation(best))),
                         preferenceUntil.hasPassed(now)
-                                || alive.stream()
-                                        .allMatch(other -> standbys.priorityOf(other) <= standbys.priorityOf(best))))
+                                || alive.stream().allMatch(other -> order.compare(other, best) <= 0)))
                 .orElseGet(() -> new Choice(
                         Optional.empty(),
                         alive.isEmpty() && request.successorTimeout().isEmpty()));

@@ -39,20 +39,20 @@ record StepDownRequest(
                 EndReason.EXITED, Optional.of(term), Optional.empty(), Duration.ZERO, Optional.of(Duration.ZERO), true);
     }
 
-    /** Returns the request for a leader whose application session has ended. */
-    static StepDownRequest detached(Term term) {
+    /** Returns the request for a leader whose application session has ended or failed. */
+    static StepDownRequest sessionEnded(Term term, EndReason reason) {
         return new StepDownRequest(
-                EndReason.DETACHED,
-                Optional.of(term),
-                Optional.empty(),
-                Duration.ZERO,
-                Optional.of(Duration.ZERO),
-                true);
+                reason, Optional.of(term), Optional.empty(), Duration.ZERO, Optional.of(Duration.ZERO), true);
     }
 
     /** Returns the request for a leader whose application is unhealthy. */
     static StepDownRequest unhealthy(Term term) {
         return voluntary(EndReason.UNHEALTHY, term, Optional.empty());
+    }
+
+    /** Returns the request for a leader whose program keeps failing. */
+    static StepDownRequest failing(Term term) {
+        return voluntary(EndReason.FAILED, term, Optional.empty());
     }
 
     /** Returns the request to hand over to an instance of higher priority. */
@@ -74,6 +74,14 @@ record StepDownRequest(
         return isShutdown()
                 ? new Event.StopRequested(nominee)
                 : new Event.StepDownRequested(reason, Optional.of(currentTerm), nominee);
+    }
+
+    boolean isFailback() {
+        return reason == EndReason.FAILBACK;
+    }
+
+    boolean followsEndOfSession() {
+        return forced && (reason == EndReason.DETACHED || reason == EndReason.FAILED);
     }
 
     boolean isShutdown() {

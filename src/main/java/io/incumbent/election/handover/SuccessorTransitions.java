@@ -48,7 +48,8 @@ final class SuccessorTransitions {
 
     /** A failed query says nothing about the standbys, so it never ends the search. */
     void onStandbysListed(Search search, Optional<Standbys> standbys) {
-        var choice = standbys.map(listed -> search.choose(listed, draft.request(), now))
+        var choice = standbys.map(listed ->
+                        search.choose(listed, draft.request(), machine.timing().renewInterval(), now))
                 .orElse(new Search.Choice(Optional.empty(), false));
         if (choice.conclusive()) {
             endSearch(search, choice.successor(), false);

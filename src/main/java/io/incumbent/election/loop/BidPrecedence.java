@@ -1,5 +1,6 @@
 package io.incumbent.election.loop;
 
+import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.ReadResponse;
@@ -9,32 +10,35 @@ import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.Rank;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Lets a preferred instance bid first: one with a higher priority or, after a store outage, the previous leader. While
- * this instance defers to another, it only probes the lease. Once it has waited, it bids like any other instance until
- * there is a leader again.
+ * Lets a preferred instance bid first: one with a better {@link Rank} or, after a store outage, the previous leader.
+ * While this instance defers to another, it only probes the lease. Once it has waited, it bids like any other instance
+ * until there is a leader again.
  *
  * <p>No store grants or rejects anything because of these rules, so they cannot affect safety. Except for
  * {@link #onPoll}, all methods must be called on the election thread.
  */
 public final class BidPrecedence implements TransitionListener, PollListener {
 
-    /** How long a standby leaves a free lease to the instances with the highest priority. */
+    /** How long a standby leaves a free lease to the instances with the best rank. */
     private static final Duration FIRST_DELAY = Duration.ofMillis(200);
 
-    /** The additional wait for each further priority. The longest delay must leave time for the election itself. */
+    /** The additional wait for each further rank. The longest delay must leave time for the election itself. */
     private static final Duration DELAY_STEP = Duration.ofMillis(75);
 
     private static final int MAX_STEPS = 2;
 
     private final Timing timing;
+    private final Advertisement advertisement;
     private final Consumer<Event> inbox;
-    private volatile Peers peers = Peers.NONE;
+    private volatile Polled polled = new Polled(Peers.NONE, 0);
 
     /** When the lease of the last known leader expires. A failure before then may have interrupted that leader. */
     private Optional<Deadline> leaderKnownUntil = Optional.empty();
@@ -51,19 +55,22 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     /**
      * A failure of a store that may have kept the leader from renewing.
      *
-     * @param outranked whether another instance had a higher priority. After an outage, all heartbeats are overdue.
+     * @param outranked whether another instance had a better rank. After an outage, all heartbeats are overdue.
      * @param recoveredAt when both stores had responded again
      */
     private record Outage(boolean outranked, Optional<Long> recoveredAt) {}
 
-    public BidPrecedence(Timing timing, Consumer<Event> inbox) {
+    private record Polled(Peers peers, long at) {}
+
+    public BidPrecedence(Timing timing, Advertisement advertisement, Consumer<Event> inbox) {
         this.timing = timing;
+        this.advertisement = advertisement;
         this.inbox = inbox;
     }
 
     @Override
     public void onPoll(Poll poll, Role role, long sentAt) {
-        peers = poll.peers();
+        polled = new Polled(poll.peers(), sentAt);
     }
 
     public boolean mayBid(long now) {
@@ -72,18 +79,35 @@ public final class BidPrecedence implements TransitionListener, PollListener {
 
     /** Returns when this instance may bid, or empty if its wait has not begun yet. */
     private Optional<Deadline> earliestBid(long now) {
-        var known = peers;
+        var known = polled.peers();
         if (isSuccessor) {
             return Optional.of(new Deadline(now));
         }
-        long higherPriorities = known.preferred().values().stream().distinct().count();
-        var delay = FIRST_DELAY.plus(DELAY_STEP.multipliedBy(Math.min(higherPriorities - 1, MAX_STEPS)));
-        var byPriority = higherPriorities == 0
+        int betterRanks = betterRanks(now);
+        var delay = FIRST_DELAY.plus(DELAY_STEP.multipliedBy(Math.min(betterRanks - 1, MAX_STEPS)));
+        var byRank = betterRanks == 0
                 ? Optional.of(new Deadline(now))
                 : freeSince.map(since -> Deadline.after(delay, since));
         return outage.isPresent() && known.holderMayResume()
-                ? byPriority.flatMap(at -> endOfWait(outage.get()).map(at::later))
-                : byPriority;
+                ? byRank.flatMap(at -> endOfWait(outage.get()).map(at::later))
+                : byRank;
+    }
+
+    /**
+     * Counts the distinct ranks above this instance's. A failed instance takes the longest delay if a standby has not
+     * failed, because that standby may not know of the failure yet and may still be deferring to this instance.
+     */
+    private int betterRanks(long now) {
+        var known = polled;
+        var interval = timing.renewInterval();
+        var own = advertisement.rank();
+        var ranks = new TreeSet<>(Rank.order(interval));
+        known.peers().standbys().values().forEach(rank -> ranks.add(rank.after(Duration.ofNanos(now - known.at()))));
+        var better = ranks.tailSet(own, false);
+        boolean yieldsToWorking = own.failures().ranksLast(interval)
+                && !better.isEmpty()
+                && !better.last().failures().ranksLast(interval);
+        return yieldsToWorking ? MAX_STEPS + 1 : better.size();
     }
 
     private Optional<Deadline> endOfWait(Outage recent) {
@@ -136,8 +160,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     private void onFailure(long now) {
         if (outage.isPresent()
                 || leaderKnownUntil.filter(until -> !until.hasPassed(now)).isPresent()) {
-            boolean outranked =
-                    outage.map(Outage::outranked).orElse(!peers.preferred().isEmpty());
+            boolean outranked = outage.map(Outage::outranked).orElse(betterRanks(now) > 0);
             outage = Optional.of(new Outage(outranked, Optional.empty()));
         }
     }

@@ -102,6 +102,7 @@ public final class LeaderChangeLog implements TransitionListener {
             case STEPPED_DOWN -> "the previous leader stepped down";
             case UNHEALTHY -> "the previous leader's application was unhealthy";
             case DETACHED -> "the previous leader's application detached";
+            case FAILED -> "the work failed on the previous leader";
             case FAILBACK -> "this instance has a higher priority";
             case SHUTDOWN -> "the previous leader shut down";
             case CRASHED -> "the previous leader crashed";

@@ -1,7 +1,9 @@
 package io.incumbent.election.postgres;
 
 import io.incumbent.election.Bid;
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Standbys;
@@ -59,7 +61,10 @@ public record InstanceTable(
     }
 
     private SqlStatement upsert(boolean isHeartbeat, long releasedBid) {
+        var work = advertisement.eligibility().work();
         return withRow(UPSERT)
+                .with("work", work.state().map(WorkState::key).orElse(""))
+                .with("work_is_stable", work.isStable())
                 .with("is_heartbeat", isHeartbeat)
                 .with("released_bid", releasedBid)
                 .with("handover_message", advertisement.handoverMessage().orElse(""));
@@ -69,7 +74,9 @@ public record InstanceTable(
     Standbys announceStepDown(Connection connection, Term term) throws SQLException {
         var confirmed = new ArrayList<String>();
         var priorities = new HashMap<String, Integer>();
+        var failures = new HashMap<String, RecentFailures>();
         Sql.RowMapper<String> readInstance = row -> {
+            failures.putAll(FailureTable.read(row));
             var instance = row.getString("instance");
             if (row.getBoolean("confirmed")) {
                 confirmed.add(instance);
@@ -82,7 +89,7 @@ public record InstanceTable(
         var standbys = heartbeat()
                 .then(LIST_STANDBYS.with("group_name", identity.group()).with("term", term.number()))
                 .query(connection, readInstance);
-        return new Standbys(confirmed, standbys, priorities);
+        return new Standbys(confirmed, standbys, priorities, failures);
     }
 
     private SqlStatement withRow(SqlStatement statement) {

@@ -46,6 +46,7 @@ public final class LeadershipStore implements TermStore {
     private final SyncMeters syncMeters;
     private final LeadershipTable leadershipTable;
     private final InstanceTable instanceTable;
+    private final FailureTable failureTable;
     private final GapTable gapTable;
     private final CrashedInstances crashedInstances;
     private final PollQuery pollQuery;
@@ -68,9 +69,11 @@ public final class LeadershipStore implements TermStore {
         var claimTimeout =
                 timing.callTimeout().multipliedBy(CLAIM_TIMEOUT_PERCENT).dividedBy(100);
         this.leadershipTable = new LeadershipTable(identity, instanceTable, timing, claimTimeout, new SecureRandom());
+        this.failureTable =
+                new FailureTable(identity, advertisement.eligibility().backoff());
         this.gapTable = new GapTable(identity);
         this.crashedInstances = new CrashedInstances(identity);
-        this.pollQuery = new PollQuery(identity, advertisement.priority());
+        this.pollQuery = new PollQuery(identity);
         this.readBackConnection = new ReadBackConnection(connections.fresh(), ticker);
     }
 
@@ -196,7 +199,13 @@ public final class LeadershipStore implements TermStore {
 
     @Override
     public void writeHeartbeat() {
-        connections.updateWithRetry(Operation.HEARTBEAT, leadershipTable::warmUp);
+        connections.updateWithRetry(Operation.HEARTBEAT, connection -> {
+            try {
+                failureTable.save(connection);
+            } finally {
+                leadershipTable.warmUp(connection);
+            }
+        });
     }
 
     ElectionConnections connections() {

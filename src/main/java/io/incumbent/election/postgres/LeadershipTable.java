@@ -122,11 +122,13 @@ record LeadershipTable(
     }
 
     void release(Connection connection, Bid bid, EndReason reason, Optional<String> successor) throws SQLException {
+        var overranTerm = instanceTable.advertisement().eligibility().work().overranTerm();
         instanceTable
                 .markReleased(bid)
                 .then(RELEASE.with("group_name", identity.group())
                         .with("bid", bid.toString())
                         .with("reason", reason.key())
+                        .with("overran_term", overranTerm.number())
                         .with("successor", successor.orElse(""))
                         .with("reservation_ms", timing.reservation()))
                 .execute(connection);

@@ -1,11 +1,13 @@
 package io.incumbent.election.postgres;
 
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.ActiveCommands.Pause;
 import io.incumbent.election.store.ActiveCommands.StepDown;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.Rank;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
@@ -15,13 +17,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Reads the operator commands and the state of the other instances, and records rejected commands. */
-record PollQuery(InstanceIdentity identity, int priority) {
+record PollQuery(InstanceIdentity identity) {
 
     private static final String FILE = "election/poll.sql";
     private static final SqlStatement POLL = SqlStatement.load(FILE, "poll").expendable();
@@ -33,11 +36,15 @@ record PollQuery(InstanceIdentity identity, int priority) {
             if (row.getLong("id") > 0) {
                 stepDowns.add(readStepDown(row));
             }
-            return new Poll(readCommands(row, stepDowns), readPeers(row));
+            var failures = FailureTable.read(row);
+            return new Poll(
+                    readCommands(row, stepDowns),
+                    readPeers(row, failures),
+                    failures.getOrDefault(identity.instance(), RecentFailures.NONE),
+                    row.getLong("last_saved_failure"));
         };
         return POLL.with("group_name", identity.group())
                 .with("instance", identity.instance())
-                .with("priority", priority)
                 .with(
                         "rejected_commands",
                         rejectedCommands.stream().map(String::valueOf).collect(Collectors.joining(",")))
@@ -68,15 +75,16 @@ record PollQuery(InstanceIdentity identity, int priority) {
                 List.copyOf(stepDowns));
     }
 
-    private static Peers readPeers(ResultSet row) throws SQLException {
-        var instances = (String[]) row.getArray("preferred_instances").getArray();
-        var priorities = (Integer[]) row.getArray("preferred_priorities").getArray();
-        var preferred = new TreeMap<String, Integer>();
+    private static Peers readPeers(ResultSet row, Map<String, RecentFailures> failures) throws SQLException {
+        var instances = (String[]) row.getArray("standby_instances").getArray();
+        var priorities = (Integer[]) row.getArray("standby_priorities").getArray();
+        var standbys = new TreeMap<String, Rank>();
         for (int i = 0; i < instances.length; i++) {
-            preferred.put(instances[i], priorities[i]);
+            standbys.put(
+                    instances[i], new Rank(priorities[i], failures.getOrDefault(instances[i], RecentFailures.NONE)));
         }
         return new Peers(
-                preferred,
+                standbys,
                 row.getBoolean("holder_may_resume"),
                 row.getBoolean("awaiting_successor"),
                 row.getBoolean("reserved_for_self"),

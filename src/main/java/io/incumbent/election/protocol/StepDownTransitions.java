@@ -147,12 +147,12 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
     /**
      * Returns to standby and delays the next bid, even if a release notification arrives. A former leader waits long
      * enough for all other instances to bid first, and only queries the new leader in the meantime. A failed candidate
-     * retries after a short backoff. So does a leader whose session has ended, because another worker process of its
-     * application may be waiting, and no standby is known to be available.
+     * retries after a short backoff. So does a leader whose session has ended or whose work has failed, because it may
+     * be the only instance that can run the work.
      */
     private Standby toStandby(SteppingDown role, long now) {
         boolean wasLeader = role.reason() != EndReason.UNVERIFIED;
-        var notBefore = wasLeader && role.reason() != EndReason.DETACHED
+        var notBefore = wasLeader && role.reason() != EndReason.DETACHED && role.reason() != EndReason.FAILED
                 ? deadlines.earliestBidAfterStepDown(now)
                 : deadlines.nextBidAfterFailedCandidacy(role.failedVerifications(), now);
         var bidAt = wasLeader ? deadlines.earliestNextRequest(now) : notBefore;

@@ -1,5 +1,6 @@
 package io.incumbent.election.session;
 
+import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
@@ -14,7 +15,7 @@ sealed interface Grant {
      * The session may be working.
      *
      * @param until the latest deadline that the session was given
-     * @param extendUntil when the extensions end, or empty if the work is not being stopped
+     * @param extendUntil when the stop timeout ends, or empty if the work is not being stopped
      * @param toldToStop whether the session has been sent {@link Response.Stop}
      */
     record Active(Term term, long session, Deadline until, Optional<Deadline> extendUntil, boolean toldToStop)
@@ -32,6 +33,7 @@ sealed interface Grant {
 
     enum Ending {
         DISCONNECTED("its session has disconnected"),
+        FAILED("its session has reported a failure"),
         OVERRAN("its session reached its deadline without confirming that it had stopped"),
         UNRESPONSIVE("no session is ready to work");
 
@@ -39,6 +41,10 @@ sealed interface Grant {
 
         Ending(String description) {
             this.description = description;
+        }
+
+        EndReason reason() {
+            return this == FAILED ? EndReason.FAILED : EndReason.DETACHED;
         }
 
         String description() {

@@ -23,6 +23,9 @@ sealed interface Request {
      */
     record Working(Term term, boolean stopping) implements Request {}
 
+    /** The work has failed and has ended. The client gives up the term, and is ready to start in a later one. */
+    record Failed(Term term) implements Request {}
+
     record Invalid() implements Request {}
 
     static Request parse(String line) {
@@ -38,6 +41,7 @@ sealed interface Request {
             case "ATTACH" -> new Attach(number);
             case "WORKING" -> new Working(new Term(number), false);
             case "STOPPING" -> new Working(new Term(number), true);
+            case "FAILED" -> new Failed(new Term(number));
             default -> new Invalid();
         };
     }

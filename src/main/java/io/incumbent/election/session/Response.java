@@ -6,6 +6,9 @@ import java.time.Duration;
 /** A line that the instance sends. Durations are rounded down to milliseconds. */
 sealed interface Response {
 
+    /** The optional requests that clients may use. Instances of earlier releases announce none. */
+    String FEATURES = "failures";
+
     /** @param period the configured leadership validity period */
     record Attached(Duration period, String group) implements Response {}
 
@@ -27,7 +30,7 @@ sealed interface Response {
     default String line() {
         return switch (this) {
             case Attached(var period, var group) ->
-                "ATTACHED " + Request.VERSION + " " + period.toMillis() + " " + group;
+                "ATTACHED " + Request.VERSION + " " + period.toMillis() + " " + group + " " + FEATURES;
             case Run(var term, var validFor) -> "RUN " + term + " " + validFor.toMillis();
             case Stop(var term, var validFor) -> "STOP " + term + " " + validFor.toMillis();
             case Wait _ -> "WAIT";

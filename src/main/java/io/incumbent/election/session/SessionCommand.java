@@ -1,6 +1,7 @@
 package io.incumbent.election.session;
 
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkFailure;
 
 /** A side effect that the {@link SessionMachine} requests. */
 sealed interface SessionCommand {
@@ -15,6 +16,8 @@ sealed interface SessionCommand {
 
     /** Ends a term that no session can work under, without waiting for a standby. */
     record EndTerm(Term term, Grant.Ending cause) implements SessionCommand {}
+
+    record ReportFailure(WorkFailure failure) implements SessionCommand {}
 
     record LogGranted(long session, Term term) implements SessionCommand {}
 

@@ -17,6 +17,9 @@ sealed interface SessionEvent {
     /** A handover has begun, so the work must stop and stay stopped. */
     record DrainRequested() implements SessionEvent {}
 
+    /** Like {@link DrainRequested}, but the deadline is extended for as long as the session responds. */
+    record FailbackRequested() implements SessionEvent {}
+
     /** The handover is over. If it was abandoned, the session may resume under the same term. */
     record Resumed() implements SessionEvent {}
 }

@@ -16,6 +16,9 @@ import java.util.stream.Stream;
  */
 record SessionMachine(String group, Duration period, Duration stopTimeout) {
 
+    /** The minimum time between two starts, unless a handover or a graceful detach has ended the first run. */
+    static final Duration RESTART_INTERVAL = Duration.ofSeconds(1);
+
     /** The result of applying one event: the new state and the commands to execute, in order. */
     record Step(SessionState state, List<SessionCommand> commands) {}
 
@@ -30,13 +33,16 @@ record SessionMachine(String group, Duration period, Duration stopTimeout) {
     Optional<Deadline> wakeAt(SessionState state, Optional<Held> held) {
         var grantDeadline =
                 switch (state.grant()) {
+                    case Grant.Active active
+                    when state.stopLimit() == SessionState.StopLimit.WAIVED ->
+                        active.extendUntil().map(active.until()::earlier);
                     case Grant.Active active -> Optional.of(active.until());
                     case Grant.Spent spent ->
                         held.filter(it -> it.term().equals(spent.term())).map(_ -> spent.endAt());
                     case Grant.None _, Grant.Paused _ -> Optional.<Deadline>empty();
                 };
         return Stream.concat(
-                        grantDeadline.stream(),
+                        Stream.concat(grantDeadline.stream(), state.restartAt().stream()),
                         state.sessions().values().stream().flatMap(session -> session.readyUntil().stream()))
                 .reduce(Deadline::earlier);
     }

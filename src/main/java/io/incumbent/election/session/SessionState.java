@@ -1,5 +1,6 @@
 package io.incumbent.election.session;
 
+import io.incumbent.election.WorkState;
 import io.incumbent.platform.time.Deadline;
 import java.util.Collections;
 import java.util.Optional;
@@ -11,10 +12,27 @@ import java.util.SortedMap;
  * @param sessions the attached sessions, in the order in which they connected
  * @param draining whether a handover keeps the work stopped
  * @param available whether the instance has reported that a session is able to work
+ * @param stopLimit whether the stop timeout applies to the current stop
+ * @param restartAt the earliest time for the next start, or empty if the work may start immediately
  */
-record SessionState(SortedMap<Long, Session> sessions, Grant grant, boolean draining, boolean available) {
+record SessionState(
+        SortedMap<Long, Session> sessions,
+        Grant grant,
+        boolean draining,
+        boolean available,
+        StopLimit stopLimit,
+        Optional<Deadline> restartAt) {
 
-    static final SessionState INITIAL = new SessionState(Collections.emptySortedMap(), new Grant.None(), false, false);
+    static final SessionState INITIAL = new SessionState(
+            Collections.emptySortedMap(), new Grant.None(), false, false, StopLimit.ENFORCED, Optional.empty());
+
+    enum StopLimit {
+        ENFORCED,
+        /** Only a failback is waiting for the stop, which is no reason to risk that two replicas work. */
+        WAIVED,
+        /** The stop timeout was waived, and has passed. */
+        EXCEEDED
+    }
 
     /**
      * An attached session.
@@ -23,6 +41,16 @@ record SessionState(SortedMap<Long, Session> sessions, Grant grant, boolean drai
      * @param woken whether it has been sent {@link Response.Wake} since its latest request
      */
     record Session(Optional<Deadline> readyUntil, boolean woken) {}
+
+    WorkState work() {
+        if (!(grant instanceof Grant.Active active)) {
+            return WorkState.STOPPED;
+        }
+        if (active.extendUntil().isEmpty()) {
+            return WorkState.RUNNING;
+        }
+        return stopLimit == StopLimit.EXCEEDED ? WorkState.OVERDUE : WorkState.STOPPING;
+    }
 
     /** Returns whether a session may be working, in which case nothing may be released. */
     boolean isActive() {

@@ -1,9 +1,11 @@
 package io.incumbent.election.session;
 
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkFailure;
 import io.incumbent.election.session.Grant.Ending;
 import io.incumbent.election.session.SessionMachine.Held;
 import io.incumbent.election.session.SessionState.Session;
+import io.incumbent.election.session.SessionState.StopLimit;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +26,8 @@ final class SessionTransition {
     private final List<SessionCommand> commands = new ArrayList<>();
     private Grant grant;
     private boolean draining;
+    private StopLimit stopLimit;
+    private Optional<Deadline> restartAt;
 
     SessionTransition(SessionMachine machine, SessionState state, Optional<Held> held, long now) {
         this.machine = machine;
@@ -33,6 +37,8 @@ final class SessionTransition {
         this.sessions = new TreeMap<>(state.sessions());
         this.grant = state.grant();
         this.draining = state.draining();
+        this.stopLimit = state.stopLimit();
+        this.restartAt = state.restartAt().filter(at -> !at.hasPassed(now));
     }
 
     SessionMachine.Step apply(SessionEvent event) {
@@ -41,11 +47,13 @@ final class SessionTransition {
             case SessionEvent.Received(long id, var request) -> onRequest(id, request);
             case SessionEvent.ClosedByClient(long id) -> onClosedByClient(id);
             case SessionEvent.Dropped(long id) -> sessions.remove(id);
-            case SessionEvent.DrainRequested _ -> draining = true;
+            case SessionEvent.DrainRequested _ -> drain(StopLimit.ENFORCED);
+            case SessionEvent.FailbackRequested _ -> drain(isRunning() ? StopLimit.WAIVED : stopLimit);
             case SessionEvent.Resumed _ -> draining = false;
         }
         sessions.replaceAll((_, it) -> new Session(it.readyUntil().filter(at -> !at.hasPassed(now)), it.woken()));
         updateGrant();
+        updateStopLimit();
         // The report precedes the end of the term, so that the instance does not bid again without a session.
         boolean available = isAvailable();
         if (available != wasAvailable) {
@@ -53,8 +61,31 @@ final class SessionTransition {
         }
         endSpentTerm();
         wakeSessions();
-        var state = new SessionState(Collections.unmodifiableSortedMap(sessions), grant, draining, available);
+        var state = new SessionState(
+                Collections.unmodifiableSortedMap(sessions), grant, draining, available, stopLimit, restartAt);
         return new SessionMachine.Step(state, List.copyOf(commands));
+    }
+
+    private void drain(StopLimit limit) {
+        draining = true;
+        stopLimit = limit;
+    }
+
+    private void updateStopLimit() {
+        if (!(grant instanceof Grant.Active active)) {
+            stopLimit = StopLimit.ENFORCED;
+        } else if (stopLimit == StopLimit.WAIVED && isStopTimeoutOver(active)) {
+            stopLimit = StopLimit.EXCEEDED;
+        }
+    }
+
+    private boolean isStopTimeoutOver(Grant.Active active) {
+        return active.extendUntil().filter(at -> at.hasPassed(now)).isPresent();
+    }
+
+    /** Returns whether a session is working, and neither side has begun to stop it. */
+    private boolean isRunning() {
+        return grant instanceof Grant.Active active && active.extendUntil().isEmpty();
     }
 
     private void onRequest(long id, Request request) {
@@ -70,11 +101,12 @@ final class SessionTransition {
             when !attached -> respond(id, Optional.empty(), new Response.Attached(machine.period(), machine.group()));
             case Request.Idle _ when attached -> onIdle(id);
             case Request.Working(var term, boolean stopping) when attached -> onWorking(id, term, stopping);
-            case Request.Attach _, Request.Idle _, Request.Working _, Request.Invalid _ ->
+            case Request.Failed(var term) when attached -> onFailed(id, term);
+            case Request.Attach _, Request.Idle _, Request.Working _, Request.Failed _, Request.Invalid _ ->
                 reject(
                         id,
                         attached
-                                ? "expected IDLE, WORKING TERM or STOPPING TERM"
+                                ? "expected IDLE, WORKING TERM, STOPPING TERM or FAILED TERM"
                                 : "expected ATTACH " + Request.VERSION);
         }
     }
@@ -97,12 +129,15 @@ final class SessionTransition {
     private void onIdle(long id) {
         if (grant instanceof Grant.Active active && active.session() == id) {
             grant = new Grant.Paused(active.term(), id);
+            restartAt = restartAt.filter(_ -> !draining);
         }
         if (!mayStart(id)) {
-            respond(id, Optional.of(Deadline.after(machine.readyFor(), now)), new Response.Wait());
+            keepWaiting(id);
             return;
         }
         var leadership = held.orElseThrow();
+        restartAt = Optional.of(Deadline.after(SessionMachine.RESTART_INTERVAL, now));
+        stopLimit = StopLimit.ENFORCED;
         commands.add(new SessionCommand.LogGranted(id, leadership.term()));
         grant = new Grant.Active(leadership.term(), id, leadership.validUntil(), Optional.empty(), false);
         respond(
@@ -111,9 +146,34 @@ final class SessionTransition {
                 new Response.Run(leadership.term(), leadership.validUntil().remaining(now)));
     }
 
+    private void onFailed(long id, Term term) {
+        if (grant instanceof Grant.Active active
+                && active.session() == id
+                && active.term().equals(term)) {
+            commands.add(new SessionCommand.ReportFailure(new WorkFailure(term, WorkFailure.Cause.REPORTED)));
+            spend(term, Ending.FAILED);
+        }
+        keepWaiting(id);
+    }
+
+    private void keepWaiting(long id) {
+        respond(id, Optional.of(Deadline.after(machine.readyFor(), now)), new Response.Wait());
+    }
+
+    /** A client also stops when its instance hangs or cannot renew the term, and the work is not to blame for that. */
+    private void reportUnannouncedEnd(Grant.Active active, WorkFailure.Cause cause) {
+        if (isRunning() && holds(active.term()) && hasTimeToWork()) {
+            commands.add(new SessionCommand.ReportFailure(new WorkFailure(active.term(), cause)));
+        }
+    }
+
+    private boolean hasTimeToWork() {
+        return held.isPresent() && held.get().validUntil().remaining(now).compareTo(machine.stopMargin()) > 0;
+    }
+
     /** Work that would have to stop immediately does not start. */
     private boolean mayStart(long id) {
-        if (draining || held.isEmpty() || held.get().validUntil().remaining(now).compareTo(machine.stopMargin()) <= 0) {
+        if (draining || restartAt.isPresent() || !hasTimeToWork()) {
             return false;
         }
         return switch (grant) {
@@ -145,8 +205,7 @@ final class SessionTransition {
     }
 
     private Deadline nextDeadline(Grant.Active active) {
-        boolean extendable = holds(active.term())
-                && active.extendUntil().filter(at -> at.hasPassed(now)).isEmpty();
+        boolean extendable = holds(active.term()) && (stopLimit != StopLimit.ENFORCED || !isStopTimeoutOver(active));
         return extendable ? active.until().later(held.orElseThrow().validUntil()) : active.until();
     }
 
@@ -157,6 +216,8 @@ final class SessionTransition {
     private void onClosedByClient(long id) {
         // The close of a connection that the instance has dropped may be a reaction to that, so it proves nothing.
         if (sessions.remove(id) != null && grant instanceof Grant.Active active && active.session() == id) {
+            reportUnannouncedEnd(active, WorkFailure.Cause.DISCONNECTED);
+            restartAt = restartAt.filter(_ -> isRunning());
             spend(active.term(), Ending.DISCONNECTED);
         }
     }
@@ -166,6 +227,7 @@ final class SessionTransition {
             case Grant.Active active
             when active.until().hasPassed(now) -> {
                 commands.add(new SessionCommand.LogOverrun(active.session(), active.term()));
+                reportUnannouncedEnd(active, WorkFailure.Cause.UNRESPONSIVE);
                 spend(active.term(), Ending.OVERRAN);
             }
             case Grant.Active active

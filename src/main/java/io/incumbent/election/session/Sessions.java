@@ -1,7 +1,9 @@
 package io.incumbent.election.session;
 
+import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.TermWork;
+import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.loop.CurrentRole;
@@ -26,7 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -53,17 +57,18 @@ public final class Sessions implements TermWork, TransitionListener {
     private final CurrentRole currentRole;
     private final Eligibility eligibility;
     private final RuntimeDirectory directory;
-    private final Consumer<Term> endTerm;
+    private final BiConsumer<Term, EndReason> endTerm;
     private final SerialExecutor serial = new SerialExecutor();
     private final AtomicLong lastId = new AtomicLong();
 
     /** Completes when the process must exit without waiting for the application. */
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
 
-    // Only tasks of the serial executor use the following fields.
+    // Only tasks of the serial executor use the following fields, except that other threads read the state.
     private final Map<Long, Connection> connections = new HashMap<>();
     private final List<Runnable> awaitingStop = new ArrayList<>();
-    private SessionState state = SessionState.INITIAL;
+    private CompletableFuture<Boolean> overdue = new CompletableFuture<>();
+    private volatile SessionState state = SessionState.INITIAL;
     private Optional<Deadline> timer = Optional.empty();
 
     /** @param endTerm starts ending a term without waiting for a standby, and does not block */
@@ -74,7 +79,7 @@ public final class Sessions implements TermWork, TransitionListener {
             CurrentRole currentRole,
             Eligibility eligibility,
             RuntimeDirectory directory,
-            Consumer<Term> endTerm) {
+            BiConsumer<Term, EndReason> endTerm) {
         this.machine = new SessionMachine(settings.group(), settings.period(), settings.stopTimeout());
         this.ticker = ticker;
         this.threads = threads;
@@ -82,6 +87,7 @@ public final class Sessions implements TermWork, TransitionListener {
         this.eligibility = eligibility;
         this.directory = directory;
         this.endTerm = endTerm;
+        eligibility.work().reportState(WorkState.STOPPED);
         eligibility.reportQuietly(Eligibility.Source.SESSION, Optional.of(new Ineligibility.Detached()));
     }
 
@@ -125,6 +131,27 @@ public final class Sessions implements TermWork, TransitionListener {
             process(new SessionEvent.DrainRequested());
         });
         var _ = threads.await(stopped.applyToEither(abandoned, Function.identity()), Deadline.MAX_DELAY);
+    }
+
+    @Override
+    public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
+        var stopped = new CompletableFuture<Boolean>();
+        var timedOut = new CompletableFuture<Boolean>();
+        serial.execute(() -> {
+            awaitingStop.add(() -> stopped.complete(true));
+            overdue = timedOut;
+            process(new SessionEvent.FailbackRequested());
+        });
+        var _ = threads.await(CompletableFuture.anyOf(stopped, timedOut, abandoned), Deadline.MAX_DELAY);
+        return stopped.isDone() ? Optional.empty() : Optional.of(stopped);
+    }
+
+    /** Returns whether this instance holds a term under which no session can work anymore. */
+    public boolean isOver() {
+        return state.grant() instanceof Grant.Spent spent
+                && held(currentRole.get())
+                        .filter(it -> it.term().equals(spent.term()))
+                        .isPresent();
     }
 
     @Override
@@ -186,6 +213,10 @@ public final class Sessions implements TermWork, TransitionListener {
         state = step.state();
         machine.wakeAt(state, held).ifPresent(this::setTimer);
         step.commands().forEach(this::execute);
+        eligibility.work().reportState(state.work());
+        if (state.work() == WorkState.OVERDUE) {
+            overdue.complete(true);
+        }
         if (!state.isActive()) {
             var waiting = List.copyOf(awaitingStop);
             awaitingStop.clear();
@@ -222,19 +253,29 @@ public final class Sessions implements TermWork, TransitionListener {
             // The handover must not run on the election thread, which may be the current one.
             case SessionCommand.EndTerm(var term, var cause) ->
                 threads.schedule(Duration.ZERO, () -> {
-                    endTerm.accept(term);
+                    endTerm.accept(term, cause.reason());
                     LOG.info(LogMessage.of("ending the term because " + cause.description())
                             .with("term", term));
                 });
+            case SessionCommand.ReportFailure(var failure) -> {
+                eligibility.work().reportFailure(failure, false);
+                LOG.warn(LogMessage.of("the application's work has failed, so other instances are preferred for now")
+                        .with("cause", failure.cause().key())
+                        .with("term", failure.term()));
+            }
             case SessionCommand.LogGranted(long id, var term) ->
                 LOG.info(LogMessage.of("application session is active")
                         .with("session", id)
                         .with("term", term));
-            case SessionCommand.LogOverrun(long id, var term) ->
+            case SessionCommand.LogOverrun(long id, var term) -> {
+                if (state.draining()) {
+                    eligibility.work().reportOverrun(term);
+                }
                 LOG.warn(LogMessage.of("application session reached its deadline without confirming that its work had"
                                 + " stopped; only fencing protects against that work now")
                         .with("session", id)
                         .with("term", term));
+            }
         }
     }
 

@@ -9,6 +9,7 @@
  * <ul>
  *   <li>The instance is eligible only while a session is able to start or continue work.
  *   <li>A term is granted to at most one session. When that session ends, the term ends too.
+ *   <li>Work has failed if its session says so, or ends or misses its deadline without having announced a stop.
  *   <li>A session is never given a deadline beyond the leadership validity period.
  *   <li>Nothing is released in a store while a session may still be working: until it has confirmed its stop, has
  *       closed its connection, or has reached the latest deadline that it was given.

@@ -1,5 +1,6 @@
 package io.incumbent.election.store;
 
+import io.incumbent.election.RecentFailures;
 import java.util.List;
 import java.util.Map;
 
@@ -10,11 +11,16 @@ import java.util.Map;
  *     participating in the election.
  * @param alive all instances that could take over according to their last heartbeat, which may be out of date
  * @param priorities the priority of each instance, except for instances of a release that has no priorities
+ * @param failures the failures of each instance that has any
  */
-public record Standbys(List<String> confirmed, List<String> alive, Map<String, Integer> priorities) {
+public record Standbys(
+        List<String> confirmed,
+        List<String> alive,
+        Map<String, Integer> priorities,
+        Map<String, RecentFailures> failures) {
 
-    public int priorityOf(String instance) {
-        return priorities.getOrDefault(instance, 0);
+    public Rank rankOf(String instance) {
+        return new Rank(priorities.getOrDefault(instance, 0), failures.getOrDefault(instance, RecentFailures.NONE));
     }
 
     /** Returns whether an instance understands numbered handover messages, which were introduced with priorities. */

@@ -91,7 +91,7 @@ public interface TermStore {
     /** Records why this leader rejects an operator command. */
     void rejectCommand(long commandId, String reason);
 
-    /** Writes an instance heartbeat. */
+    /** Writes an instance heartbeat, and the failures of the work that have not been saved yet. */
     void writeHeartbeat();
 
     /**

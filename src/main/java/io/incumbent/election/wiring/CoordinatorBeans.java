@@ -2,6 +2,7 @@ package io.incumbent.election.wiring;
 
 import io.incumbent.election.ElectionProperties;
 import io.incumbent.election.FenceTimeout;
+import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.eligibility.ApplicationProbe;
@@ -93,6 +94,12 @@ final class CoordinatorBeans {
     @Singleton
     Advertisement advertisement(InstanceConfig instance, Ticker ticker, Inbox inbox) {
         return new Advertisement(new Eligibility(ticker, inbox, instance.eligible()), instance.priority());
+    }
+
+    @Produces
+    @Singleton
+    WorkMonitor work(Advertisement advertisement) {
+        return advertisement.eligibility().work();
     }
 
     @Produces

@@ -1,12 +1,13 @@
 package io.incumbent.election.wiring;
 
 import io.incumbent.election.eligibility.ApplicationHealth;
-import io.incumbent.election.eligibility.HealthBackoff;
 import io.incumbent.election.handover.CommandHandler;
 import io.incumbent.election.handover.Failback;
+import io.incumbent.election.handover.FailingLeader;
 import io.incumbent.election.handover.GroupPoller;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.election.handover.HandoverWindow;
+import io.incumbent.election.handover.RankRefresh;
 import io.incumbent.election.handover.UnhealthyLeader;
 import io.incumbent.election.history.GapReport;
 import io.incumbent.election.loop.BidPrecedence;
@@ -19,6 +20,7 @@ import io.incumbent.election.loop.ElectionDriver;
 import io.incumbent.election.loop.InstanceHeartbeat;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.NotificationDispatcher;
+import io.incumbent.election.loop.PollListener;
 import io.incumbent.election.loop.Registrar;
 import io.incumbent.election.loop.SplitBrainCheck;
 import io.incumbent.election.loop.SplitBrainLog;
@@ -75,13 +77,14 @@ public final class ElectionFactory {
                 .map(it -> new Sessions(
                         it, ticker, threads, currentRole, eligibility, directory, handover::onSessionEnded));
         var handoverWindow = new HandoverWindow();
-        var precedence = new BidPrecedence(timing, inbox);
-        var backoff = new HealthBackoff(eligibility, ticker, timing.renewInterval());
-        var unhealthyLeader = new UnhealthyLeader(currentRole, eligibility, backoff, handover);
+        var precedence = new BidPrecedence(timing, advertisement, inbox);
+        var failingLeader = new FailingLeader(eligibility.work(), timing, threads, handover);
+        var unhealthyLeader = new UnhealthyLeader(currentRole, eligibility, timing.renewInterval(), handover);
         var operators = new CommandHandler(eligibility, inbox, stores, handover);
-        var pollListeners = new ArrayList<>(List.of(precedence, unhealthyLeader));
+        PollListener failures = (poll, _, sentAt) -> eligibility.onPoll(poll, sentAt, timing.renewInterval());
+        var pollListeners = new ArrayList<>(List.of(failures, precedence, failingLeader));
         settings.failbackDelay()
-                .ifPresent(delay -> pollListeners.add(new Failback(delay, settings.timing(), handover)));
+                .ifPresent(delay -> pollListeners.add(new Failback(delay, timing, advertisement.priority(), handover)));
         var poller = new GroupPoller(identity, timing, ticker, inbox, stores, handover, operators, pollListeners);
         var dispatcher = new NotificationDispatcher(identity, inbox, List.of(handover, poller));
         var subscription = backend.subscribe().apply(stores, dispatcher);
@@ -95,6 +98,8 @@ public final class ElectionFactory {
         sessions.ifPresent(listeners::add);
         guard.ifPresent(listeners::add);
         listeners.addAll(List.of(
+                failingLeader,
+                new RankRefresh(eligibility, poller),
                 new LeadershipLog(
                         identity,
                         timing,

@@ -7,6 +7,7 @@ import io.incumbent.election.session.Sessions;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** The application's part in a term. It does nothing unless {@code incumbent.application.socket} is set. */
 @Singleton
@@ -31,6 +32,16 @@ public final class SessionService implements TermWork {
         if (sessions.isPresent()) {
             sessions.get().drain();
         }
+    }
+
+    @Override
+    public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
+        return sessions.isPresent() ? sessions.get().drainWithoutLimit() : Optional.empty();
+    }
+
+    /** See {@link Sessions#isOver}. */
+    public boolean isOver() {
+        return sessions.filter(Sessions::isOver).isPresent();
     }
 
     @Override

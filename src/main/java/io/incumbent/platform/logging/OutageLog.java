@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jboss.logging.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,8 @@ public final class OutageLog {
     private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(61);
 
     private static final String ANY_OPERATION = "";
+
+    private static volatile Level recoveryLevel = Level.INFO;
 
     private final Log log;
     private final Function<Throwable, FailureKind> classifier;
@@ -121,6 +124,11 @@ public final class OutageLog {
         this.clock = clock;
     }
 
+    /** For a process that shows only warnings, whose log would otherwise end with an outage that is long over. */
+    public static void logRecoveriesAsWarnings() {
+        recoveryLevel = Level.WARN;
+    }
+
     /** Records a failure and returns the number of consecutive failures, including this one. */
     public int recordFailure(Throwable cause) {
         return recordFailure(ANY_OPERATION, cause);
@@ -197,7 +205,7 @@ public final class OutageLog {
         var since = status().filter(Status::reachable).map(Status::since).orElse(now);
         status = new Status(true, since, Optional.empty(), status().flatMap(Status::lastError));
         if (!loggedKinds.isEmpty() && tryAcquireLogPermit(recoveryMessage, now)) {
-            log.info(LogMessage.of(recoveryMessage).with("failures", unreportedFailures));
+            log.log(recoveryLevel, LogMessage.of(recoveryMessage).with("failures", unreportedFailures));
             loggedKinds.clear();
             unreportedFailures = 0;
         }

@@ -152,10 +152,13 @@ public final class JobLifecycle implements Lifecycle {
             // A daemon would wait for its next start here. Its commands are dropped, so the release stays blocked.
             case ProgramState.Idle _, ProgramState.ReadingHistory _, ProgramState.Finished _, JobPhase _ -> {
                 var result = result(run, event, stopReason);
+                var commands = Stream.concat(
+                        step.commands().stream().filter(ProgramCommand.ReportOverrun.class::isInstance),
+                        Stream.of(new ProgramCommand.RecordResult(run.term(), result)));
                 yield to(
                         new RecordingResult(run.term(), result, Deadline.after(RESULT_TIMEOUT, now)),
                         goal,
-                        new ProgramCommand.RecordResult(run.term(), result));
+                        commands.toArray(ProgramCommand[]::new));
             }
         };
     }
@@ -181,7 +184,9 @@ public final class JobLifecycle implements Lifecycle {
     private static Step stay(
             InRun run, Goal goal, Step step, Optional<Deadline> timeoutAt, Optional<RunResult> stopReason) {
         var next = new InRun(run.term(), step.state().phase(), timeoutAt, stopReason);
-        return new Step(new ProgramState(next, goal), step.commands());
+        // A job never hands over, because the next leader must not start it again.
+        var commands = step.commands().stream().filter(command -> !(command instanceof ProgramCommand.ReportFailure));
+        return new Step(new ProgramState(next, goal), commands.toList());
     }
 
     private static Step end(Goal goal, JobEnding ending) {

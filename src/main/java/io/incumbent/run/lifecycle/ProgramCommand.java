@@ -1,13 +1,14 @@
 package io.incumbent.run.lifecycle;
 
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkFailure;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
 import java.time.Duration;
 
 /** A side effect that {@link ProgramLifecycle} requests. */
 public sealed interface ProgramCommand {
 
-    /** Counts the recent terms in which the program failed shortly after it started. */
+    /** Counts the recent failures of the program on this instance, including those before a restart of Incumbent. */
     record CountFailures(Term term) implements ProgramCommand {}
 
     /** Checks the job's runs and, unless one is in the way, records a new one in the same fenced transaction. */
@@ -41,8 +42,14 @@ public sealed interface ProgramCommand {
     /** Sends SIGKILL. */
     record Kill() implements ProgramCommand {}
 
-    /** Reports that the start is delayed because the program failed in earlier terms. */
+    /** Reports that the start is delayed because the program has recently failed on this instance. */
     record ReportDelayedStart(int failures, Duration delay) implements ProgramCommand {}
+
+    /** @param restarts whether the program will be restarted in the same term, unless the leader hands over first */
+    record ReportFailure(WorkFailure failure, boolean restarts) implements ProgramCommand {}
+
+    /** Reports that the program did not exit within the stop timeout. */
+    record ReportOverrun(Term term) implements ProgramCommand {}
 
     /** Reports that the program has exited and will be restarted. */
     record ReportRestart(int exitCode, Duration delay) implements ProgramCommand {}

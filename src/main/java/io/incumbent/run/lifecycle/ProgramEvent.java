@@ -1,5 +1,6 @@
 package io.incumbent.run.lifecycle;
 
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import java.time.Duration;
@@ -32,7 +33,7 @@ public sealed interface ProgramEvent {
     record Requested(Goal goal) implements ProgramEvent {}
 
     /** The response to {@link ProgramCommand.CountFailures}. */
-    record FailuresCounted(Term term, int failures) implements ProgramEvent {}
+    record FailuresCounted(Term term, RecentFailures failures) implements ProgramEvent {}
 
     /** The response to {@link ProgramCommand.RecordRun} or {@link ProgramCommand.ReadRuns}. */
     record RunsChecked(RunDecision decision) implements ProgramEvent {}

@@ -1,6 +1,8 @@
 package io.incumbent.run.lifecycle;
 
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkFailure;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.run.lifecycle.ProgramEvent.Exited;
 import io.incumbent.run.lifecycle.ProgramEvent.FailuresCounted;
@@ -19,6 +21,7 @@ import io.incumbent.run.lifecycle.ProgramState.ReadingHistory;
 import io.incumbent.run.lifecycle.ProgramState.Running;
 import io.incumbent.run.lifecycle.ProgramState.Starting;
 import io.incumbent.run.lifecycle.ProgramState.Terminating;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -53,7 +56,7 @@ public final class ProgramLifecycle implements Lifecycle {
                 switch (event) {
                     case Requested _ -> to(phase);
                     case Observed observed -> onObserved(phase, goal, observed, now);
-                    case FailuresCounted(var term, int failures) ->
+                    case FailuresCounted(var term, var failures) ->
                         isReadingHistory(phase, term) ? startAfterBackoff(term, failures, now) : to(phase);
                     case ProgramEvent.RunsChecked _, ProgramEvent.CheckFailed _, ProgramEvent.ResultRecorded _ ->
                         to(phase);
@@ -99,9 +102,11 @@ public final class ProgramLifecycle implements Lifecycle {
                         .filter(_ -> goal != Goal.KILL)
                         .map(trust -> keepRunningOrTerminate(running, goal, trust, now))
                         .orElseGet(() -> kill(1, now));
-            case Terminating(var term, var killAt) ->
+            case Terminating(var term, var killAt)
+            when killAt.hasPassed(now) -> kill(1, now).precededBy(new ProgramCommand.ReportOverrun(term));
+            case Terminating(var term, var _) ->
                 observed.trustIn(term)
-                        .filter(_ -> goal != Goal.KILL && !killAt.hasPassed(now))
+                        .filter(_ -> goal != Goal.KILL)
                         .map(trust -> to(phase, new ProgramCommand.ExtendDeadline(trust.until())))
                         .orElseGet(() -> kill(1, now));
             case Killing(int attempts, var retryAt) -> retryAt.hasPassed(now) ? kill(attempts + 1, now) : to(phase);
@@ -123,11 +128,15 @@ public final class ProgramLifecycle implements Lifecycle {
         return phase instanceof ReadingHistory reading && reading.term().equals(term);
     }
 
-    private static Transition startAfterBackoff(Term term, int failures, long now) {
-        if (failures == 0) {
-            return prepareStart(term, 0);
+    /** The delay counts from the latest failure, so the time as a standby is part of it. */
+    private static Transition startAfterBackoff(Term term, RecentFailures recent, long now) {
+        int failures = recent.quickInARow();
+        var delay = failures == 0
+                ? Duration.ZERO
+                : ProgramPolicy.restartDelay(failures).minus(recent.sinceLatest());
+        if (!delay.isPositive()) {
+            return prepareStart(term, failures);
         }
-        var delay = ProgramPolicy.restartDelay(failures);
         return to(
                 new BackingOff(term, failures, Deadline.after(delay, now)),
                 new ProgramCommand.ReportDelayedStart(failures, delay));
@@ -143,7 +152,7 @@ public final class ProgramLifecycle implements Lifecycle {
     }
 
     private Transition start(Starting starting, Trust trust, long now) {
-        var stableAt = Deadline.after(ProgramPolicy.STABLE_RUN_TIME, now);
+        var stableAt = Deadline.after(WorkFailure.STABLE_RUN_TIME, now);
         var terminateAt = Deadline.after(policy.timeUntilSigterm(trust), now);
         return to(
                 new Running(starting.term(), starting.failures(), stableAt, terminateAt),
@@ -176,7 +185,18 @@ public final class ProgramLifecycle implements Lifecycle {
         var next = phase instanceof Running running && !exited.deadlineExpired()
                 ? onExitedOnItsOwn(running, exited.exitCode(), now)
                 : to(new Idle());
-        return next.precededBy(new ProgramCommand.UnblockRelease());
+        var unblocked = next.precededBy(new ProgramCommand.UnblockRelease());
+        // The reports come first, because the term may be released as soon as it is unblocked.
+        return switch (phase) {
+            case Running running
+            when !exited.deadlineExpired() && exited.exitCode() != 0 ->
+                unblocked.precededBy(new ProgramCommand.ReportFailure(
+                        WorkFailure.exited(running.term(), exited.exitCode()), policy.restart()));
+            case Terminating(var term, var killAt)
+            when killAt.remaining(now).compareTo(ProgramPolicy.SUPERVISOR_ALLOWANCE) <= 0 ->
+                unblocked.precededBy(new ProgramCommand.ReportOverrun(term));
+            case Running _, Terminating _, Killing _ -> unblocked;
+        };
     }
 
     private Transition onExitedOnItsOwn(Running running, int exitCode, long now) {

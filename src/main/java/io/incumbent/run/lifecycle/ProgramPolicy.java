@@ -13,9 +13,6 @@ import java.util.Optional;
  */
 public record ProgramPolicy(boolean restart, Duration stopTimeout, Duration trustPeriod, Duration worstCaseFailover) {
 
-    /** A run that lasts this long resets the restart backoff. */
-    static final Duration STABLE_RUN_TIME = Duration.ofMinutes(1);
-
     static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(30);
     static final Duration KILL_RETRY_INTERVAL = Duration.ofMillis(300);
 
@@ -23,7 +20,7 @@ public record ProgramPolicy(boolean restart, Duration stopTimeout, Duration trus
     static final int MAX_KILL_ATTEMPTS = 33;
 
     /** The supervisor enforces the stop timeout. Incumbent steps in only if it has not done so within this time. */
-    private static final Duration SUPERVISOR_ALLOWANCE = Duration.ofSeconds(1);
+    static final Duration SUPERVISOR_ALLOWANCE = Duration.ofSeconds(1);
 
     private static final Duration INITIAL_RESTART_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(1);

@@ -1,6 +1,7 @@
 package io.incumbent.run.lifecycle;
 
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkState;
 import io.incumbent.platform.time.Deadline;
 
 /**
@@ -81,6 +82,14 @@ public record ProgramState(Phase phase, Goal goal) {
     /** Returns whether processes of the program may exist. */
     public boolean isActive() {
         return (phase instanceof JobPhase.InRun run ? run.program() : phase) instanceof Active;
+    }
+
+    /** Returns the state of a long-running program as the status shows it. */
+    public WorkState work() {
+        if (phase instanceof Running) {
+            return WorkState.RUNNING;
+        }
+        return phase instanceof Active ? WorkState.STOPPING : WorkState.STOPPED;
     }
 
     /** Returns whether the program is waiting for leadership, which is the time to prepare its supervisor. */

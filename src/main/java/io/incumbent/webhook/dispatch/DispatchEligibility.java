@@ -13,7 +13,7 @@ final class DispatchEligibility {
     private final Workers workers;
     private final BooleanSupplier ready;
 
-    /** @param ready whether the database is usable and this instance has registered in it */
+    /** @param ready whether the database is usable, this instance has registered in it, and its work is not stopping */
     DispatchEligibility(Leadership leadership, Workers workers, BooleanSupplier ready) {
         this.leadership = leadership;
         this.workers = workers;
@@ -31,7 +31,7 @@ final class DispatchEligibility {
      * @param term the term of the claim, or empty if all instances process signals
      */
     boolean canSendInTerm(Optional<Term> term) {
-        return term.isEmpty() || leadership.term().equals(term);
+        return ready.getAsBoolean() && (term.isEmpty() || leadership.term().equals(term));
     }
 
     /** Returns whether other instances may deliver the signals that this instance stores and must be notified. */

@@ -1,6 +1,8 @@
 package io.incumbent.webhook.dispatch;
 
 import io.incumbent.election.Leadership;
+import io.incumbent.election.WorkMonitor;
+import io.incumbent.election.WorkState;
 import io.incumbent.platform.auth.StandardWebhooks;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -37,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -82,6 +85,7 @@ public class DispatchService {
             ClaimStore claims,
             QueueMaintenance maintenance,
             Leadership leadership,
+            WorkMonitor work,
             DatabaseErrorMessage errorMessage,
             DispatchConfig config,
             DeliveryConfig delivery,
@@ -115,7 +119,10 @@ public class DispatchService {
                 .toList();
         this.maintenance = maintenance;
         // Registration requires a working database, so isRegistered also implies that the database is ready.
-        this.eligibility = new DispatchEligibility(leadership, config.workers(), identity::isRegistered);
+        this.eligibility = new DispatchEligibility(
+                leadership,
+                config.workers(),
+                () -> identity.isRegistered() && work.state().orElse(null) != WorkState.STOPPING);
         this.outageLogs = new OutageLogs(
                 error -> errorMessage.explain(error).withoutRetry().toLogMessage());
         this.config = config;
@@ -225,9 +232,11 @@ public class DispatchService {
     /**
      * Stops starting deliveries. Blocks until the outcomes of all in-flight deliveries are recorded or the drain
      * timeout expires. Deliveries that take longer continue and keep their claims.
+     *
+     * @param urgent ends the wait as soon as it returns true
      */
-    public void pause() {
-        forEachDispatcher(Dispatcher::pause);
+    public void pause(BooleanSupplier urgent) {
+        forEachDispatcher(dispatcher -> dispatcher.pause(urgent));
     }
 
     /** Starts deliveries again after {@link #pause}. */

@@ -52,6 +52,7 @@ final class Dispatcher {
     private final ClaimRunner claimRunner;
     private final Loop loop;
     private volatile boolean closed;
+    private Deadline drainDeadline = new Deadline(0);
 
     /**
      * Creates a dispatcher for one delivery target.
@@ -108,16 +109,21 @@ final class Dispatcher {
     /**
      * Stops claiming, and blocks until the outcomes of all in-flight deliveries are recorded or the drain timeout
      * expires. Signals that have not been sent are requeued immediately. Deliveries that outlast the timeout continue
-     * and keep their claims. If the dispatcher is already paused, this method does not wait for them again.
+     * and keep their claims. If the dispatcher is already paused, the timeout does not start again.
+     *
+     * @param urgent ends the wait as soon as it returns true
      */
-    synchronized void pause() {
+    synchronized void pause(BooleanSupplier urgent) {
         if (!inProgress.isPaused()) {
             inProgress.pause();
-            inProgress.requeueUnsent();
-            awaitWhile(() -> schedule.activeClaims() > 0 || inProgress.size() > 0, config.drainTimeout());
+            drainDeadline = Deadline.after(config.drainTimeout(), ticker.nanos());
         }
         inProgress.requeueUnsent();
-        awaitWhile(inProgress::hasUnrecordedOutcomes, REPORT_TIMEOUT);
+        awaitWhile(
+                () -> !urgent.getAsBoolean() && (schedule.activeClaims() > 0 || inProgress.size() > 0),
+                drainDeadline.remaining(ticker.nanos()));
+        inProgress.requeueUnsent();
+        awaitWhile(() -> !urgent.getAsBoolean() && inProgress.hasUnrecordedOutcomes(), REPORT_TIMEOUT);
     }
 
     /** Starts claiming again after {@link #pause}. */
@@ -133,7 +139,7 @@ final class Dispatcher {
      * so the attempt counts and no other instance may claim it earlier.
      */
     synchronized void stop() {
-        pause();
+        pause(() -> false);
         closed = true;
         loop.wake();
     }

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.Ineligibility;
@@ -128,7 +129,8 @@ class GroupPollerTest {
         @Override
         @SuppressWarnings("unchecked") // The tests respond only to polls.
         public <T> void submit(CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
-            polls.add(commands -> callback.accept(Optional.of((T) new Poll(commands, Peers.NONE))));
+            polls.add(commands ->
+                    callback.accept(Optional.of((T) new Poll(commands, Peers.NONE, RecentFailures.NONE, 0))));
         }
     }
 }

@@ -125,7 +125,7 @@ class HandoverMachineTest {
         request(1, OPERATOR);
         elapse(seconds(3));
         assertThat(send(new HandoverEvent.StandbysListed(
-                        START, Optional.of(new Standbys(List.of(), List.of(), Map.of())))))
+                        START, Optional.of(new Standbys(List.of(), List.of(), Map.of(), Map.of())))))
                 .isEmpty();
     }
 
@@ -219,7 +219,7 @@ class HandoverMachineTest {
     @Test
     void standbyOfEarlierReleaseIsNominatedInItsOwnFormat() {
         request(1, OPERATOR);
-        var standbys = new Standbys(List.of("a"), List.of("a"), Map.of());
+        var standbys = new Standbys(List.of("a"), List.of("a"), Map.of(), Map.of());
 
         assertThat(send(new HandoverEvent.StandbysListed(now, Optional.of(standbys))))
                 .containsExactly(new DrainWork());
@@ -311,7 +311,8 @@ class HandoverMachineTest {
 
     @Test
     void endOfSessionReleasesTermWithoutSuccessor() {
-        assertThat(request(1, StepDownRequest.detached(TERM))).endsWith(new DrainWork());
+        assertThat(request(1, StepDownRequest.sessionEnded(TERM, EndReason.DETACHED)))
+                .endsWith(new DrainWork());
         assertThat(drained()).containsExactly(stepDown(EndReason.DETACHED, Optional.empty()));
     }
 
@@ -319,7 +320,8 @@ class HandoverMachineTest {
     void endOfSessionCutsTheStepDownDelayShort() {
         request(1, StepDownRequest.shutdown(seconds(60), Optional.empty()));
 
-        assertThat(request(2, StepDownRequest.detached(TERM))).containsExactly(new DrainWork());
+        assertThat(request(2, StepDownRequest.sessionEnded(TERM, EndReason.DETACHED)))
+                .containsExactly(new DrainWork());
     }
 
     @Test
@@ -423,7 +425,7 @@ class HandoverMachineTest {
     private List<HandoverCommand> listed(String... standbys) {
         var priorities = Stream.of(standbys).collect(Collectors.toMap(standby -> standby, _ -> 0));
         return send(new HandoverEvent.StandbysListed(
-                now, Optional.of(new Standbys(List.of(standbys), List.of(standbys), priorities))));
+                now, Optional.of(new Standbys(List.of(standbys), List.of(standbys), priorities, Map.of()))));
     }
 
     private List<HandoverCommand> drained() {

@@ -3,8 +3,10 @@ package io.incumbent.election.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.election.EndReason;
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
 import io.incumbent.election.store.Peers;
+import io.incumbent.election.store.Rank;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.stores.NeedsServers;
 import java.time.Duration;
@@ -21,7 +23,7 @@ class PollQueryTest {
     private final LeadershipStoreFixture store = LeadershipStoreFixture.create();
 
     @Test
-    void listsLiveEligibleStandbysOfHigherPriority() {
+    void listsLiveEligibleStandbysWithTheirPriorities() {
         var reader = register("reader", -1);
         register("leader", 9).claimOrFail(1);
         List.of("high", "silent", "cordoned", "released").forEach(id -> register(id, 5));
@@ -31,7 +33,14 @@ class PollQueryTest {
                 "UPDATE instance_metadata SET candidacy = 'cordoned' WHERE instance = 'cordoned'",
                 "UPDATE instance_metadata SET priority = NULL WHERE instance = 'released'");
 
-        assertThat(peers(reader).preferred()).isEqualTo(Map.of("high", 5, "released", 0));
+        assertThat(peers(reader).standbys())
+                .isEqualTo(Map.of(
+                        "high",
+                        new Rank(5, RecentFailures.NONE),
+                        "released",
+                        new Rank(0, RecentFailures.NONE),
+                        "equal",
+                        new Rank(-1, RecentFailures.NONE)));
     }
 
     @Test

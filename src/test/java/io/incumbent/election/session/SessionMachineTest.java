@@ -4,6 +4,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkFailure;
+import io.incumbent.election.WorkState;
 import io.incumbent.election.session.Grant.Ending;
 import io.incumbent.election.session.SessionCommand.EndTerm;
 import io.incumbent.election.session.SessionCommand.ReportAvailability;
@@ -57,7 +59,7 @@ class SessionMachineTest {
     }
 
     private void attach(long session) {
-        assertThat(send(session, "ATTACH 1")).containsExactly(session + " ATTACHED 1 8000 orders");
+        assertThat(send(session, "ATTACH 1")).containsExactly(session + " ATTACHED 1 8000 orders failures");
         assertThat(send(session, "IDLE")).containsExactly(session + " WAIT");
     }
 
@@ -106,6 +108,7 @@ class SessionMachineTest {
         assertThat(state.isActive()).isFalse();
         assertThat(commands).endsWith(endTerm(Ending.DISCONNECTED));
         assertThat(send(B, "IDLE")).containsExactly("2 WAIT");
+        elapse(1);
         assertThat(renew(8)).containsExactly("2 WAKE");
         assertThat(send(B, "IDLE")).containsExactly("2 RUN 8 8000");
     }
@@ -132,6 +135,7 @@ class SessionMachineTest {
 
         assertThat(send(A, "WORKING 7")).containsExactly("1 STOP 7 0");
         assertThat(commands).contains(endTerm(Ending.OVERRAN));
+        assertThat(failures()).containsExactly(WorkFailure.Cause.UNRESPONSIVE);
         assertThat(send(A, "IDLE")).containsExactly("1 WAIT");
     }
 
@@ -226,6 +230,91 @@ class SessionMachineTest {
         assertThat(commands)
                 .filteredOn(EndTerm.class::isInstance)
                 .containsExactly(endTerm(Ending.UNRESPONSIVE), endTerm(Ending.UNRESPONSIVE));
+    }
+
+    private List<WorkFailure.Cause> failures() {
+        return commands.stream()
+                .flatMap(command -> command instanceof SessionCommand.ReportFailure(var failure)
+                        ? Stream.of(failure.cause())
+                        : Stream.empty())
+                .toList();
+    }
+
+    @Test
+    void failedSessionGivesUpItsTermAndRemainsACandidate() {
+        activateA();
+
+        assertThat(send(A, "FAILED 7")).containsExactly("1 WAIT");
+        assertThat(commands).endsWith(endTerm(Ending.FAILED));
+        assertThat(state.available()).isTrue();
+        elapse(1);
+        assertThat(send(A, "FAILED 7")).containsExactly("1 WAIT");
+        assertThat(send(A, "IDLE")).containsExactly("1 WAIT");
+        assertThat(failures()).containsExactly(WorkFailure.Cause.REPORTED);
+        assertThat(renew(8)).containsExactly("1 WAKE");
+    }
+
+    @Test
+    void failureOfAnotherSessionOrTermEndsNothing() {
+        activateA();
+        attach(B);
+
+        send(B, "FAILED 7");
+        send(A, "FAILED 6");
+
+        assertThat(state.isActive()).isTrue();
+        assertThat(failures()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"IDLE, 7", "FAILED 7, 8"})
+    void workStartsAtMostOncePerSecond(String end, long nextTerm) {
+        activateA();
+        send(A, end);
+        renew(nextTerm);
+
+        assertThat(send(A, "IDLE")).containsExactly("1 WAIT");
+        assertThat(machine.wakeAt(state, held)).contains(Deadline.after(ofSeconds(1), now));
+        elapse(1);
+        assertThat(commands).endsWith(new Send(A, new Response.Wake()));
+        assertThat(send(A, "IDLE")).containsExactly("1 RUN " + nextTerm + " 7000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nothing, 1", "announcement, 0", "handover, 0", "outage, 0"})
+    void closedConnectionIsAFailureUnlessAStopHadBegun(String before, int expected) {
+        activateA();
+        switch (before) {
+            case "announcement" -> send(A, "STOPPING 7");
+            case "handover" -> on(new SessionEvent.DrainRequested());
+            case "outage" -> elapse(6);
+            default -> {}
+        }
+        on(new SessionEvent.ClosedByClient(A));
+
+        assertThat(failures()).hasSize(expected);
+    }
+
+    @Test
+    void failbackExtendsTheDeadlineUntilAnotherHandoverEnforcesTheLimit() {
+        activateA();
+        on(new SessionEvent.FailbackRequested());
+        for (int seconds = 3; seconds < 40; seconds += 3) {
+            elapse(3);
+            renew(7);
+            assertThat(send(A, "STOPPING 7")).containsExactly("1 STOP 7 8000");
+            assertThat(state.work()).isEqualTo(seconds < 10 ? WorkState.STOPPING : WorkState.OVERDUE);
+        }
+
+        on(new SessionEvent.Resumed());
+        elapse(3);
+        renew(7);
+        assertThat(send(A, "STOPPING 7")).as("after a rejected command").containsExactly("1 STOP 7 8000");
+
+        on(new SessionEvent.DrainRequested());
+        elapse(3);
+        renew(7);
+        assertThat(send(A, "STOPPING 7")).containsExactly("1 STOP 7 5000");
     }
 
     @ParameterizedTest

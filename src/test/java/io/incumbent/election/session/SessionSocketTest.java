@@ -56,7 +56,7 @@ class SessionSocketTest {
             role,
             new Eligibility(ticker, _ -> {}, true),
             new RuntimeDirectory(Optional::empty, ticker),
-            endedTerms::add);
+            (term, _) -> endedTerms.add(term));
     private final Path path;
     private final SessionSocket socket;
 
@@ -119,7 +119,7 @@ class SessionSocketTest {
         try (var client = new Client()) {
             client.write("ATT");
 
-            assertThat(client.request("ACH 1\r\n")).isEqualTo("ATTACHED 1 3600000 orders");
+            assertThat(client.request("ACH 1\r\n")).isEqualTo("ATTACHED 1 3600000 orders failures");
             assertThat(Files.getPosixFilePermissions(path)).isEqualTo(PosixFilePermissions.fromString("rw-rw----"));
         }
     }

@@ -232,6 +232,7 @@ final class FakeLeadershipStore {
                 candidacies.keySet().stream()
                         .filter(instance -> isStandby(instance) && !instance.equals(leader))
                         .toList(),
+                Map.of(),
                 Map.of());
     }
 

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.ActiveCommands.StepDown;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.Rank;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -132,14 +134,18 @@ final class FakePeers {
                         0,
                         stepDowns),
                 new Peers(
-                        preferredTo(reader, own == null ? 0 : own.priority()),
+                        preferredTo(reader, own == null ? 0 : own.priority()).entrySet().stream()
+                                .collect(Collectors.toMap(
+                                        Map.Entry::getKey, it -> new Rank(it.getValue(), RecentFailures.NONE))),
                         otherHolder
                                 .map(store::candidacy)
                                 .filter(Set.of(Eligibility.STANDING, "cordoned", "backoff")::contains)
                                 .isPresent(),
                         awaitingSuccessor,
                         store.isReservedFor(new Bid(reader, 0)),
-                        peer.map(rows::get).flatMap(Row::message)));
+                        peer.map(rows::get).flatMap(Row::message)),
+                RecentFailures.NONE,
+                0);
     }
 
     boolean isAwaitingSuccessor(String instance) {

@@ -161,8 +161,8 @@ final class SimulatedStores {
     Standbys standbys(SimulatedInstance leader, Term term) {
         var found = leadershipStore.standbys(leader.toString(), term);
         return simulation.parameters().bug() == PlantedBug.SUCCESSOR_NOT_CONFIRMED
-                ? new Standbys(found.alive(), found.alive(), peers.priorities())
-                : new Standbys(found.confirmed(), found.alive(), peers.priorities());
+                ? new Standbys(found.alive(), found.alive(), peers.priorities(), Map.of())
+                : new Standbys(found.confirmed(), found.alive(), peers.priorities(), Map.of());
     }
 
     TermResponse claim(Bid bid, Term highest, Duration ttl) {

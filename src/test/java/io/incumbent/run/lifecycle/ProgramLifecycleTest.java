@@ -4,7 +4,9 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkFailure;
 import io.incumbent.run.lifecycle.ProgramCommand.Abandon;
 import io.incumbent.run.lifecycle.ProgramCommand.BlockRelease;
 import io.incumbent.run.lifecycle.ProgramCommand.CountFailures;
@@ -64,7 +66,7 @@ class ProgramLifecycleTest {
 
         static Instance running(ProgramPolicy policy) {
             var instance = new Instance(policy);
-            assertThat(instance.on(LEADER, new FailuresCounted(TERM, 0), LEADER))
+            assertThat(instance.on(LEADER, new FailuresCounted(TERM, RecentFailures.NONE), LEADER))
                     .containsExactly(new CountFailures(TERM), new BlockRelease(), new Start(TRUST));
             return instance;
         }
@@ -92,7 +94,7 @@ class ProgramLifecycleTest {
     @Test
     void startsWithoutDelayOnceTheHistoryIsKnown() {
         var instance = new Instance(DAEMON);
-        instance.on(LEADER, new FailuresCounted(TERM, 0));
+        instance.on(LEADER, new FailuresCounted(TERM, RecentFailures.NONE));
 
         assertThat(instance.timeUntilWakeUp()).isZero();
         assertThat(instance.on(LEADER, LEADER)).containsExactly(new Start(TRUST), EXTEND);
@@ -101,11 +103,11 @@ class ProgramLifecycleTest {
     @Test
     void doesNotStartIfTermEndsJustBeforeTheStart() {
         var instance = new Instance(DAEMON);
-        instance.on(LEADER, new FailuresCounted(TERM, 0));
+        instance.on(LEADER, new FailuresCounted(TERM, RecentFailures.NONE));
 
         assertThat(instance.on(leader(NEXT_TERM, ofSeconds(8))))
                 .containsExactly(new UnblockRelease(), new CountFailures(NEXT_TERM));
-        assertThat(instance.on(new FailuresCounted(TERM, 0)))
+        assertThat(instance.on(new FailuresCounted(TERM, RecentFailures.NONE)))
                 .as("a late response for the previous term")
                 .isEmpty();
     }
@@ -123,9 +125,9 @@ class ProgramLifecycleTest {
     void delaysStartAfterFailuresInEarlierTerms() {
         var instance = new Instance(DAEMON);
 
-        assertThat(instance.on(LEADER, new FailuresCounted(TERM, 3), LEADER))
-                .endsWith(new ReportDelayedStart(3, ofSeconds(4)));
-        assertThat(instance.after(ofMillis(3_999)).on(LEADER)).isEmpty();
+        assertThat(instance.on(LEADER, new FailuresCounted(TERM, new RecentFailures(5, 3, ofSeconds(1))), LEADER))
+                .endsWith(new ReportDelayedStart(3, ofSeconds(3)));
+        assertThat(instance.after(ofMillis(2_999)).on(LEADER)).isEmpty();
         assertThat(instance.after(ofMillis(1)).on(LEADER, LEADER)).endsWith(new Start(TRUST));
     }
 
@@ -191,7 +193,10 @@ class ProgramLifecycleTest {
     @Test
     void stepsDownOnlyIfProgramExitsOnItsOwn() {
         assertThat(Instance.running(DAEMON).on(new Exited(3, false), STANDBY))
-                .containsExactly(new UnblockRelease(), new StepDownAndExit(TERM, 3));
+                .containsExactly(
+                        new ProgramCommand.ReportFailure(WorkFailure.exited(TERM, 3), false),
+                        new UnblockRelease(),
+                        new StepDownAndExit(TERM, 3));
         assertThat(Instance.running(DAEMON).on(new Exited(192, true), STANDBY)).containsExactly(new UnblockRelease());
     }
 
@@ -204,6 +209,23 @@ class ProgramLifecycleTest {
         }
 
         assertThat(instance.after(ofSeconds(60)).on(new Exited(1, false))).endsWith(new ReportRestart(1, ofSeconds(1)));
+    }
+
+    @Test
+    void neitherSuccessNorARequestedStopIsAFailure() {
+        assertThat(Instance.running(RESTART).on(new Exited(0, false)))
+                .containsExactly(new UnblockRelease(), new ReportRestart(0, ofSeconds(1)));
+        assertThat(Instance.running(RESTART).on(new Requested(Goal.DRAIN), LEADER, new Exited(143, false)))
+                .containsExactly(EXTEND, new Terminate(false), new UnblockRelease());
+    }
+
+    @Test
+    void reportsAProgramThatWasKilledAtItsStopTimeout() {
+        var instance = Instance.running(DAEMON);
+        instance.on(new Requested(Goal.DRAIN), LEADER);
+
+        assertThat(instance.after(ofSeconds(10)).on(new Exited(137, false)))
+                .containsExactly(new ProgramCommand.ReportOverrun(TERM), new UnblockRelease());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.incumbent.run.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.run.lifecycle.Lifecycle.Step;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
@@ -215,8 +216,12 @@ class ProgramSimulationTest {
             switch (command) {
                 case ProgramCommand.CountFailures(var queried) -> {
                     check(lifecycle instanceof ProgramLifecycle, "backoff with --once");
-                    pendingResponses.add(new ProgramEvent.FailuresCounted(queried, random.nextInt(2)));
+                    pendingResponses.add(new ProgramEvent.FailuresCounted(
+                            queried, new RecentFailures(1, random.nextInt(2), Duration.ZERO)));
                 }
+                case ProgramCommand.ReportFailure _ ->
+                    check(lifecycle instanceof ProgramLifecycle, "a job may hand over");
+                case ProgramCommand.ReportOverrun _ -> check(releaseBlocked, "reported an overrun after the release");
                 case ProgramCommand.RecordRun _ ->
                     pendingResponses.add(
                             new ProgramEvent.RunsChecked(new RunDecision.Recorded(term, Optional.empty())));

@@ -1,0 +1,91 @@
+package io.incumbent.election.eligibility;
+
+import io.incumbent.election.RecentFailures;
+import io.incumbent.election.WorkFailure;
+import io.incumbent.election.store.Poll;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Keeps leadership from returning too soon to an instance whose work has failed. Work that fails only on the leader
+ * looks healthy right after each handover, so leadership would move back and forth. The instance can still be elected
+ * if the group has no leader.
+ *
+ * <p>PostgreSQL holds the failures, so that other instances see them and a restarted process inherits them. This class
+ * combines them with those that have not been saved yet. It is thread-safe.
+ */
+public final class FailureBackoff {
+
+    /** How many failures are kept for each instance name, which is more than any backoff needs to reach its limit. */
+    public static final int MAX_FAILURES = 20;
+
+    /** A failure that no poll has shown to be stored. */
+    public record Unsaved(long number, WorkFailure failure, boolean quick, Duration age) {}
+
+    private record Entry(long number, WorkFailure failure, boolean quick, long at) {}
+
+    private final Ticker ticker;
+    private final List<Entry> unsaved = new ArrayList<>();
+    private final CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+
+    private RecentFailures saved = RecentFailures.NONE;
+    private long polledAt;
+    private long lastNumber;
+    private long latestUncordon;
+    private boolean wasUnhealthy;
+
+    FailureBackoff(Ticker ticker) {
+        this.ticker = ticker;
+    }
+
+    synchronized void add(WorkFailure failure, boolean quick) {
+        if (unsaved.size() == MAX_FAILURES) {
+            unsaved.removeFirst();
+        }
+        unsaved.add(new Entry(++lastNumber, failure, quick, ticker.nanos()));
+        wasUnhealthy = failure.cause() == WorkFailure.Cause.UNHEALTHY;
+    }
+
+    void onPoll(Poll poll, long sentAt) {
+        synchronized (this) {
+            saved = poll.failures();
+            polledAt = sentAt;
+            unsaved.removeIf(entry -> entry.number() <= poll.lastSavedFailure());
+            wasUnhealthy &= poll.commands().latestUncordon() <= latestUncordon;
+            latestUncordon = poll.commands().latestUncordon();
+        }
+        loaded.complete(true);
+    }
+
+    /** Returns the failures that the next instance heartbeat has to save, oldest first. */
+    public synchronized List<Unsaved> unsaved() {
+        long now = ticker.nanos();
+        return unsaved.stream()
+                .map(it -> new Unsaved(it.number(), it.failure(), it.quick(), Duration.ofNanos(now - it.at())))
+                .toList();
+    }
+
+    public synchronized RecentFailures failures() {
+        var failures = saved.after(Duration.ofNanos(ticker.nanos() - polledAt));
+        for (var entry : unsaved()) {
+            failures = failures.plus(entry.age(), entry.quick());
+        }
+        return failures.after(Duration.ZERO);
+    }
+
+    CompletionStage<RecentFailures> failuresOnceLoaded() {
+        return loaded.thenApply(_ -> failures());
+    }
+
+    /** A backoff delays failbacks. After failed health checks, it also rules out every other handover. */
+    synchronized Optional<Ineligibility> ineligibility(Duration renewInterval) {
+        return wasUnhealthy && failures().isBackingOff(renewInterval)
+                ? Optional.of(new Ineligibility.Backoff())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,34 @@
+package io.incumbent.election.handover;
+
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.Term;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.loop.TransitionListener;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
+
+/**
+ * Polls after each change of leader while any instance has failures. Failing work can end a term before the next
+ * regular poll, and the election that follows needs the current ranks.
+ */
+public final class RankRefresh implements TransitionListener {
+
+    private final Eligibility eligibility;
+    private final GroupPoller poller;
+    private Term latestTerm = Term.NONE;
+
+    public RankRefresh(Eligibility eligibility, GroupPoller poller) {
+        this.eligibility = eligibility;
+        this.poller = poller;
+    }
+
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        var term = step.role().knownLeader(now).map(LeaderRecord::term).orElse(latestTerm);
+        if (!term.equals(latestTerm) && (eligibility.backoff().failures().count() > 0 || poller.knowsFailedStandby())) {
+            poller.requestPoll();
+        }
+        latestTerm = term;
+    }
+}

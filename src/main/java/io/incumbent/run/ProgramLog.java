@@ -1,0 +1,46 @@
+package io.incumbent.run;
+
+import io.incumbent.platform.logging.DurationText;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.run.lifecycle.ProgramCommand;
+
+/** Logs why the program stops and starts. Under {@code incumbent run}, only warnings and errors appear by default. */
+final class ProgramLog {
+
+    // Operators set log levels by category, so all of these messages use the loop's.
+    private static final Log LOG = Log.of(ProgramLoop.class);
+
+    private boolean hasStarted;
+
+    /** The first start needs no line of its own, unless it was delayed, because the election has just been logged. */
+    private boolean wasDelayed;
+
+    void record(ProgramCommand command) {
+        switch (command) {
+            case ProgramCommand.Start(var trust) -> {
+                if (hasStarted || wasDelayed) {
+                    LOG.warn(LogMessage.of("starting the program again").with("term", trust.term()));
+                }
+                hasStarted = true;
+            }
+            case ProgramCommand.Terminate(boolean renewalsFailing)
+            when renewalsFailing -> LOG.warn("lease renewals are failing; sending SIGTERM to the program");
+            case ProgramCommand.ReportOverrun _ -> LOG.warn("the program did not exit within its stop timeout");
+            case ProgramCommand.ReportDelayedStart(int failures, var delay) -> {
+                wasDelayed = true;
+                LOG.warn(LogMessage.of("program failed shortly after startup in recent terms; delaying its start")
+                        .with("terms", failures)
+                        .with("pauseMs", delay.toMillis()));
+            }
+            case ProgramCommand.ReportRestart(int exitCode, var delay) ->
+                LOG.warn(LogMessage.of("program exited; restarting it after a delay")
+                        .with("status", exitCode)
+                        .with("pauseMs", delay.toMillis()));
+            case ProgramCommand.ReportHistoryTimeout(var waited) ->
+                LOG.warn("PostgreSQL did not return the program's exit history within " + DurationText.of(waited)
+                        + "; starting the program anyway");
+            case ProgramCommand _ -> {}
+        }
+    }
+}
