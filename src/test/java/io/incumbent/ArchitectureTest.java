@@ -124,8 +124,8 @@ class ArchitectureTest {
 
     /**
      * {@link System#nanoTime} stops while the machine is suspended, so no leadership deadline may depend on it. The
-     * classes listed here use it only for measurements, log rate limits, request and connection timeouts, or random
-     * seeds.
+     * classes listed here use it only for measurements, log rate limits, request and connection timeouts, periodic
+     * file checks, or random seeds.
      */
     @Test
     void leadershipDoesNotDependOnNanoTime() {
@@ -141,6 +141,7 @@ class ArchitectureTest {
                         "ErrorHandler.java",
                         "OpenConnection.java",
                         "Retention.java",
+                        "SessionSocket.java",
                         "SmokeTestCommand.java",
                         "SystemTicker.java");
     }

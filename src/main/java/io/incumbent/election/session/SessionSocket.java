@@ -2,6 +2,7 @@ package io.incumbent.election.session;
 
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.time.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketException;
@@ -9,10 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -33,21 +32,24 @@ public final class SessionSocket {
 
     private static final Log LOG = Log.of(SessionSocket.class);
     private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(100);
+    private static final Duration FILE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    private final Path path;
     private final Sessions sessions;
-    private final ServerSocketChannel server;
+    private final SocketListener listener;
     private final Selector selector;
     private final Thread thread = Thread.ofPlatform().name("sessions").daemon().unstarted(this::run);
     private final AtomicInteger openConnections = new AtomicInteger();
     private volatile boolean closing;
 
     private SessionSocket(Path path, Sessions sessions) throws IOException {
-        this.path = path;
         this.sessions = sessions;
-        this.server = SocketFile.listen(path);
         this.selector = Selector.open();
-        server.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+        try {
+            this.listener = new SocketListener(path, selector);
+        } catch (RuntimeException e) {
+            selector.close();
+            throw e;
+        }
     }
 
     /**
@@ -65,7 +67,7 @@ public final class SessionSocket {
         }
     }
 
-    /** Closes all connections and deletes the file. */
+    /** Closes all connections and deletes the file, unless another process has replaced it. */
     public void close() throws InterruptedException {
         closing = true;
         selector.wakeup();
@@ -73,13 +75,10 @@ public final class SessionSocket {
     }
 
     private void run() {
-        try (selector;
-                server) {
-            while (!closing) {
-                selector.select(this::onReady);
+        try (selector) {
+            try (listener) {
+                serve();
             }
-            // Delete the file while still listening, so that it cannot belong to the next process yet.
-            Files.deleteIfExists(path);
             for (var key : selector.keys()) {
                 if (key.attachment() instanceof Client client) {
                     sessions.drop(client.id);
@@ -87,6 +86,18 @@ public final class SessionSocket {
             }
         } catch (IOException e) {
             LOG.error(LogMessage.of("the session socket has failed, so no application can attach"), e);
+        }
+    }
+
+    private void serve() throws IOException {
+        var nextCheck = Deadline.after(FILE_CHECK_INTERVAL, System.nanoTime());
+        while (!closing) {
+            selector.select(
+                    this::onReady, nextCheck.remaining(System.nanoTime()).toMillis() + 1);
+            if (nextCheck.hasPassed(System.nanoTime())) {
+                listener.restore();
+                nextCheck = Deadline.after(FILE_CHECK_INTERVAL, System.nanoTime());
+            }
         }
     }
 
@@ -105,10 +116,11 @@ public final class SessionSocket {
     }
 
     private void accept() throws IOException {
-        var channel = server.accept();
-        if (channel == null) {
+        var accepted = listener.accept();
+        if (accepted.isEmpty()) {
             return;
         }
+        var channel = accepted.get();
         var client = new Client(channel);
         boolean isFull = openConnections.incrementAndGet() > MAX_SESSIONS;
         channel.configureBlocking(false);

@@ -2,20 +2,24 @@ package io.incumbent.election.session;
 
 import io.incumbent.platform.logging.Causes;
 import io.quarkus.runtime.configuration.ConfigurationException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Creates the file of the session socket. */
-public final class SocketFile {
+/** A listening socket and its file. */
+public final class SocketFile implements Closeable {
 
     /** Connecting requires write permission, so the instance's user and the file's group may attach. */
     private static final String PERMISSIONS = "rw-rw----";
@@ -26,14 +30,24 @@ public final class SocketFile {
     private static final int S_IFMT = 0xF000;
     private static final int S_IFSOCK = 0xC000;
 
-    private SocketFile() {}
+    private final Path path;
+    private final ServerSocketChannel server;
+
+    /** The device and inode of the file. The open socket keeps the inode from being reused. */
+    private final Object identity;
+
+    private SocketFile(Path path, ServerSocketChannel server) throws IOException {
+        this.path = path;
+        this.server = server;
+        this.identity = identity(path);
+    }
 
     /**
-     * Listens on the path. A socket that a crashed process has left behind is replaced.
+     * Listens on the path, and registers with the selector. A socket that a crashed process has left is replaced.
      *
      * @throws ConfigurationException if the path cannot be used
      */
-    static ServerSocketChannel listen(Path path) {
+    static SocketFile listen(Path path, Selector selector) {
         try {
             validate(path);
             removeIfStale(path);
@@ -41,7 +55,8 @@ public final class SocketFile {
             try {
                 server.bind(UnixDomainSocketAddress.of(path), SessionSocket.MAX_SESSIONS);
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(PERMISSIONS));
-                return server;
+                server.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+                return new SocketFile(path, server);
             } catch (IOException e) {
                 server.close();
                 throw e;
@@ -74,6 +89,34 @@ public final class SocketFile {
         if (directory != null && !Files.isWritable(directory)) {
             throw invalid(path, "the directory is not writable. Make it writable for Incumbent's user.");
         }
+    }
+
+    ServerSocketChannel server() {
+        return server;
+    }
+
+    /** Returns whether the path still leads to this socket. */
+    boolean isInPlace() {
+        try {
+            return identity.equals(identity(path));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Deletes the file unless it was replaced. The socket still listens then, so no other instance can replace it. */
+    @Override
+    public void close() throws IOException {
+        try (server) {
+            if (isInPlace()) {
+                Files.deleteIfExists(path);
+            }
+        }
+    }
+
+    private static Object identity(Path path) throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                .fileKey();
     }
 
     private static void removeIfStale(Path path) throws IOException {

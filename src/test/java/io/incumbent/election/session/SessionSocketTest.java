@@ -2,6 +2,7 @@ package io.incumbent.election.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
@@ -213,5 +214,18 @@ class SessionSocketTest {
         assertThatThrownBy(() -> SessionSocket.open(path.resolveSibling("no/s"), sessions))
                 .hasMessageContaining("the directory does not exist");
         assertThat(file).hasContent("data");
+    }
+
+    @Test
+    void restoresADeletedFileWithoutDisturbingSessions() throws IOException {
+        try (var active = activeClient()) {
+            Files.delete(path);
+
+            try (var next =
+                    await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(Client::new, _ -> true)) {
+                assertThat(next.request("ATTACH 1\n")).startsWith("ATTACHED");
+            }
+            assertThat(active.request("WORKING 7\n")).isEqualTo("RUN 7 3600000");
+        }
     }
 }
