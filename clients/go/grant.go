@@ -15,6 +15,7 @@ type grant struct {
 	cancel context.CancelFunc
 	term   Term
 	ended  chan struct{} // Closed when the work has returned.
+	failed bool          // Valid once ended is closed.
 
 	mutex     sync.Mutex
 	sentAt    time.Time

@@ -1,10 +1,13 @@
 // Package incumbent runs work in only one replica of an application, by attaching a session to the Incumbent instance
 // next to it.
 //
-//	err := incumbent.Run(ctx, "", func(ctx context.Context, term incumbent.Term) {
+//	err := incumbent.RunE(ctx, "", func(ctx context.Context, term incumbent.Term) error {
 //		for ctx.Err() == nil {
-//			placeOrders(ctx, term.Number)
+//			if err := placeOrders(ctx, term.Number); err != nil {
+//				return err
+//			}
 //		}
+//		return nil
 //	})
 package incumbent
 
@@ -35,12 +38,28 @@ type Term struct {
 // stop, so it must first wait for any goroutines that it has started.
 type Work func(ctx context.Context, term Term)
 
-// Run attaches to the instance that listens on the socket, and calls work whenever this process becomes the active
+// WorkE is like Work, but can fail. An error gives up the term, so that another replica can take over. It does not
+// count as a failure if the context was already canceled.
+type WorkE func(ctx context.Context, term Term) error
+
+// Run is like RunE, for work that cannot fail.
+func Run(ctx context.Context, path string, work Work) error {
+	if work == nil {
+		return RunE(ctx, path, nil)
+	}
+	return RunE(ctx, path, func(ctx context.Context, term Term) error {
+		work(ctx, term)
+		return nil
+	})
+}
+
+// RunE attaches to the instance that listens on the socket, and calls work whenever this process becomes the active
 // one. Calls never overlap. An empty path selects the environment variable INCUMBENT_APPLICATION_SOCKET.
 //
-// Run blocks until ctx is canceled. It then stops the work, waits for it, detaches and returns nil. Connection errors
-// stop the work and are logged, and Run reconnects. It returns an error only for invalid arguments.
-func Run(ctx context.Context, path string, work Work) error {
+// RunE blocks until ctx is canceled. It then stops the work, waits for it, detaches and returns nil. Errors of the work
+// are logged and reported to the instance, and the process remains a candidate. Connection errors stop the work and are
+// logged, and RunE reconnects. It returns an error only for invalid arguments.
+func RunE(ctx context.Context, path string, work WorkE) error {
 	if path == "" {
 		path = os.Getenv(socketVariable)
 	}
@@ -61,9 +80,13 @@ func Run(ctx context.Context, path string, work Work) error {
 				slog.Warn("no session with the Incumbent instance; retrying", "socket", path, "error", err)
 			}
 		})
+		delay := reconnectDelay
+		if s.failed {
+			delay = restartInterval
+		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(reconnectDelay):
+		case <-time.After(delay):
 		}
 	}
 	return nil

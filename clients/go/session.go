@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -18,7 +20,9 @@ const (
 	requestsPerPeriod = 10
 	// The minimum time between two starts if the work returns without being told to stop.
 	restartInterval = time.Second
-	maxLineBytes    = 4096
+	// How long an unresponsive instance can delay each step of detaching.
+	detachTimeout = 250 * time.Millisecond
+	maxLineBytes  = 4096
 )
 
 // Later versions of the instance may append fields.
@@ -27,12 +31,12 @@ var (
 	grantFormat    = regexp.MustCompile(`^(RUN|STOP) ([0-9]{1,18}) ([0-9]{1,12})(?: |$)`)
 )
 
-var errDetach = errors.New("the application is shutting down")
+var errDetach = errors.New("the session is detaching")
 
-// session is the protocol on one connection. Only the goroutine that called Run uses it.
+// session is the protocol on one connection. Only the goroutine that called RunE uses it.
 type session struct {
 	ctx  context.Context
-	work Work
+	work WorkE
 
 	connection  net.Conn
 	lines       chan string // Closed when reading has failed.
@@ -42,6 +46,12 @@ type session struct {
 	woken       bool
 	current     *grant // Nil unless the work is in progress.
 	notBefore   time.Time
+
+	acceptsFailures bool  // Whether the instance supports FAILED.
+	term            int64 // The latest term that was granted.
+	failed          bool  // The work has ended with a failure that is not reported yet.
+	mustAnnounce    bool  // The instance would take a closed connection for a crash.
+	shuttingDown    bool  // The cancellation of ctx has been handled.
 }
 
 // run returns after the connection is closed. The instance takes that as proof that the work has ended.
@@ -59,11 +69,24 @@ func (s *session) run(path string, onError func(error)) {
 	if s.current != nil {
 		s.current.cancel()
 	}
-	if s.ctx.Err() == nil {
+	if s.ctx.Err() == nil && !errors.Is(err, errDetach) {
 		onError(err)
 	}
 	if s.current != nil {
 		<-s.current.ended
+		s.failed = s.current.failed
+	}
+	s.sendLastRequest()
+}
+
+// sendLastRequest tells the instance how the work has ended. The connection may be broken, so errors are ignored.
+func (s *session) sendLastRequest() {
+	giveUpAt := time.Now().Add(detachTimeout)
+	switch {
+	case s.failed && s.acceptsFailures:
+		_ = s.send(fmt.Sprintf("FAILED %d", s.term), giveUpAt)
+	case !s.failed && s.mustAnnounce:
+		_ = s.send(fmt.Sprintf("STOPPING %d", s.term), giveUpAt)
 	}
 }
 
@@ -94,12 +117,18 @@ func (s *session) converse() error {
 		return unexpected(response)
 	}
 	s.period, s.group = milliseconds(fields[1]), fields[2]
+	s.acceptsFailures = slices.Contains(strings.Split(response, " ")[4:], "failures")
 	for {
 		sentAt := time.Now()
-		if s.current == nil {
-			err = s.requestTerm(sentAt)
-		} else {
+		switch {
+		case s.current != nil:
 			err = s.renew(s.current, sentAt)
+		case s.ctx.Err() != nil, s.failed && !s.acceptsFailures:
+			err = errDetach
+		case s.failed:
+			err = s.reportFailure()
+		default:
+			err = s.requestTerm(sentAt)
 		}
 		if err == nil {
 			s.established = true
@@ -111,8 +140,22 @@ func (s *session) converse() error {
 	}
 }
 
+func (s *session) reportFailure() error {
+	s.failed, s.mustAnnounce = false, false
+	response, err := s.exchange(fmt.Sprintf("FAILED %d", s.term))
+	if err == nil && firstField(response) != "WAIT" {
+		return unexpected(response)
+	}
+	return err
+}
+
 func (s *session) requestTerm(sentAt time.Time) error {
+	s.mustAnnounce = false
 	response, err := s.exchange("IDLE")
+	if errors.Is(err, errDetach) {
+		// The response may grant a term, and closing without announcing its stop would count as a failure.
+		response, err = s.awaitResponse("IDLE", time.Now().Add(detachTimeout))
+	}
 	if err != nil || firstField(response) == "WAIT" {
 		return err
 	}
@@ -121,7 +164,7 @@ func (s *session) requestTerm(sentAt time.Time) error {
 		return unexpected(response)
 	}
 	g := newGrant(s.ctx, Term{Number: number(fields[2]), Group: s.group}, sentAt, s.stopAfter(fields[3]))
-	s.current = g
+	s.current, s.term, s.mustAnnounce = g, g.term.Number, true
 	go g.watchClock()
 	go s.runWork(g)
 	return nil
@@ -133,9 +176,17 @@ func (s *session) runWork(g *grant) {
 	g.sleep(time.Until(s.notBefore))
 	if g.Err() == nil {
 		startedAt := time.Now()
-		s.work(g, g.term)
-		if g.Err() == nil {
+		err := s.work(g, g.term)
+		// The work can see the cancellation of the parent context before it has reached the grant.
+		active := g.Err() == nil && s.ctx.Err() == nil
+		switch {
+		case active && err == nil:
 			s.notBefore = startedAt.Add(restartInterval)
+		case active:
+			g.failed = true
+			slog.Error("the work failed, so this process gives up its term", "term", g.term.Number, "error", err)
+		case err != nil && !errors.Is(err, context.Canceled):
+			slog.Warn("the work returned an error while it was stopping", "term", g.term.Number, "error", err)
 		}
 	}
 	g.cancel()
@@ -145,7 +196,7 @@ func (s *session) runWork(g *grant) {
 func (s *session) renew(g *grant, sentAt time.Time) error {
 	request := "WORKING"
 	if g.Err() != nil {
-		request = "STOPPING"
+		request, s.mustAnnounce = "STOPPING", false
 	}
 	response, err := s.exchange(fmt.Sprintf("%s %d", request, g.term.Number))
 	if err != nil {
@@ -169,12 +220,21 @@ func (s *session) stopAfter(validFor string) time.Duration {
 func (s *session) exchange(request string) (string, error) {
 	s.woken = false
 	giveUpAt := time.Now().Add(s.period)
+	if err := s.send(request, giveUpAt); err != nil {
+		return "", err
+	}
+	return s.awaitResponse(request, giveUpAt)
+}
+
+func (s *session) send(request string, giveUpAt time.Time) error {
 	if err := s.connection.SetWriteDeadline(giveUpAt); err != nil {
-		return "", err
+		return err
 	}
-	if _, err := s.connection.Write([]byte(request + "\n")); err != nil {
-		return "", err
-	}
+	_, err := s.connection.Write([]byte(request + "\n"))
+	return err
+}
+
+func (s *session) awaitResponse(request string, giveUpAt time.Time) (string, error) {
 	for time.Now().Before(giveUpAt) {
 		if response, err := s.receive(giveUpAt); err != nil || response != "" {
 			return response, err
@@ -199,7 +259,8 @@ func (s *session) receive(until time.Time) (string, error) {
 	var ended, shutdown <-chan struct{}
 	if s.current != nil {
 		ended = s.current.ended
-	} else {
+	}
+	if !s.shuttingDown {
 		shutdown = s.ctx.Done()
 	}
 	timer := time.NewTimer(time.Until(until))
@@ -214,12 +275,17 @@ func (s *session) receive(until time.Time) (string, error) {
 		}
 		s.woken = true
 	case <-ended:
+		s.failed = s.current.failed
 		s.current, s.woken = nil, true
 		if s.ctx.Err() != nil {
 			return "", errDetach
 		}
 	case <-shutdown:
-		return "", errDetach
+		s.shuttingDown, s.woken = true, true
+		if s.current == nil {
+			return "", errDetach
+		}
+		s.current.cancel()
 	case <-timer.C:
 	}
 	return "", nil

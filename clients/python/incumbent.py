@@ -1,11 +1,13 @@
 """Runs work in only one replica of an application, by attaching to the Incumbent instance next to it.
 
-    with incumbent.Session("/run/incumbent/session.sock") as session:
-        for term in session.terms():      # waits until this process is the active one
-            while term.active():
-                place_orders(term.number)
+    def work(term):                       # runs whenever this process becomes the active one
+        while term.active():
+            place_orders(term.number)
 
-Returning to the outer loop, or leaving it, confirms that the work has stopped.
+    with incumbent.Session("/run/incumbent/session.sock") as session:
+        session.run(work)
+
+Returning confirms that the work has stopped. An exception gives up the term, so that another replica can take over.
 """
 
 # A signal handler can interrupt the application's thread anywhere and call close(). Code that runs on that thread
@@ -14,6 +16,7 @@ Returning to the outer loop, or leaving it, confirms that the work has stopped.
 from __future__ import annotations
 
 import contextlib
+import inspect
 import logging
 import math
 import os
@@ -24,7 +27,7 @@ import socket
 import threading
 import time
 import weakref
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 __all__ = ["Session", "Term"]
 
@@ -38,8 +41,10 @@ _MAX_LINE_BYTES = 4096
 _ATTACH_TIMEOUT = 10.0
 _INITIAL_RECONNECT_DELAY = 0.05
 _MAX_RECONNECT_DELAY = 0.5
-_RESTART_INTERVAL = 1.0  # The minimum time between two starts if the work returns without being told to stop.
+_RESTART_INTERVAL = 1.0  # The minimum time between two starts if the work ends without being told to stop.
 _DECLINE_DELAY = 0.01  # The delay before the next request after a grant that was too short to use.
+_DETACH_TIMEOUT = 0.25  # How long a closing session waits for a response that may grant a term.
+_EXIT_TIMEOUT = 0.1  # How long an abandoned loop waits for its "with" block to report why it ended.
 _MAX_WAIT = 0.25  # Timeouts do not count suspension, so every wait checks the clock at least this often.
 
 # Later versions of the instance may append fields.
@@ -63,13 +68,14 @@ class Term:
     """Permission to work. Once it has become inactive, it never becomes active again."""
 
     def __init__(self, number: int, group: str, stop_at: float) -> None:
-        """For internal use. Applications get their terms from Session.terms()."""
+        """For internal use. Applications get their terms from a Session."""
         self._number = number
         self._group = group
         self._stop_at = stop_at
         self._pid = os.getpid()
         self._stopped = _Latch()
         self._confirmed = False
+        self._failed = False
 
     @property
     def number(self) -> int:
@@ -120,28 +126,55 @@ class Session:
         self._iterating = threading.Lock()  # Nothing ever waits for this lock.
         self._attachment: _Attachment | None = None
 
+    def run(self, work: Callable[[Term], object]) -> None:
+        """Calls work on this thread whenever this process becomes the active one, until the session is closed.
+
+        Returning confirms that the work has stopped. An exception is logged and gives up the term, and the process
+        remains a candidate. Only KeyboardInterrupt and SystemExit detach the session and propagate.
+        """
+        if not callable(work) or inspect.iscoroutinefunction(work):
+            raise TypeError(f"work must be a synchronous function that takes a term, but it is {work!r}")
+        with self._attach() as attachment:
+            try:
+                for term in attachment.terms():
+                    _call(work, term)
+            except BaseException as error:
+                attachment.join(error)
+                raise
+            attachment.join(None)
+
     def terms(self) -> Iterator[Term]:
         """Yields a term whenever this process becomes the active one, until the session is closed.
 
         The body of the loop is the work. Requesting the next term confirms that the work has stopped, and leaving the
-        loop also detaches. The process is a candidate only while it is in this loop.
+        loop also detaches. The process is a candidate only while it is in this loop, so prefer run(), which survives
+        exceptions.
         """
+        with self._attach() as attachment:
+            yield from attachment.terms()
+
+    @contextlib.contextmanager
+    def _attach(self) -> Iterator[_Attachment]:
         if os.getpid() != self._pid:
             raise RuntimeError("this Session belongs to the parent process: create a new one after the fork")
         attachment = _Attachment(self._path)
         if not self._iterating.acquire(blocking=False):
-            raise RuntimeError("another loop is already using terms() of this Session: create one Session per loop")
+            raise RuntimeError("another loop is already using this Session: create one Session per loop")
         try:
             self._attachment = attachment
-            if not self._closed:
+            if self._closed:
+                attachment.close()
+            else:
                 attachment.start()
-                yield from attachment.terms()
+            yield attachment
         finally:
             attachment.release()
             self._iterating.release()
+            if self._closed:
+                attachment.wait_briefly()  # Otherwise, the process could exit before the stop is announced.
 
     def close(self) -> None:
-        """Tells the work to stop, and ends terms() once it has. The session stays attached until then.
+        """Tells the work to stop, and ends run() or terms() once it has. The session stays attached until then.
 
         This method never blocks, so it is safe in a signal handler and on any thread. To wait for work on another
         thread, join that thread or leave the session's "with" block.
@@ -155,13 +188,32 @@ class Session:
 
     def __exit__(self, *exception: object) -> None:
         """Closes the session, and waits until the work has stopped and the session is detached."""
-        self.close()
+        self._closed = True
         if self._attachment is not None:
-            self._attachment.join()
+            self._attachment.join(exception[1] if len(exception) > 1 else None)
+
+
+def _call(work: Callable[[Term], object], term: Term) -> None:
+    try:
+        work(term)
+    except (KeyboardInterrupt, SystemExit):
+        raise
+    except BaseException:  # This includes asyncio.CancelledError.
+        term._failed = term.active()
+        if term._failed:
+            _log.exception("the work failed, so this process gives up term %d", term.number)
+        else:
+            _log.warning("the work under term %d raised an exception while it was stopping", term.number, exc_info=True)
+
+
+def _is_graceful(error: object) -> bool:
+    if isinstance(error, SystemExit):
+        return error.code in (None, 0)
+    return error is None or isinstance(error, KeyboardInterrupt)
 
 
 class _Attachment:
-    """One loop over Session.terms(), and the private thread that talks to the instance for it."""
+    """One call of Session.run() or Session.terms(), and the private thread that talks to the instance for it."""
 
     def __init__(self, path: str) -> None:
         self._path = path
@@ -173,6 +225,8 @@ class _Attachment:
         self._term: Term | None = None
         self._closing = False
         self._released = False
+        self._abandoned = False  # Whether the application left the loop while its term was active.
+        self._graceful: bool | None = None  # Whether it left without an error, once that is known.
         self._detached = _Latch()
         self._failures = 0
 
@@ -207,15 +261,27 @@ class _Attachment:
 
     def release(self) -> None:
         """Reports that the loop is over, and with it the work."""
+        if not self._released:
+            term = self._term
+            self._abandoned = not self._closing and term is not None and term.active()
+            self._released = True  # Set it before the term becomes inactive, which would announce a stop.
         self.close()
-        self._released = True
-        self._wakeup.notify()
 
-    def join(self) -> None:
+    def join(self, error: object) -> None:
+        """Closes the attachment and waits for it. The argument is the exception that the caller is handling, if any."""
         if self._worker is threading.current_thread():
+            self._graceful = _is_graceful(error)
             self.release()  # The application has left the loop, but may still hold a reference to the iterator.
-        while not self._detached.is_set and self._thread.is_alive() and os.getpid() == self._pid:
+        self.close()
+        while self._is_attached():
+            self.wait_briefly()
+
+    def wait_briefly(self) -> None:
+        if self._is_attached():
             self._detached.wait(_MAX_WAIT)
+
+    def _is_attached(self) -> bool:
+        return not self._detached.is_set and self._thread.is_alive() and os.getpid() == self._pid
 
     def _stop_work(self) -> None:
         term = self._term
@@ -228,10 +294,13 @@ class _Attachment:
         return self._term is not None and not self._term._confirmed and not self._released
 
     def _run(self) -> None:
-        while not self._closing:
+        while not self._closing and not self._released:
             self._attach_once()
-            delay = _INITIAL_RECONNECT_DELAY * 2 ** min(self._failures - 1, 10)
-            retry_at = _now() + min(delay, _MAX_RECONNECT_DELAY)
+            delay = min(_INITIAL_RECONNECT_DELAY * 2 ** min(self._failures - 1, 10), _MAX_RECONNECT_DELAY)
+            if self._term is not None and self._term._failed:
+                delay = _RESTART_INTERVAL  # This also gives another replica time to take over.
+            self._term = None
+            retry_at = _now() + delay
             while not self._closing and _now() < retry_at:
                 self._wakeup.wait(retry_at - _now())
         self._detached.set()
@@ -254,9 +323,25 @@ class _Attachment:
             self._stop_work()
             while self._working():
                 self._wakeup.wait(_MAX_WAIT)
-            self._term = None
             if connection is not None:
+                with contextlib.suppress(OSError):
+                    self._send_last_request(connection)
                 connection.close()
+
+    def _send_last_request(self, connection: _Connection) -> None:
+        """Tells the instance how the work has ended. Sending nothing reports a crash."""
+        if self._term is not None and self._term._failed:
+            if connection.accepts_failures:
+                connection.send(f"FAILED {self._term.number}")
+        elif connection.running_term is not None and not self._has_crashed():
+            connection.send(f"STOPPING {connection.running_term}")
+
+    def _has_crashed(self) -> bool:
+        # A generator cannot distinguish "break" from an exception. Session.__exit__() can, but runs a moment later.
+        give_up_at = _now() + _EXIT_TIMEOUT
+        while self._abandoned and self._graceful is None and _now() < give_up_at:
+            self._wakeup.wait(give_up_at - _now())
+        return self._abandoned and not self._graceful
 
     def _serve(self, connection: _Connection) -> None:
         response = self._exchange(connection, "ATTACH 1", _ATTACH_TIMEOUT)
@@ -264,14 +349,18 @@ class _Attachment:
         if attached is None:
             raise _unexpected(response)
         period, group = int(attached[1]) / 1000, attached[2]
+        connection.accepts_failures = "failures" in response.split(" ")[4:]
         while True:
+            # Read these in the opposite order of release(), so that a crash is never sent as STOPPING or IDLE.
+            active = self._term is not None and self._term.active()
+            working = self._working()
             self._check_closing()
-            if not self._working():
-                self._term = None
             sent_at = _now()
             next_at = sent_at + period / 8
-            if self._term is not None:
-                self._renew(connection, self._term, sent_at, period)
+            if self._term is not None and working:
+                self._renew(connection, self._term, active, sent_at, period)
+            elif self._term is not None and self._term._failed:
+                self._report_failure(connection, self._term, period)
             elif (term := self._request_term(connection, sent_at, period, group)) is not None:
                 if term.active():
                     self._term = term
@@ -283,17 +372,29 @@ class _Attachment:
                 _log.info("attached to the Incumbent instance at %s", self._path)
             self._await_next_request(connection, next_at)
 
+    def _report_failure(self, connection: _Connection, term: Term, period: float) -> None:
+        if not connection.accepts_failures:
+            raise _Detach
+        self._term = connection.running_term = None
+        response = self._exchange(connection, f"FAILED {term.number}", period)
+        if response.partition(" ")[0] != "WAIT":
+            raise _unexpected(response)
+
     def _request_term(self, connection: _Connection, sent_at: float, period: float, group: str) -> Term | None:
+        self._term = connection.running_term = None
         response = self._exchange(connection, "IDLE", period)
         if response.partition(" ")[0] == "WAIT":
             return None
         grant = _GRANT.fullmatch(response)
         if grant is None or grant[1] != "RUN":
             raise _unexpected(response)
+        connection.running_term = int(grant[2])
         return Term(int(grant[2]), group, sent_at + int(grant[3]) / 1000 - period / 4)
 
-    def _renew(self, connection: _Connection, term: Term, sent_at: float, period: float) -> None:
-        request = "WORKING" if term.active() else "STOPPING"
+    def _renew(self, connection: _Connection, term: Term, active: bool, sent_at: float, period: float) -> None:
+        if not active:
+            connection.running_term = None
+        request = "WORKING" if active else "STOPPING"
         response = self._exchange(connection, f"{request} {term.number}", period)
         grant = _GRANT.fullmatch(response)
         if grant is None or int(grant[2]) != term.number:
@@ -307,8 +408,11 @@ class _Attachment:
     def _exchange(self, connection: _Connection, request: str, timeout: float) -> str:
         connection.send(request)
         give_up_at = _now() + timeout
+        # The response to IDLE may grant a term, and closing without announcing its stop would count as a failure.
+        may_detach_at = _now() + (_DETACH_TIMEOUT if request == "IDLE" else 0)
         while (response := connection.receive(give_up_at - _now())) is None:
-            self._check_closing()
+            if _now() >= may_detach_at:
+                self._check_closing()
             if _now() >= give_up_at:
                 raise TimeoutError(f"no response to {request} within {timeout:g} s")
         return response
@@ -316,18 +420,20 @@ class _Attachment:
     def _await_next_request(self, connection: _Connection, due_at: float) -> None:
         while not connection.woken and _now() < due_at and (self._term is None or self._working()):
             self._check_closing()
+            if self._closing and connection.running_term is not None:
+                return  # Announce the stop now.
             if (line := connection.receive(due_at - _now())) is not None:
                 raise _unexpected(line)
 
     def _check_closing(self) -> None:
-        if self._closing:
+        if self._closing or self._released:
             self._stop_work()
             if not self._working():
                 raise _Detach
 
 
 class _Detach(Exception):
-    """The session is closing and no work is in progress."""
+    """No work is in progress, and the session is closing or has no other way to give up its term."""
 
 
 def _unexpected(line: str) -> ConnectionError:
@@ -341,6 +447,8 @@ class _Connection:
 
     def __init__(self, wakeup: _Wakeup) -> None:
         self.woken = False  # Whether the instance has sent WAKE since the latest request.
+        self.accepts_failures = False  # Whether the instance supports FAILED.
+        self.running_term: int | None = None  # A granted term whose stop has not been announced or confirmed.
         self._wakeup = wakeup
         self._input = b""
         with _fork_lock:

@@ -3,10 +3,12 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"os"
 	"os/signal"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -22,18 +24,31 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	failAfterSteps, _ := strconv.Atoi(os.Getenv("FAIL_AFTER_STEPS"))
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	fmt.Println("running")
-	err = incumbent.Run(ctx, "", func(ctx context.Context, term incumbent.Term) {
+	work := func(ctx context.Context, term incumbent.Term) {
+		steps := 0
 		for now := time.Now(); ctx.Err() == nil; now = time.Now() {
 			report("step", term, now)
 			time.Sleep(10 * time.Millisecond)
+			if steps++; steps == failAfterSteps {
+				break
+			}
 		}
 		report("stopping", term, time.Now())
 		time.Sleep(stopTime)
 		report("stopped", term, time.Now())
-	})
+	}
+	if failAfterSteps == 0 {
+		err = incumbent.Run(ctx, "", work)
+	} else {
+		err = incumbent.RunE(ctx, "", func(ctx context.Context, term incumbent.Term) error {
+			work(ctx, term)
+			return errors.New("out of order")
+		})
+	}
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -1,20 +1,23 @@
 package io.incumbent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.ProcessGroup;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,64 +35,84 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(ClientLanguage.class)
 class ClientProtocolTest {
 
-    private final ProcessGroup processes =
-            ProcessGroup.named("incumbent-clients").open();
+    /** Shared, so that the Go application is built only once. */
+    private static ProcessGroup processes;
+
+    private final List<ApplicationProcess> applications = new ArrayList<>();
     private final ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-    private final ApplicationProcess application;
+    private final Path socket = processes.directory().resolve("s");
+    private final ClientLanguage language;
 
     ClientProtocolTest(ClientLanguage language) throws IOException {
-        Path socket = processes.directory().resolve("s");
+        this.language = language;
         server.bind(UnixDomainSocketAddress.of(socket));
-        application = ApplicationProcess.start(processes, language, socket, Map.of("STOP_MILLIS", "300"));
     }
 
-    @AfterEach
-    void close() throws IOException {
-        server.close();
+    @BeforeAll
+    static void openProcesses() throws IOException {
+        processes = ProcessGroup.named("incumbent-clients").open();
+    }
+
+    @AfterAll
+    static void closeProcesses() throws IOException {
         processes.close();
     }
 
-    /** A session with a validity period of 10 minutes, whose client is waiting for the response to IDLE. */
-    private final class Connection implements AutoCloseable {
-        private final SocketChannel channel = server.accept();
-        private final BufferedReader requests =
-                new BufferedReader(Channels.newReader(channel, StandardCharsets.US_ASCII));
-
-        Connection() throws IOException {
-            assertThat(requests.readLine()).isEqualTo("ATTACH 1");
-            send("ATTACHED 1 600000 orders later-field");
-            assertThat(requests.readLine()).isEqualTo("IDLE");
+    @AfterEach
+    void close() throws IOException, InterruptedException {
+        for (var application : applications) {
+            application.process().destroyForcibly().waitFor();
         }
+        server.close();
+        Files.delete(socket);
+    }
 
-        void send(String lines) throws IOException {
-            channel.write(StandardCharsets.US_ASCII.encode(lines + "\n"));
-        }
+    private ApplicationProcess start(int stopMillis, int failAfterSteps) throws IOException {
+        var application = ApplicationProcess.start(
+                processes,
+                language,
+                socket,
+                Map.of(
+                        "STOP_MILLIS",
+                        Integer.toString(stopMillis),
+                        "FAIL_AFTER_STEPS",
+                        Integer.toString(failAfterSteps)));
+        applications.add(application);
+        return application;
+    }
 
-        @Override
-        public void close() throws IOException {
-            channel.close();
-        }
+    private ScriptedSession accept() throws IOException {
+        return new ScriptedSession(server, "orders later-field failures");
+    }
+
+    /** Starts the work under term 7, and leaves a WORKING request unanswered. */
+    private void grant(ScriptedSession connection) throws IOException {
+        // The Java client sends that request by itself, so WAKE would cause a second one.
+        connection.send(language == ClientLanguage.JAVA ? "RUN 7 600000" : "RUN 7 600000\nWAKE");
+        assertThat(connection.read()).isEqualTo("WORKING 7");
     }
 
     @Test
     void keepsTheConnectionOpenAfterAnErrorUntilTheWorkHasEnded() throws IOException {
-        try (var connection = new Connection()) {
+        var application = start(300, 0);
+        try (var connection = accept()) {
             connection.send("RUN 7 600000 later-field");
             application.awaitEvent("step", 7);
 
             connection.send("NONSENSE");
 
-            assertThat(connection.requests.lines()).allMatch("WORKING 7"::equals);
+            assertThat(String.join(",", connection.readRemaining())).matches("(WORKING 7,)*STOPPING 7");
             assertThat(application.find("stopped", 7)).isPresent();
         }
-        new Connection().close();
+        accept().close();
     }
 
     @Test
     void doesNotStartWithAQuarterOfThePeriodLeft() throws IOException {
-        try (var connection = new Connection()) {
+        var application = start(300, 0);
+        try (var connection = accept()) {
             connection.send("RUN 7 150000\nWAKE");
-            while (!"IDLE".equals(connection.requests.readLine())) {
+            while (!"IDLE".equals(connection.read())) {
                 connection.send("STOP 7 150000\nWAKE");
             }
 
@@ -101,21 +124,96 @@ class ClientProtocolTest {
 
     @Test
     void shorterDeadlineStopsTheWorkAndALongerOneDoesNotTakeTheStopBack() throws IOException {
-        try (var connection = new Connection()) {
+        var application = start(300, 0);
+        try (var connection = accept()) {
             connection.send("RUN 7 600000");
             application.awaitEvent("step", 7);
             connection.send("WAKE");
-            assertThat(connection.requests.readLine()).isEqualTo("WORKING 7");
+            assertThat(connection.read()).isEqualTo("WORKING 7");
 
             connection.send("RUN 7 1000\nWAKE");
 
-            for (var request = connection.requests.readLine();
-                    !"IDLE".equals(request);
-                    request = connection.requests.readLine()) {
+            for (var request = connection.read(); !"IDLE".equals(request); request = connection.read()) {
                 assertThat(request).isEqualTo("STOPPING 7");
                 connection.send("RUN 7 600000");
             }
             assertThat(application.find("stopped", 7)).isPresent();
+        }
+    }
+
+    @Test
+    void reportsAFailureAfterTheWorkHasEndedAndRemainsACandidate() throws IOException {
+        var application = start(100, 1);
+        try (var connection = accept()) {
+            connection.send("RUN 7 600000");
+
+            assertThat(connection.readAfterWork(7)).isEqualTo("FAILED 7");
+            assertThat(application.find("stopped", 7)).isPresent();
+            application.awaitLog("out of order");
+
+            connection.send("WAIT\nWAKE");
+            assertThat(connection.read()).isEqualTo("IDLE");
+        }
+    }
+
+    @Test
+    void reattachesAfterAFailureIfTheInstanceDoesNotAcceptTheReport() throws IOException {
+        var application = start(100, 1);
+        // The name of the group is not a feature.
+        try (var connection = new ScriptedSession(server, "failures")) {
+            connection.send("RUN 7 600000");
+
+            assertThat(connection.readRemaining()).isSubsetOf("WORKING 7", "STOPPING 7");
+            assertThat(application.find("stopped", 7)).isPresent();
+        }
+        try (var connection = accept()) {
+            connection.send("RUN 8 600000");
+
+            assertThat(application.awaitEvent("step", 8).micros()
+                            - application.awaitEvent("step", 7).micros())
+                    .isGreaterThanOrEqualTo(1_000_000);
+        }
+    }
+
+    @Test
+    void doesNotReportAnErrorAfterTheWorkWasToldToStop() throws IOException {
+        var application = start(0, Integer.MAX_VALUE);
+        try (var connection = accept()) {
+            grant(connection);
+            application.awaitEvent("step", 7);
+
+            connection.send("STOP 7 600000");
+
+            assertThat(connection.readAfterWork(7)).isEqualTo("IDLE");
+        }
+    }
+
+    /** The next regular request would be due after a minute. */
+    @Test
+    void announcesAShutdownImmediately() throws IOException {
+        var application = start(600_000, 0);
+        try (var connection = accept()) {
+            grant(connection);
+            connection.send("RUN 7 600000");
+            application.awaitEvent("step", 7);
+            application.awaitLog("running");
+
+            application.process().destroy();
+
+            assertThat(assertTimeout(Duration.ofSeconds(30), connection::read)).isEqualTo("STOPPING 7");
+        }
+    }
+
+    @Test
+    void announcesAShutdownWhileARequestIsOutstanding() throws IOException {
+        var application = start(0, 0);
+        try (var connection = accept()) {
+            grant(connection);
+            application.awaitLog("running");
+
+            application.process().destroy();
+
+            assertThat(connection.readRemaining()).containsExactly("STOPPING 7");
         }
     }
 }

@@ -3,6 +3,8 @@ package io.incumbent.process;
 import io.incumbent.client.Session;
 import io.incumbent.client.StaleTermException;
 import io.incumbent.client.Term;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,11 +19,19 @@ import org.postgresql.ds.PGSimpleDataSource;
  * active at that time, because the clock is read before the term is checked. After {@code stopping}, the work takes
  * another {@code STOP_MILLIS} until it has {@code stopped}.
  *
+ * <p>If {@code FAIL_AFTER_STEPS} is set, the work ends with an error after that many steps, or earlier if it is told to
+ * stop.
+ *
+ * <p>If {@code HOLD_FILE} is set, this application does not stop while that file exists.
+ *
  * <p>If {@code DATABASE_URL} is set, each step of this application also makes a fenced write.
  */
 final class SessionWorker {
 
     private final long stopMillis = Long.parseLong(System.getenv("STOP_MILLIS"));
+    private final int failAfterSteps = Integer.parseInt(System.getenv().getOrDefault("FAIL_AFTER_STEPS", "0"));
+    private final Optional<Path> holdFile =
+            Optional.ofNullable(System.getenv("HOLD_FILE")).map(Path::of);
     private final Optional<DataSource> database =
             Optional.ofNullable(System.getenv("DATABASE_URL")).map(SessionWorker::dataSource);
 
@@ -43,16 +53,26 @@ final class SessionWorker {
     }
 
     private void work(Term term) throws InterruptedException {
+        int steps = 0;
         for (var now = Instant.now(); term.isActive(); now = Instant.now()) {
             report("step", term, now);
             database.ifPresent(source -> write(term, source));
             Thread.sleep(10);
+            if (++steps == failAfterSteps) {
+                break;
+            }
+        }
+        if (failAfterSteps > 0) {
+            throw new IllegalStateException("out of order");
         }
     }
 
     private void stop(Term term) throws InterruptedException {
         report("stopping", term, Instant.now());
         Thread.sleep(stopMillis);
+        while (holdFile.filter(Files::exists).isPresent()) {
+            Thread.sleep(10);
+        }
         var now = Instant.now();
         if (term.remaining().isPositive()) {
             report("in-time", term, now);

@@ -8,13 +8,18 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** The private thread that owns the connection. It reconnects, and never closes a connection while work may run. */
+/**
+ * The private thread that owns the connection. It reconnects, and never closes a connection while work may run.
+ *
+ * <p>Closing the session and starting the work are both part of the failover time, and usually run only once per
+ * process. They avoid lambdas and string concatenation, which can take milliseconds to link on first use.
+ */
 final class Connector implements Conversation.Owner {
 
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
 
-    /** Lets another replica take over, and keeps a start callback that always fails from using up terms rapidly. */
-    private static final Duration FAILED_START_DELAY = Duration.ofSeconds(2);
+    /** Follows a failure that could not be reported. It lets another replica take over, and limits the restart rate. */
+    private static final Duration FAILED_START_DELAY = Duration.ofSeconds(1);
 
     private enum Status {
         CONNECTING,
@@ -24,6 +29,7 @@ final class Connector implements Conversation.Owner {
 
     private final Path socket;
     private final Work.Callbacks callbacks;
+    private final Runnable onWorkChange = this::wakeUp;
     private final Thread thread = new Thread(this::run, "incumbent-session");
 
     /** Ensures that no work starts after the session has begun to close. */
@@ -61,11 +67,12 @@ final class Connector implements Conversation.Owner {
      * {@link System#exit} would deadlock with a shutdown hook that closes the session.
      */
     void awaitClose() {
-        if (work.filter(Work::isCallbackThread).isPresent()) {
+        var last = work; // No work starts once the session is closing.
+        if (last.isPresent() && last.get().isCallbackThread()) {
             return;
         }
         boolean interrupted = false;
-        while (thread.isAlive() && work.filter(Work::isOverdue).isEmpty()) {
+        while (thread.isAlive() && (last.isEmpty() || !last.get().isOverdue())) {
             try {
                 thread.join(Moment.waitMillis(RECONNECT_DELAY));
             } catch (InterruptedException e) {
@@ -88,7 +95,7 @@ final class Connector implements Conversation.Owner {
             if (closing) {
                 return Optional.empty();
             }
-            var next = new Work(term, callbacks, this::wakeUp);
+            var next = new Work(term, callbacks, onWorkChange);
             work = Optional.of(next);
             next.start();
             return work;
@@ -104,6 +111,8 @@ final class Connector implements Conversation.Owner {
     }
 
     private void run() {
+        BooleanSupplier isClosing = this::isClosing;
+        warmUp();
         while (!closing) {
             var delay = RECONNECT_DELAY;
             try (var opened = new LineChannel()) {
@@ -115,11 +124,17 @@ final class Connector implements Conversation.Owner {
             } catch (IOException | RuntimeException | Error e) {
                 logOutage(e);
             }
-            pause(delay, () -> closing);
+            pause(delay, isClosing);
         }
     }
 
-    /** Returns, or throws, only after the work has ended. The result is whether the work failed to start. */
+    /** Loads and links the code that starts the work. This work is never started. */
+    private void warmUp() {
+        var expired = new Term(0, "", Duration.ZERO, Moment.now(), Duration.ZERO, Moment.CLOCK);
+        new Work(expired, callbacks, onWorkChange).term().awaitStop();
+    }
+
+    /** Returns, or throws, only after the work has ended. The result is whether a failure is unreported. */
     private boolean converse(Conversation conversation) {
         try {
             conversation.run();
@@ -132,19 +147,24 @@ final class Connector implements Conversation.Owner {
                 conversation.logOverrun();
             }
         }
-        return conversation.hasFailedToStart();
+        conversation.sendLastRequest();
+        return conversation.hasUnreportedFailure();
     }
 
     private boolean hasWorkEnded() {
-        return work.map(Work::hasEnded).orElse(true);
+        return work.isEmpty() || work.get().hasEnded();
     }
 
     private void signalStop() {
-        work.ifPresent(it -> it.term().signalStop());
+        if (work.isPresent()) {
+            work.get().term().signalStop();
+        }
     }
 
     private void wakeUp() {
-        channel.ifPresent(LineChannel::wakeUp);
+        if (channel.isPresent()) {
+            channel.get().wakeUp();
+        }
         LockSupport.unpark(thread);
     }
 

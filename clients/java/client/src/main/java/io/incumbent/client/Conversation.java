@@ -24,13 +24,17 @@ final class Conversation {
         ATTACH,
         IDLE,
         WORKING,
-        STOPPING
+        STOPPING,
+        FAILED
     }
 
     private static final int VERSION = 1;
 
     /** The protocol requires eight requests per period. Two more leave room for scheduling delays. */
     private static final int REQUESTS_PER_PERIOD = 10;
+
+    /** How long a closing session waits for a response that may grant a term. */
+    private static final Duration DETACH_TIMEOUT = Duration.ofMillis(250);
 
     private final LineChannel channel;
     private final Owner owner;
@@ -45,6 +49,11 @@ final class Conversation {
     private boolean awaitingResponse;
     private boolean woken;
     private boolean overrunLogged;
+    private boolean acceptsFailures;
+    private long latestTerm;
+
+    /** Whether the instance would take a closed connection for a crash. */
+    private boolean mustAnnounceStop;
 
     Conversation(LineChannel channel, Owner owner) {
         this.channel = channel;
@@ -52,19 +61,19 @@ final class Conversation {
     }
 
     /**
-     * Runs until no work is in progress, and the session is closing or the work has failed to start. After an
-     * exception, the work may still be in progress.
+     * Runs until no work is in progress, and the session is closing or has no other way to give up its term. After
+     * an exception, the work may still be in progress.
      */
     void run() throws IOException {
         send(Request.ATTACH);
         while (true) {
             var next = nextRequest();
-            if (next == Request.IDLE && (owner.isClosing() || hasFailedToStart())) {
+            if (shouldDetach(next)) {
                 return;
             }
             var untilDue =
                     (awaitingResponse ? period : period.dividedBy(REQUESTS_PER_PERIOD)).minus(requestedAt.elapsed());
-            if (!awaitingResponse && (woken || next != latestRequest || untilDue.isNegative())) {
+            if (!awaitingResponse && (woken || hasChanged(next) || untilDue.isNegative())) {
                 send(next);
                 continue;
             }
@@ -78,8 +87,23 @@ final class Conversation {
         }
     }
 
-    boolean hasFailedToStart() {
-        return work.filter(Work::hasFailedToStart).isPresent();
+    /** Tells the instance how the work has ended, immediately before the connection is closed. */
+    void sendLastRequest() {
+        try {
+            if (hasUnreportedFailure()) {
+                if (acceptsFailures) {
+                    send(Request.FAILED);
+                }
+            } else if (mustAnnounceStop) {
+                send(Request.STOPPING);
+            }
+        } catch (IOException ignored) {
+            // The instance has gone, or has closed the connection.
+        }
+    }
+
+    boolean hasUnreportedFailure() {
+        return work.isPresent() && work.get().hasFailedToStart();
     }
 
     /** Logs once per term that the work is still in progress after its deadline. */
@@ -94,12 +118,36 @@ final class Conversation {
     }
 
     private Request nextRequest() {
-        return work.filter(it -> !it.hasEnded())
-                .map(it -> it.term().isActive() ? Request.WORKING : Request.STOPPING)
-                .orElse(Request.IDLE);
+        if (work.isPresent() && !work.get().hasEnded()) {
+            return work.get().term().isActive() ? Request.WORKING : Request.STOPPING;
+        }
+        return hasUnreportedFailure() ? Request.FAILED : Request.IDLE;
+    }
+
+    /** FAILED already makes the session idle. */
+    private boolean hasChanged(Request next) {
+        return next != (latestRequest == Request.FAILED ? Request.IDLE : latestRequest);
+    }
+
+    private boolean shouldDetach(Request next) {
+        if (next == Request.FAILED) {
+            return owner.isClosing() || !acceptsFailures;
+        }
+        return next == Request.IDLE && owner.isClosing() && !isGrantPossible();
+    }
+
+    /** The response to IDLE may grant a term, and closing without announcing its stop would count as a failure. */
+    private boolean isGrantPossible() {
+        return awaitingResponse
+                && latestRequest == Request.IDLE
+                && requestedAt.elapsed().compareTo(DETACH_TIMEOUT) < 0;
     }
 
     private void send(Request request) throws IOException {
+        if (request == Request.FAILED) {
+            work = Optional.empty();
+        }
+        mustAnnounceStop = request == Request.WORKING;
         latestRequest = request;
         awaitingResponse = true;
         woken = false;
@@ -108,8 +156,7 @@ final class Conversation {
                 switch (request) {
                     case ATTACH -> "ATTACH " + VERSION;
                     case IDLE -> "IDLE";
-                    case WORKING, STOPPING ->
-                        request + " " + work.orElseThrow().term().number();
+                    case WORKING, STOPPING, FAILED -> String.join(" ", request.name(), Long.toString(latestTerm));
                 });
     }
 
@@ -124,6 +171,11 @@ final class Conversation {
         awaitingResponse = false;
         switch (latestRequest) {
             case ATTACH -> onAttachResponse(message);
+            case FAILED -> {
+                if (!message.is("WAIT")) {
+                    throw message.unexpected();
+                }
+            }
             case IDLE -> onIdleResponse(message);
             case WORKING, STOPPING -> onWorkResponse(message, work.orElseThrow().term());
         }
@@ -135,11 +187,14 @@ final class Conversation {
         }
         period = message.duration(2);
         group = message.text(3);
+        acceptsFailures = message.hasField(4, "failures");
     }
 
     private void onIdleResponse(Message message) throws IOException {
         if (message.is("RUN")) {
-            var term = new Term(message.number(1), group, period, requestedAt, message.duration(2), Moment::now);
+            latestTerm = message.number(1);
+            mustAnnounceStop = true;
+            var term = new Term(latestTerm, group, period, requestedAt, message.duration(2), Moment.CLOCK);
             if (term.isActive()) {
                 work = owner.start(term);
                 overrunLogged = false;

@@ -2,6 +2,7 @@ package io.incumbent.client;
 
 import java.net.ProtocolException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /** A line from the instance. Field 0 is its name, and fields that nobody reads are ignored. */
@@ -19,6 +20,11 @@ record Message(String line) {
             throw unexpected();
         }
         return fields[index];
+    }
+
+    /** Returns whether any field from the index on has this value. */
+    boolean hasField(int fromIndex, String value) {
+        return Arrays.asList(line.split(" ", -1)).lastIndexOf(value) >= fromIndex;
     }
 
     long number(int index) throws ProtocolException {

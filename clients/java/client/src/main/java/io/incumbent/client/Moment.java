@@ -1,6 +1,7 @@
 package io.incumbent.client;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * A point in time, as read from two clocks. {@link System#nanoTime()} stands still while the machine is suspended, and
@@ -11,6 +12,8 @@ record Moment(long monotonicNanos, long wallMillis) {
 
     /** Timed waits do not count suspension either, so a thread that waits for a deadline checks at least this often. */
     private static final long MAX_WAIT_MILLIS = 100;
+
+    static final Supplier<Moment> CLOCK = Moment::now;
 
     static Moment now() {
         return new Moment(System.nanoTime(), System.currentTimeMillis());

@@ -51,11 +51,15 @@ public final class Session implements AutoCloseable {
     @Override
     public void close() {
         beginClose();
-        connector.ifPresent(Connector::awaitClose);
+        if (connector.isPresent()) {
+            connector.get().awaitClose();
+        }
     }
 
     void beginClose() {
-        connector.ifPresent(Connector::beginClose);
+        if (connector.isPresent()) {
+            connector.get().beginClose();
+        }
     }
 
     /** Configures a session. Only {@link #onStop} is required. */
@@ -77,8 +81,8 @@ public final class Session implements AutoCloseable {
          * Sets the callback that starts the work. It should return promptly, because the stop callback cannot run until
          * it has. Alternatively, it can do the work itself for as long as {@link Term#isActive()} is true.
          *
-         * <p>If it throws, the stop callback runs, and the session gives up the term so that another replica can take
-         * over.
+         * <p>If it throws while the term is active, the stop callback runs, and the session reports the failure. It
+         * gives up the term so that another replica can take over, and remains a candidate.
          */
         public Builder onStart(TermCallback callback) {
             onStart = Objects.requireNonNull(callback, "callback");

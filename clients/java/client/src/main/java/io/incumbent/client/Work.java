@@ -13,16 +13,16 @@ final class Work {
 
     private final Term term;
     private final Callbacks callbacks;
-    private final Runnable onEnd;
+    private final Runnable onChange;
     private final Thread thread = new Thread(this::run, "incumbent-callbacks");
     private volatile boolean started;
     private volatile boolean startFailed;
     private volatile boolean ended;
 
-    Work(Term term, Callbacks callbacks, Runnable onEnd) {
+    Work(Term term, Callbacks callbacks, Runnable onChange) {
         this.term = term;
         this.callbacks = callbacks;
-        this.onEnd = onEnd;
+        this.onChange = onChange;
     }
 
     void start() {
@@ -50,6 +50,7 @@ final class Work {
         return ended;
     }
 
+    /** An exception after the stop was signaled is not a failure. */
     boolean hasFailedToStart() {
         return startFailed;
     }
@@ -70,16 +71,21 @@ final class Work {
             runStopCallback();
         }
         ended = true;
-        onEnd.run();
+        onChange.run();
     }
 
     private void runStartCallback() {
         try {
             callbacks.onStart().accept(term);
         } catch (Throwable e) {
-            startFailed = true;
+            startFailed = term.isActive();
             term.signalStop();
-            Log.log(Level.ERROR, "The start callback failed, so this process gives up " + term, e);
+            onChange.run();
+            if (startFailed) {
+                Log.log(Level.ERROR, "The start callback failed, so this process gives up " + term, e);
+            } else {
+                Log.log(Level.WARNING, "The start callback threw an exception while " + term + " was stopping", e);
+            }
         }
     }
 

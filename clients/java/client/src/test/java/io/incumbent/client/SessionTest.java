@@ -113,7 +113,8 @@ class SessionTest {
             peer.send("RUN 7 " + PERIOD);
             assertThat(events.take()).isEqualTo("stop 7");
             String request = peer.read();
-            assertThat(request.equals(CLOSED) ? request : peer.read()).isEqualTo(CLOSED);
+            assertThat(request.equals("WORKING 7") ? peer.read() : request).isEqualTo("STOPPING 7");
+            peer.expect(CLOSED);
         }
     }
 
