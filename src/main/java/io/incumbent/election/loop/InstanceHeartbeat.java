@@ -8,6 +8,7 @@ import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Writes the instance heartbeat, which shows that this instance is alive and whether it is eligible as a successor. The
@@ -19,6 +20,12 @@ public final class InstanceHeartbeat implements PeriodicTask {
     /** Limits the write rate when the eligibility changes in quick succession. */
     private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
+    /**
+     * How long a leader waits before it publishes a change. Its work starts and stops during a change of leader, and a
+     * concurrent write would delay that change by competing for the connection and for the instance's row.
+     */
+    private static final Duration LEADER_DELAY = Duration.ofMillis(50);
+
     private final Timing timing;
     private final Advertisement advertisement;
     private final ElectionStores stores;
@@ -26,6 +33,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
     private volatile Deadline lastAttemptAt;
     private volatile long attemptedVersion = -1;
     private volatile long writtenVersion = -1;
+    private Optional<Deadline> delayedUntil = Optional.empty();
 
     public InstanceHeartbeat(
             Timing timing, Advertisement advertisement, ElectionStores stores, Ticker ticker, Duration interval) {
@@ -38,7 +46,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
 
     @Override
     public Deadline dueAt() {
-        return Deadline.after(nextDelay(advertisement.version()), lastAttemptAt.nanos());
+        return delayedUntil.orElseGet(() -> Deadline.after(nextDelay(advertisement.version()), lastAttemptAt.nanos()));
     }
 
     private Duration nextDelay(long version) {
@@ -51,6 +59,14 @@ public final class InstanceHeartbeat implements PeriodicTask {
     @Override
     public void run(Role role, long now) {
         long version = advertisement.version();
+        if (delayedUntil.isEmpty()
+                && version != attemptedVersion
+                && advertisement.handoverMessage().isEmpty()
+                && (role instanceof Role.Leader || role instanceof Role.SteppingDown)) {
+            delayedUntil = Optional.of(Deadline.after(LEADER_DELAY, now));
+            return;
+        }
+        delayedUntil = Optional.empty();
         lastAttemptAt = new Deadline(now);
         attemptedVersion = version;
         stores.execute(CallKind.TERM, stores.terms()::writeHeartbeat, () -> writtenVersion = version);
