@@ -164,7 +164,7 @@ SELECT string_agg(DISTINCT coalesce(quote_ident(r.rolname), 'PUBLIC'), ', ') AS 
  WHERE c.oid IN (SELECT to_regclass(unnest(ARRAY[
        'database_identity', 'deliveries', 'instance_metadata', 'instances', 'leadership', 'leadership_gap',
        'leadership_history', 'leadership_lease', 'leadership_orders', 'schedules', 'schema_compatibility', 'signals',
-       'delivery_pauses', 'work_failures', 'incumbent_schema_history'])))
+       'delivery_pauses', 'work_failures', 'instance_failures', 'incumbent_schema_history'])))
    AND a.privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER')
    AND CASE WHEN a.grantee = 0 THEN true
             WHEN r.oid = c.relowner OR r.rolname = current_user OR r.rolname = ANY (:expected_roles::text[]) THEN false

@@ -150,8 +150,10 @@ class RunCommandTest {
 
             var next = cluster.run(
                     Map.of(), "run", "--http", "--restart", "sh", "-c", "echo under $INCUMBENT_TERM; exit 4");
-            next.awaitLog("terms=1 pauseMs=1000");
+            // The second process inherits the failure, so its own first failure already doubles the delay.
             next.awaitLog("(?s)under (\\d+).*status=4 pauseMs=2000.*under \\1");
+            next.awaitLog("starting the program again");
+            assertThat(cluster.log(next)).doesNotContain("status=4 pauseMs=1000");
             await("history").atMost(TIMEOUT).untilAsserted(() -> assertThat(
                             cluster.client().history(next.httpPort(), 2))
                     .extracting(entry -> entry.whyLost().orElse("leads"))

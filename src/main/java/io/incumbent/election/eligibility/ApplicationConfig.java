@@ -28,7 +28,8 @@ public interface ApplicationConfig {
 
     /**
      * How long an attached application may take to stop its work in a handover. After this time, its deadline is no
-     * longer extended, so the handover waits for at most one more leadership validity period.
+     * longer extended, so the handover waits for at most one more leadership validity period. A failback has no
+     * such limit.
      */
     @WithDefault("10s")
     Duration stopTimeout();

@@ -395,6 +395,37 @@ class HandoverMachineTest {
         assertThat(state.nominee().accepted()).isEmpty();
     }
 
+    @Test
+    void failbackStaysPendingUntilTheWorkStops() {
+        beginOverdueFailback();
+
+        assertThat(elapse(Duration.ofHours(1))).isEmpty();
+        assertThat(send(new HandoverEvent.OverdueWorkStopped()))
+                .containsExactly(new HandoverCommand.DrainWithoutLimit());
+        assertThat(drained()).containsExactly(new Publish(message(Kind.NOMINATED, "a", 2)));
+    }
+
+    @Test
+    void operatorOverridesAPendingFailback() {
+        beginOverdueFailback();
+
+        assertThat(request(2, OPERATOR))
+                .containsSubsequence(
+                        new ResumeWork(),
+                        failure(1, "another request to step down takes precedence"),
+                        new ListStandbys(TERM, now));
+        listed("b");
+        assertThat(reply(Kind.PREPARED)).containsExactly(new DrainWork());
+        assertThat(send(new HandoverEvent.OverdueWorkStopped())).isEmpty();
+    }
+
+    private void beginOverdueFailback() {
+        request(1, StepDownRequest.failback(TERM, "a"));
+        listed("a");
+        assertThat(reply(Kind.PREPARED)).containsExactly(new HandoverCommand.DrainWithoutLimit());
+        send(new HandoverEvent.DrainOverdue());
+    }
+
     private void nominate() {
         request(1, OPERATOR);
         listed("a");
