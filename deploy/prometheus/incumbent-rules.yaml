@@ -137,6 +137,20 @@ groups:
             {{ $value }} standbys are eligible to take over. If the leader fails, the group will have no leader.
           runbook_url: docs/runbooks.md#incumbentnotakeover
 
+      # Every instance reports the group's value. The subquery keeps the latest one while all instances are restarting,
+      # and ">= 0" drops NaN. The wait lets the work move to another instance and run for a minute, which resets the value.
+      - alert: IncumbentWorkFailing
+        expr: |
+          last_over_time((max by (cluster, namespace, group) (incumbent_work_consecutive_failures >= 0))[5m:15s]) >= 3
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: The work of group {{ $labels.group }} keeps failing.
+          description: >-
+            The program or application has failed within a minute of starting at least {{ $value }} times in a row.
+          runbook_url: docs/runbooks.md#incumbentworkfailing
+
   - name: incumbent-stores
     rules:
       # Uses the counters of all instances. incumbent_sync_recent_failure_ratio is unsuitable, because it covers only

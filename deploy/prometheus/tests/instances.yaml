@@ -110,3 +110,24 @@ tests:
       - expr: count by (alertname, group) (ALERTS)
         eval_time: 1h12m
         exp_samples: []
+
+  - name: Work that keeps failing fires despite restarts, but work that has moved or has failed only twice does not
+    interval: 30s
+    input_series:
+      - series: incumbent_work_consecutive_failures{group="failing",instance="a"}
+        values: 0 3 stale _ _ 9 stale _ _ 20 stale _ 0x8
+      - series: incumbent_work_consecutive_failures{group="moved",instance="a"}
+        values: 0 3 stale
+      - series: incumbent_work_consecutive_failures{group="moved",instance="b"}
+        values: 0 3 6 6 6 6 0x14
+      - series: incumbent_work_consecutive_failures{group="twice",instance="a"}
+        values: 2x20
+    promql_expr_test:
+      - expr: count by (alertname, group) (max_over_time(ALERTS{alertstate="firing"}[10m]))
+        eval_time: 10m
+        exp_samples:
+          - labels: '{alertname="IncumbentWorkFailing",group="failing"}'
+            value: 1
+      - expr: ALERTS
+        eval_time: 7m
+        exp_samples: []

@@ -224,7 +224,10 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
                                     + " safety margin")
                     .withUnit(SECONDS),
             metric("incumbent.ttl", "Configured time for which the lease and the term last without a renewal")
-                    .withUnit(SECONDS));
+                    .withUnit(SECONDS),
+            metric(
+                    "incumbent.work.consecutive.failures",
+                    "Consecutive times that the group's work has failed within a minute of starting, capped at 20"));
 
     private static MetricDefinition metric(String name, String description) {
         return new MetricDefinition(name, description, Optional.empty(), List.of());

@@ -29,7 +29,7 @@ record QueueSample(
         int connectionsDemanded,
         int connectionsAvailable) {
 
-    private static final TransactionLimits LIMITS = new TransactionLimits(Duration.ofSeconds(1));
+    static final TransactionLimits LIMITS = new TransactionLimits(Duration.ofSeconds(1));
 
     private static final SqlStatement SAMPLE_INSTANCES = SqlStatement.load("webhook/queries.sql", "sample_instances");
 

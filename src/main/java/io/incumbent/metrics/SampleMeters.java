@@ -19,7 +19,7 @@ class SampleMeters {
     private static final String SIGNALS = "incumbent.queue.signals";
 
     /** Long enough that a sample expires only after several consecutive samples have been missed. */
-    private static final Duration MAX_SAMPLE_AGE = Duration.ofSeconds(30);
+    static final Duration MAX_SAMPLE_AGE = Duration.ofSeconds(30);
 
     private final MeterRegistry registry;
     private final Ticker ticker;

@@ -1,6 +1,8 @@
 package io.incumbent.metrics;
 
 import io.incumbent.election.Leadership;
+import io.incumbent.election.history.WorkSnapshot;
+import io.incumbent.election.history.WorkSnapshotQuery;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.query.BackgroundQueries;
@@ -8,14 +10,16 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.Loop;
 import io.incumbent.platform.loop.Loops;
 import jakarta.inject.Singleton;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Periodically queries PostgreSQL for the values that are not kept in memory, namely the queue depth and the known
- * instances. Only the leader samples. Scrapes return the most recent sample, so they add no load to the database.
+ * Periodically queries PostgreSQL for the values that are not kept in memory. Every instance samples the failures of
+ * the work, and the leader also samples the queue depth and the known instances. Scrapes return the most recent sample,
+ * so they add no load to the database.
  *
  * <p>This does not use the Quarkus scheduler, which stalls after the wall clock is set back. The gauges would then
  * expire, and the alerts that depend on them could not fire.
@@ -27,6 +31,9 @@ public final class Sampler {
 
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
+    /** The first sample is taken sooner, because an instance whose program fails may run for only a few seconds. */
+    private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(1);
+
     /** After this time, a sample that has not completed is reported as hung. */
     private static final Duration MAX_SAMPLE_TIME = Duration.ofMinutes(10);
 
@@ -34,19 +41,23 @@ public final class Sampler {
     private final BackgroundQueries queries;
     private final InstanceIdentity identity;
     private final SampleMeters meters;
+    private final WorkMeter workMeter;
     private final Loop loop;
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private Duration interval = INITIAL_INTERVAL;
 
     Sampler(
             Leadership leadership,
             BackgroundQueries queries,
             InstanceIdentity identity,
             SampleMeters meters,
+            WorkMeter workMeter,
             Loops loops) {
         this.leadership = leadership;
         this.queries = queries;
         this.identity = identity;
         this.meters = meters;
+        this.workMeter = workMeter;
         this.loop = loops.create("maintenance-Sampler", Loop.Work.CALLS_STORES);
     }
 
@@ -62,24 +73,31 @@ public final class Sampler {
     /** Waits until the next sample is due. Returns false if the sampler was stopped in the meantime. */
     private boolean awaitNextSample() throws InterruptedException {
         loop.expectProgressWithin(INTERVAL.plus(MAX_SAMPLE_TIME));
-        return !stopped.await(INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        return !stopped.await(interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void sample() {
+        if (!identity.isRegistered()) {
+            return;
+        }
+        interval = INTERVAL;
         try {
             if (leadership.term().isPresent()) {
                 meters.update(queries.run(connection -> QueueSample.read(connection, identity.group())));
             } else {
                 meters.clear();
-                if (identity.isRegistered()) {
-                    // The leader does not need this, because sampling already keeps a connection open.
-                    queries.keepPoolWarm();
-                }
             }
+            // This also keeps a standby's connection open, so that its next request does not wait for a login.
+            workMeter.update(queries.run(this::readWork));
         } catch (SQLException | PoolExhaustedException e) {
             // Log at DEBUG level only. The election already reports database outages, and the previous sample expires
             // automatically.
-            LOG.debug("failed to sample the queue metrics", e);
+            LOG.debug("failed to sample the metrics", e);
         }
+    }
+
+    private WorkSnapshot readWork(Connection connection) throws SQLException {
+        QueueSample.LIMITS.begin(connection);
+        return WorkSnapshotQuery.read(connection, identity.group());
     }
 }

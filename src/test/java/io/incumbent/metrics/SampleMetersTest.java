@@ -2,10 +2,13 @@ package io.incumbent.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.webhook.query.QueueCounts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +39,20 @@ class SampleMetersTest {
 
         clock.addAndGet(Duration.ofSeconds(30).toNanos());
         assertThat(oldestDueAge()).isNaN();
+    }
+
+    @Test
+    void reportsWorkFailuresOnlyWhileSampleIsCurrent() {
+        var meter = new WorkMeter(registry, clock::get);
+        var gauge = registry.get("incumbent.work.consecutive.failures").gauge();
+        assertThat(gauge.value()).isNaN();
+
+        var failure = new WorkSnapshot.Failure(7, "a", "host", Instant.EPOCH, "exited", 3, true);
+        meter.update(new WorkSnapshot(Instant.EPOCH, Optional.empty(), Optional.empty(), List.of(failure, failure)));
+        assertThat(gauge.value()).isEqualTo(2);
+
+        clock.addAndGet(Duration.ofSeconds(30).toNanos());
+        assertThat(gauge.value()).isNaN();
     }
 
     private static QueueSample sample() {

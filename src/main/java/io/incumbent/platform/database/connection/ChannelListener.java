@@ -138,7 +138,7 @@ public class ChannelListener {
         return subscription;
     }
 
-    public boolean isConnected() {
+    boolean isConnected() {
         return current != null;
     }
 

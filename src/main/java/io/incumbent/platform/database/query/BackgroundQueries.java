@@ -41,14 +41,4 @@ public final class BackgroundQueries {
             lastBorrowCount = pool.borrowCount();
         }
     }
-
-    /**
-     * Keeps one connection of the traffic pool open, so that the next request does not wait for a login. Does nothing
-     * if the listener is connected, because that would be the instance's third connection.
-     */
-    public void keepPoolWarm() throws SQLException {
-        if (!listener.isConnected()) {
-            pool.withConnection(CONNECTION_TIMEOUT, _ -> true);
-        }
-    }
 }
