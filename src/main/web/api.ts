@@ -33,6 +33,23 @@ export interface GroupStatus {
   runs?: JobRun[] | null;
   /** Missing if the response comes from a release that cannot pause delivery. */
   deliveries?: {pauses: DeliveryPause[]} | null;
+  /** Missing if the response comes from a release that does not report the work. */
+  work?: Work | null;
+}
+
+export interface Work {
+  state: string | null;
+  failing: boolean;
+  failures: WorkFailure[];
+}
+
+export interface WorkFailure {
+  term: number;
+  instance: string;
+  hostname: string;
+  failedAt: string;
+  cause: string;
+  exitCode: number | null;
 }
 
 export interface DeliveryPause {
@@ -79,6 +96,7 @@ export interface HistoryEntry {
   to: string | null;
   outage?: Outage;
   idle?: boolean;
+  workOverran?: boolean;
 }
 
 export interface Signal {

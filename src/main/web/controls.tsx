@@ -7,6 +7,7 @@ export interface Action {
   title: string;
   description: string;
   field?: {label: string; type: "text" | "password"};
+  /** If the result has a `warning` field, the dialog stays open to show it. */
   run: (input: string) => Promise<unknown>;
 }
 
@@ -42,12 +43,17 @@ export const ActionButton = ({
   </button>
 );
 
+interface DialogState {
+  action?: Action | PendingAction;
+  busy?: boolean;
+  error?: string;
+  warning?: string;
+}
+
 /** The page has a single dialog, so that it stays open even if the button that opened it disappears. */
 export function ConfirmDialog() {
   const dialog = useRef<HTMLDialogElement>(null);
-  const [{action, busy, error}, setState] = useState<{action?: Action | PendingAction; busy?: boolean; error?: string}>(
-    {},
-  );
+  const [{action, busy, error, warning}, setState] = useState<DialogState>({});
   useEffect(() => addEventListener("action", event => setState({action: (event as CustomEvent).detail})), []);
   useEffect(() => dialog.current?.showModal(), [action]);
   useEffect(() => {
@@ -59,6 +65,11 @@ export function ConfirmDialog() {
     );
   }, [action]);
   const close = () => dialog.current?.close();
+  const showResult = (result: unknown) => {
+    const {warning} = (result ?? {}) as {warning?: string};
+    if (warning) setState({action, warning});
+    else close();
+  };
   return (
     action && (
       <dialog ref={dialog} onClose={() => setState({})} aria-labelledby="action">
@@ -70,13 +81,19 @@ export function ConfirmDialog() {
             const input = String(new FormData(event.currentTarget).get("input") ?? "").trim();
             action
               .run(input)
-              .then(close, failure => setState({action, error: failure.message}))
+              .then(showResult, failure => setState({action, error: failure.message}))
               .then(refresh);
           }}
         >
           <h2 id="action">{action.title}</h2>
-          <p>{action.description}</p>
-          {action.field && (
+          {warning ? (
+            <p role="alert" class="note warn">
+              {warning}
+            </p>
+          ) : (
+            <p>{action.description}</p>
+          )}
+          {action.field && !warning && (
             <label>
               {action.field.label}
               <input name="input" type={action.field.type as "text"} autocomplete="off" />
@@ -88,11 +105,13 @@ export function ConfirmDialog() {
             </p>
           )}
           <p class="row">
-            <button type="submit" class="primary" disabled={busy || !("run" in action)}>
-              {busy ? "Please wait…" : action.title}
-            </button>
+            {!warning && (
+              <button type="submit" class="primary" disabled={busy || !("run" in action)}>
+                {busy ? "Please wait…" : action.title}
+              </button>
+            )}
             <button type="button" onClick={close}>
-              Cancel
+              {warning ? "Close" : "Cancel"}
             </button>
           </p>
         </form>

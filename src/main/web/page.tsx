@@ -13,6 +13,7 @@ import {
   usePolled,
 } from "./api";
 import {type Action, ActionButton, ConfirmDialog} from "./controls";
+import {Failures} from "./failures";
 import {Instances} from "./instances";
 import {Runs} from "./runs";
 import {Signals} from "./signals";
@@ -102,6 +103,7 @@ function Page() {
           canManage={canManage}
           now={now}
         />
+        <Failures failures={status?.work?.failures} />
         <Runs runs={status?.runs} />
         <Timeline now={now} latestOutage={status?.outage} />
         <Instances

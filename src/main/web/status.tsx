@@ -16,6 +16,12 @@ const STATE_STYLES: Record<string, {label: string; tone: string}> = {
   no_leader: {label: "Outage", tone: "outage"},
 };
 const UNKNOWN_STYLE = {label: "Unknown", tone: ""};
+const WORK_STYLES: Record<string, {label: string; tone: string}> = {
+  running: {label: "Running", tone: "good"},
+  stopping: {label: "Stopping", tone: "warn"},
+  overdue: {label: "Stopping (overdue)", tone: "warn"},
+  stopped: {label: "Not running", tone: "bad"},
+};
 const QUEUE_DELAY_WARNING_SECONDS = 60;
 
 export const NOT_RESPONDING: Summary = {
@@ -113,6 +119,18 @@ function StoreHealth({name, store, queryFailed, now}: StoreHealthProps) {
   );
 }
 
+function WorkState({state, failing}: {state: string; failing: boolean}) {
+  const {label, tone} =
+    failing && state === "running"
+      ? {label: "Running, not yet stable", tone: "warn"}
+      : (WORK_STYLES[state] ?? UNKNOWN_STYLE);
+  return (
+    <Field name="Work" tone={tone}>
+      {label}
+    </Field>
+  );
+}
+
 function describeQueue(queue: Queue): [tone: string, text: string] {
   if (queue.dead > 0) return ["bad", `${queue.dead} dead-lettered`];
   if (queue.oldestDueSeconds > QUEUE_DELAY_WARNING_SECONDS)
@@ -128,7 +146,7 @@ interface DetailsProps {
 }
 
 function Details({status, leadership, queue, now}: DetailsProps) {
-  const {leader, outage} = status ?? {};
+  const {leader, outage, work} = status ?? {};
   const [queueTone, queueText] = queue ? describeQueue(queue) : [];
   return (
     <dl>
@@ -138,6 +156,7 @@ function Details({status, leadership, queue, now}: DetailsProps) {
         </Field>
       )}
       {leader && leader.hostname !== leader.name && <Field name="Host">{leader.hostname}</Field>}
+      {work?.state && <WorkState state={work.state} failing={work.failing} />}
       {leadership.role === "leader" && (
         <Field name="Leadership valid for">
           <progress

@@ -64,6 +64,7 @@ export function Timeline({now, latestOutage}: {now: number; latestOutage?: Outag
   const openTermEnd = gaps[0]?.ongoing ? gaps[0].from : idleSince;
   const endOf = (entry: HistoryEntry) => (entry.to ? Date.parse(entry.to) : openTermEnd);
   const terms = history.filter(entry => entry.kind === "leadership" && endOf(entry) > from);
+  const overruns = terms.filter(entry => entry.workOverran);
   const names = [...new Set(terms.map(entry => displayName(entry.instance)))].slice(0, MAX_LANES).sort();
   const lanes = Map.groupBy(terms, entry =>
     names.includes(displayName(entry.instance)) ? displayName(entry.instance) : "Earlier leaders",
@@ -125,6 +126,12 @@ export function Timeline({now, latestOutage}: {now: number; latestOutage?: Outag
         <p>
           <strong class="bad">{outage.duration}</strong> without a leader from {formatTime(outage.from)}
           {outage.ongoing && " (ongoing)"}: {outage.description}.
+        </p>
+      ))}
+      {overruns.slice(0, MAX_LISTED_OUTAGES).map(entry => (
+        <p>
+          The work on {displayName(entry.instance)} <strong class="bad">did not stop in time</strong> when term{" "}
+          {entry.term} ended at {formatTime(endOf(entry))}.
         </p>
       ))}
       <p class="dim">{error ?? summary}</p>

@@ -167,6 +167,20 @@ async function checkSimulatedStates(leader) {
         Object.assign(api.status, {state: "idle", title: "Idle", leader: null, runs});
       },
     ],
+    "work-failing": [
+      /Running, not yet stable.*Recent work failures.*<img src=x.*Exit code 3.*Disconnected.*did not stop in time/,
+      api => {
+        const failure = {term: 1, instance: "web-1", failedAt: api.status.asOf};
+        const failures = [
+          {...failure, hostname: MARKUP, cause: "exited", exitCode: 3},
+          {...failure, hostname: "orders-7d9c6b5f4d-x2k8p", cause: "disconnected", exitCode: null},
+        ];
+        Object.assign(api.status, {state: "degraded", work: {state: "running", failing: true, failures}});
+        api["leadership/history"].history.find(entry => entry.kind === "leadership").workOverran = true;
+        api["leadership/step-down"] = {warning: "The work was slow."};
+      },
+      page => confirm(button(page, "Step down"), "", "The work was slow."),
+    ],
     "webhooks-delayed": ["Delayed by", api => Object.assign(api.queue, {queued: 120, oldestDueSeconds: 150})],
     "preferred-instance-in-backoff": [
       /Backoff after failed health checks.*, priority 10/,
@@ -183,7 +197,7 @@ async function checkSimulatedStates(leader) {
       },
     ],
   };
-  for (const [state, [text, edit]] of Object.entries(states)) {
+  for (const [state, [text, edit, interact]] of Object.entries(states)) {
     const api = structuredClone(healthy);
     edit(api);
     const page = await openPage(leader.url, async newPage => {
@@ -204,6 +218,7 @@ async function checkSimulatedStates(leader) {
     });
     await expectText(page, text);
     await screenshot(page, `simulated-${state}`);
+    await interact?.(page);
     await page.close();
   }
 }

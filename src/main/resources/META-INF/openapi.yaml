@@ -2101,6 +2101,11 @@ components:
           description: The leader's instance ID. Null if there is no leader.}
         term: {type: [integer, "null"], format: int64, examples: [8],
           description: The leader's term. Null if there is no leader.}
+        work: {type: string, examples: [overran],
+          description: "After a step-down or a transfer, `stopping` if the leader's work is still stopping, or `overran`
+            if it did not stop within the time limit. More values may be added. Omitted otherwise."}
+        warning: {type: string, examples: [The leader's work is still stopping.],
+          description: Explains `work` to an operator. Omitted if `work` is.}
     Reason:
       description: The reason for an operator command.
       type: object
@@ -2604,7 +2609,9 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Ordered"}
-          examples: {underWay: {value: {leader: web-0-5b1c7d10, term: 7}}}
+          examples:
+            underWay:
+              value: {leader: web-0-5b1c7d10, term: 7, work: stopping, warning: The leader's work is still stopping.}
     Other:
       description: Any other error, such as HTTP 404, 414 or 417.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}

@@ -133,6 +133,15 @@ SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, 
         OR (e.term, e.gap_from) < (:after_term, coalesce(:after_gap_from::timestamptz, '-infinity')))
  ORDER BY e.term DESC, e.gap_from DESC LIMIT :limit;
 
+-- name: select_slow_stop
+-- The columns are read through JSON, because the CLI also runs this before migration 15 has added them.
+SELECT to_jsonb(h) @> '{"work_overran": true}' AS overran,
+       h.lost_at IS NULL AND to_jsonb(i) ->> 'work' IN ('stopping', 'overdue') AS stopping
+  FROM (SELECT) route
+  LEFT JOIN leadership_history h ON h.group_name = :group_name AND h.term = :term
+  LEFT JOIN instance_metadata i ON i.instance = h.instance
+   FOR KEY SHARE OF route;
+
 -- name: select_runs
 -- Selects the most recent runs of a job. The search is bounded, because most groups have no runs at all.
 SELECT term, instance, hostname, run_started_at, run_ended_at, run_outcome, run_exit_code,

@@ -64,6 +64,9 @@ record OperatorCommands(Invocation invocation, ElectionSource source) {
             invocation.warn("handover in progress. Follow it with 'incumbent status'. Repeating the command without"
                     + " --term can make the next leader step down too.");
         }
+        if (result.response().hasNonNull("warning")) {
+            invocation.warn(LogText.oneLine(result.response().path("warning").asText()));
+        }
         invocation.print(result.response(), formatter.apply(result.response()));
         return result.inProgress() ? ExitCode.IN_PROGRESS : ExitCode.SUCCESS;
     }

@@ -26,9 +26,37 @@ final class ResponseFormatter {
                 + line("Runbook: ", model.path("runbookUrl"))
                 + line("Group: ", model.path("group"))
                 + termLine(model.path("leader"))
+                + workLine(model.path("work").path("state"))
                 + outageLine(model.path("outage"))
                 + SignalFormatter.deliveries(model.path("deliveries"));
-        return lines.isEmpty() ? "" : lines + System.lineSeparator() + runs(model.path("runs"));
+        return lines.isEmpty()
+                ? ""
+                : lines
+                        + System.lineSeparator()
+                        + runs(model.path("runs"))
+                        + failures(model.path("work").path("failures"));
+    }
+
+    private static String workLine(JsonNode state) {
+        return switch (state.asText()) {
+            case "stopped" -> "Work: not running" + System.lineSeparator();
+            case "overdue" -> "Work: stopping (overdue)" + System.lineSeparator();
+            default -> line("Work: ", state);
+        };
+    }
+
+    /** Formats the recent failures of the work, followed by a blank line. Returns nothing if there are none. */
+    private static String failures(JsonNode failures) {
+        var table = new TextTable("HOST", "FAILED", "CAUSE", "EXIT CODE", "INSTANCE");
+        for (var failure : failures) {
+            table.addRow(
+                    text(failure, "hostname"),
+                    time(failure, "failedAt"),
+                    text(failure, "cause"),
+                    text(failure, "exitCode"),
+                    text(failure, "instance"));
+        }
+        return failures.isEmpty() ? "" : "Recent failures:%n%s%n".formatted(table);
     }
 
     /** Formats the recent runs of a job, followed by a blank line. Returns nothing if there are none. */
@@ -128,8 +156,16 @@ final class ResponseFormatter {
             time(entry.path("outage").has("from") ? entry.path("outage") : entry, "from"),
             duration(entry),
             text(entry, isGap ? "cause" : "whyLost"),
-            isGap ? text(entry.path("outage"), "description") : text(entry, "lostDetail")
+            isGap ? text(entry.path("outage"), "description") : lostDetail(entry)
         };
+    }
+
+    /** An overrun comes first, because a terminal may truncate the line. */
+    private static String lostDetail(JsonNode entry) {
+        var detail = text(entry, "lostDetail");
+        return entry.path("workOverran").asBoolean()
+                ? "work did not stop in time" + (detail.equals(NONE) ? "" : "; " + detail)
+                : detail;
     }
 
     /** The host comes last, because a terminal may truncate the line. */

@@ -31,7 +31,7 @@ class ResponseFormatterTest {
                         "web-1|2026-01-02T03:01:00Z|-|unknown|-",
                         "web-0|2026-01-02T03:00:00Z|180 ms|exited|0");
         assertThat(ResponseFormatter.summary(json.readTree("{\"title\":\"No leader\",\"runs\":[]}")))
-                .doesNotContain("Recent runs");
+                .doesNotContain("Recent runs", "Work", "Recent failures");
     }
 
     @Test
@@ -50,6 +50,33 @@ class ResponseFormatterTest {
                         "3|c|2026-01-02T03:02:00Z|1 min|exited|timed out (124) on web-2",
                         "2|b|2026-01-02T03:01:00Z|-|expired|unknown outcome on web-1",
                         "1|a|2026-01-02T03:00:00Z|180 ms|exited|exit code 0 on web-0");
+    }
+
+    @Test
+    void summaryDescribesWorkWithoutControlCharacters() throws Exception {
+        var model = json.readTree("""
+                {"work":{"state":"stopped","failures":[
+                 {"hostname":"web-0","instance":"a","failedAt":"2026-01-02T03:02:00.5Z","cause":"exited","exitCode":3},
+                 {"hostname":"web\\b1","instance":"b","cause":"reported","exitCode":null}]}}
+                """);
+
+        var summary = ResponseFormatter.summary(model);
+
+        assertThat(cells(summary))
+                .startsWith(
+                        "Work: not running",
+                        "",
+                        "Recent failures:",
+                        "HOST|FAILED|CAUSE|EXIT CODE|INSTANCE",
+                        "web-0|2026-01-02T03:02:00Z|exited|3|a");
+        assertThat(summary).contains("reported").doesNotContain("\b");
+    }
+
+    @Test
+    void historyShowsOverrun() throws Exception {
+        var page = json.readTree("{\"history\":[{\"lostDetail\":\"operator command 4\",\"workOverran\":true}]}");
+
+        assertThat(ResponseFormatter.history(page)).contains("work did not stop in time; operator command 4");
     }
 
     private static Stream<String> cells(String text) {

@@ -25,6 +25,17 @@ class UnconfirmedChangeTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"200, 0", "202, 4"})
+    void warningAboutWorkIsPrintedButIsNoFailure(int status, int exitCode) {
+        try (var api = new StubApi().respond("/leadership/step-down", status, "{\"warning\":\"Slow work.\"}")) {
+            var result = api.run("step-down");
+
+            assertThat(result.exitCode()).isEqualTo(exitCode);
+            assertThat(result.err()).contains("Slow work.");
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             4 | 504 | Gateway Timeout
             4 | 200 | {"leader":

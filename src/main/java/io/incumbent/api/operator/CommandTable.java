@@ -5,6 +5,7 @@ import io.incumbent.api.operator.OperatorService.Leader;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,7 @@ record CommandTable(ConnectionPool connections, String group) {
     private static final SqlStatement SET_PAUSED = SqlStatement.load(FILE, "set_paused");
     private static final SqlStatement SET_CORDONED = SqlStatement.load(FILE, "set_cordoned");
     private static final SqlStatement SELECT_PENDING_HANDOVER = SqlStatement.load(FILE, "select_pending_handover");
+    private static final SqlStatement SELECT_SLOW_STOP = SqlStatement.load("election/history.sql", "select_slow_stop");
 
     /**
      * An instance that a command refers to.
@@ -76,6 +78,19 @@ record CommandTable(ConnectionPool connections, String group) {
     Optional<String> rejection(long id) throws SQLException {
         return queryFirst(SELECT_REJECTION.with("id", id), row -> Sql.optionalString(row, "refused"))
                 .flatMap(reason -> reason);
+    }
+
+    /** Returns whether the work of a term is still stopping, or did not stop within the time limit. */
+    Optional<SlowStop> slowStop(long term) throws SQLException {
+        var query = SELECT_SLOW_STOP.with("group_name", group).with("term", term);
+        return connections.withConnection(connection -> query.queryOne(connection, CommandTable::readSlowStop));
+    }
+
+    private static Optional<SlowStop> readSlowStop(ResultSet row) throws SQLException {
+        if (row.getBoolean("overran")) {
+            return Optional.of(SlowStop.OVERRAN);
+        }
+        return row.getBoolean("stopping") ? Optional.of(SlowStop.STOPPING) : Optional.empty();
     }
 
     void setPaused(Command command) throws SQLException {

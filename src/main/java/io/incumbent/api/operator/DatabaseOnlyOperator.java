@@ -51,8 +51,9 @@ public final class DatabaseOnlyOperator {
     public Result execute(String action, Optional<String> instance, String body)
             throws SQLException, InterruptedException {
         return switch (dispatch(action, instance, body)) {
-            case Outcome.Done(var leader) -> new Result(OperatorResource.toJson(leader), false);
-            case Outcome.InProgress(var leader) -> new Result(OperatorResource.toJson(leader), true);
+            case Outcome.Done(var leader, var slowStop) -> new Result(OperatorResource.toJson(leader, slowStop), false);
+            case Outcome.InProgress(var leader, var slowStop) ->
+                new Result(OperatorResource.toJson(leader, slowStop), true);
             case Outcome.Rejected(var kind, var detail) ->
                 throw new ProblemException(OperatorResource.toProblem(kind, detail));
         };

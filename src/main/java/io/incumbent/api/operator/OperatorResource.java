@@ -90,9 +90,10 @@ class OperatorResource {
 
     private static Response toResponse(Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Done(var leader) -> Response.ok(toJson(leader)).build();
-            case Outcome.InProgress(var leader) ->
-                Response.accepted(toJson(leader)).build();
+            case Outcome.Done(var leader, var slowStop) ->
+                Response.ok(toJson(leader, slowStop)).build();
+            case Outcome.InProgress(var leader, var slowStop) ->
+                Response.accepted(toJson(leader, slowStop)).build();
             case Outcome.Rejected(var kind, var detail) ->
                 toProblem(kind, detail).toResponse();
         };
@@ -102,10 +103,11 @@ class OperatorResource {
         return Problem.of(kind.startsWith("no-such-") ? 404 : 409, kind, detail);
     }
 
-    static String toJson(Optional<Leader> leader) {
-        return new JsonObject()
+    static String toJson(Optional<Leader> leader, Optional<SlowStop> slowStop) {
+        var json = new JsonObject()
                 .put("leader", leader.map(Leader::instance).orElse(null))
-                .put("term", leader.map(Leader::term).orElse(null))
-                .encode();
+                .put("term", leader.map(Leader::term).orElse(null));
+        slowStop.ifPresent(stop -> json.put("work", stop.code()).put("warning", stop.warning()));
+        return json.encode();
     }
 }

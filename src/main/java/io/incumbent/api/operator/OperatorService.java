@@ -26,10 +26,15 @@ public interface OperatorService {
          * The command has completed, possibly through an earlier request. {@code leader} is empty if there is no
          * leader.
          */
-        record Done(Optional<Leader> leader) implements Outcome {}
+        record Done(Optional<Leader> leader, Optional<SlowStop> slowStop) implements Outcome {
+
+            Done(Optional<Leader> leader) {
+                this(leader, Optional.empty());
+            }
+        }
 
         /** The command is stored, but no successor has been seen yet. */
-        record InProgress(Optional<Leader> leader) implements Outcome {}
+        record InProgress(Optional<Leader> leader, Optional<SlowStop> slowStop) implements Outcome {}
 
         /**
          * The command was rejected or did not have the requested effect.

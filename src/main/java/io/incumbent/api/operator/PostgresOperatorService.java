@@ -94,8 +94,10 @@ final class PostgresOperatorService implements OperatorService {
                     : new Outcome.Rejected("nobody-leads", "Cannot hand over leadership: there is no leader.");
         }
         var leader = lastKnownLeader.get();
-        if (command.instance().equals(Optional.of(leader.instance()))
-                || term.filter(requested -> requested < leader.term()).isPresent()) {
+        if (term.filter(requested -> requested < leader.term()).isPresent()) {
+            return new Outcome.Done(lastKnownLeader, table.slowStop(term.get()));
+        }
+        if (command.instance().equals(Optional.of(leader.instance()))) {
             return new Outcome.Done(lastKnownLeader);
         }
         if (term.filter(requested -> requested > leader.term()).isPresent()) {
@@ -133,11 +135,14 @@ final class PostgresOperatorService implements OperatorService {
     private Outcome awaitHandover(Command command, Leader former, long id, Deadline deadline)
             throws InterruptedException {
         var leader = Optional.of(former).filter(Leader::held);
+        Optional<SlowStop> slowStop = Optional.empty();
         do {
             try {
                 leader = table.latestLeader().filter(Leader::held);
+                // Read after the leader, because the release that precedes a new term records an overrun.
+                slowStop = table.slowStop(former.term());
                 if (leader.isPresent() && leader.get().term() > former.term()) {
-                    return judgeSuccessor(command, former, leader.get());
+                    return judgeSuccessor(command, former, leader.get(), slowStop);
                 }
                 var rejection = table.rejection(id);
                 if (rejection.isPresent()) {
@@ -149,20 +154,23 @@ final class PostgresOperatorService implements OperatorService {
                 Thread.sleep(FAILED_QUERY_DELAY);
             }
         } while (!deadline.hasPassed(ticker.nanos()));
-        return new Outcome.InProgress(leader);
+        return new Outcome.InProgress(leader, slowStop);
     }
 
-    private static Outcome judgeSuccessor(Command command, Leader former, Leader leader) {
+    private static Outcome judgeSuccessor(Command command, Leader former, Leader leader, Optional<SlowStop> slowStop) {
+        var warning = slowStop.map(stop -> " " + stop.warning()).orElse("");
         if (leader.instance().equals(former.instance())) {
             return new Outcome.Rejected(
-                    "not-carried-out", "The leader stepped down, but was elected again because its successor failed.");
+                    "not-carried-out",
+                    "The leader stepped down, but was elected again because its successor failed." + warning);
         }
         return command.instance().orElse(leader.instance()).equals(leader.instance())
-                ? new Outcome.Done(Optional.of(leader))
+                ? new Outcome.Done(Optional.of(leader), slowStop)
                 : new Outcome.Rejected(
                         "another-leads",
                         "The term ended, but %s was elected before the requested instance could take over."
-                                .formatted(leader.instance()));
+                                        .formatted(leader.instance())
+                                + warning);
     }
 
     @Override

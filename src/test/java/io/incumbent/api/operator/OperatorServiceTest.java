@@ -109,6 +109,22 @@ class OperatorServiceTest {
     }
 
     @Test
+    void reportsOverrunToOriginalAndRepeatedRequest() {
+        var leader = startCluster(2);
+        var term = leader.term().map(Term::number);
+        testBed.execute("""
+                CREATE FUNCTION overrun() RETURNS trigger LANGUAGE plpgsql
+                    AS 'BEGIN NEW.work_overran = true; RETURN NEW; END';
+                CREATE TRIGGER overrun BEFORE UPDATE ON leadership_history FOR EACH ROW EXECUTE FUNCTION overrun()
+                """);
+
+        assertThat(stepDown(leader, term))
+                .isInstanceOfSatisfying(
+                        Outcome.Done.class, done -> assertThat(done.slowStop()).contains(SlowStop.OVERRAN))
+                .isEqualTo(stepDown(leader, term));
+    }
+
+    @Test
     void reportsStepDownInProgressWhileElectionIsDelayed() throws Exception {
         var leader = startCluster(2);
         var term = leader.term().map(Term::number);
@@ -128,7 +144,7 @@ class OperatorServiceTest {
             });
 
             assertThat(List.of(original.join(), repeated.join()))
-                    .containsOnly(new Outcome.InProgress(Optional.empty()));
+                    .containsOnly(new Outcome.InProgress(Optional.empty(), Optional.empty()));
         }
     }
 

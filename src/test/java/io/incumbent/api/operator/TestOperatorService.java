@@ -23,7 +23,7 @@ public class TestOperatorService implements OperatorService {
 
     @Override
     public Outcome handOver(Command command, Optional<Long> term, Duration cooldown) {
-        return handoverInProgress ? new Outcome.InProgress(LEADER) : DONE;
+        return handoverInProgress ? new Outcome.InProgress(LEADER, Optional.of(SlowStop.STOPPING)) : DONE;
     }
 
     @Override

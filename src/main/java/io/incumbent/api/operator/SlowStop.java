@@ -1,0 +1,25 @@
+package io.incumbent.api.operator;
+
+import java.util.Locale;
+
+/** How the former leader's work has delayed a handover. */
+enum SlowStop {
+    STOPPING("The leader's work is still stopping. The leadership history will show if it exceeds the time limit."),
+    OVERRAN("The former leader's work did not stop within the time limit. If it was a program, it was killed. If it was"
+            + " an application session, it may still be working, and only fencing protects against its writes.");
+
+    private final String warning;
+
+    SlowStop(String warning) {
+        this.warning = warning;
+    }
+
+    String warning() {
+        return warning;
+    }
+
+    /** Returns the value that is used in responses. */
+    String code() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
