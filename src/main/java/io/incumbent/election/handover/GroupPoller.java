@@ -17,6 +17,7 @@ import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -40,6 +41,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     private volatile Peers peers = Peers.NONE;
     private volatile Deadline dueAt;
     private volatile Deadline earliestNextPoll;
+    private Optional<Deadline> extraPollAt = Optional.empty();
     private long lastSentPoll;
     private long lastAppliedPoll;
 
@@ -83,14 +85,20 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
                 .anyMatch(rank -> rank.failures().count() > 0);
     }
 
-    void requestPoll() {
+    /** Adds a poll to the regular ones. Only the election thread may call this. */
+    void requestPollAt(Deadline at) {
+        extraPollAt = Optional.of(at);
+    }
+
+    private void requestPoll() {
         dueAt = new Deadline(ticker.nanos()).later(earliestNextPoll);
         inbox.accept(new Event.Tick());
     }
 
     @Override
     public Deadline dueAt() {
-        var regular = dueAt;
+        var regular =
+                extraPollAt.map(at -> at.later(earliestNextPoll).earlier(dueAt)).orElse(dueAt);
         return handover.pollFrom()
                 .map(from -> from.later(earliestNextPoll).earlier(regular))
                 .orElse(regular);
@@ -100,6 +108,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     public void run(Role role, long now) {
         dueAt = Deadline.after(timing.renewInterval(), now);
         earliestNextPoll = Deadline.after(MIN_POLL_INTERVAL, now);
+        extraPollAt = extraPollAt.filter(at -> !at.hasPassed(now));
         long number = ++lastSentPoll;
         var rejected = commands.rejected();
         var nominee = handover.awaitedSuccessor();

@@ -7,12 +7,17 @@ import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Step;
+import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
 
 /**
  * Polls after each change of leader while any instance has failures. Failing work can end a term before the next
  * regular poll, and the election that follows needs the current ranks.
  */
 public final class RankRefresh implements TransitionListener {
+
+    /** Gives the former leader time to save its failure. */
+    private static final Duration DELAY = Duration.ofMillis(150);
 
     private final Eligibility eligibility;
     private final GroupPoller poller;
@@ -27,7 +32,7 @@ public final class RankRefresh implements TransitionListener {
     public void onTransition(Role before, Event event, Step step, long now) {
         var term = step.role().knownLeader(now).map(LeaderRecord::term).orElse(latestTerm);
         if (!term.equals(latestTerm) && (eligibility.backoff().failures().count() > 0 || poller.knowsFailedStandby())) {
-            poller.requestPoll();
+            poller.requestPollAt(Deadline.after(DELAY, now));
         }
         latestTerm = term;
     }

@@ -58,7 +58,7 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
 
     /** Returns a time just after the expiry of a lease, term, or reservation that has the given time remaining. */
     Deadline afterExpiry(Duration remaining, long now) {
-        return Deadline.after(remaining.plusNanos(random.nextLong(Timing.EXPIRY_JITTER.toNanos())), now);
+        return bidAfter(remaining, now);
     }
 
     /**

@@ -46,10 +46,8 @@ public record Timing(
      * requests to one store.
      */
     private static final Duration MIN_CANDIDACY_BACKOFF = Duration.ofMillis(600);
-    /** The maximum random delay before a bid that follows a release, which keeps standbys from all bidding at once. */
-    static final Duration BID_JITTER = Duration.ofMillis(3);
-    /** The maximum random delay after a lease or term expires. It is short because it adds to the failover time. */
-    static final Duration EXPIRY_JITTER = Duration.ofNanos(500_000);
+    /** The maximum random delay before a bid. It is short because it adds to the failover time. */
+    static final Duration BID_JITTER = Duration.ofNanos(500_000);
     /**
      * How long a lease can outlast its reported remaining time. Redis reports whole milliseconds, and keeps a key until
      * its last millisecond has ended.
