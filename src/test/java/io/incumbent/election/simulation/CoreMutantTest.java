@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Verifies that the fixed set of runs detects bugs in the election, handover and session state machines. */
+/** Verifies that the fixed set of runs detects bugs in the election, handover, session and program state machines. */
 @Tag("simulation")
 @Extended
 class CoreMutantTest {
@@ -157,9 +157,64 @@ class CoreMutantTest {
             new CoreMutant(
                     "keeps a term whose session has ended",
                     "session/Sessions",
-                    "endTerm.accept(term);",
+                    "endTerm.accept(term, cause.reason());",
                     "",
-                    Invariant.SESSION_AVAILABLE));
+                    Invariant.SESSION_AVAILABLE),
+            new CoreMutant(
+                    "is not elected after a failure",
+                    "loop/BidPrecedence",
+                    "return earliestBid(now).filter(",
+                    "return advertisement.rank().failures().count() == 0 && earliestBid(now).filter(",
+                    Invariant.FAILURE_PREVENTS_NO_ELECTION),
+            new CoreMutant(
+                    "ranks last only during the backoff",
+                    "RecentFailures",
+                    "count > 1 || ",
+                    "",
+                    Invariant.P10_WORK_FAILS_OVER),
+            new CoreMutant(
+                    "fails back without a backoff",
+                    "RecentFailures",
+                    "sinceLatest.compareTo(backoff(renewInterval)) < 0",
+                    "false",
+                    Invariant.P10_FAILBACK_BACKS_OFF),
+            new CoreMutant(
+                    "does not double the backoff",
+                    "RecentFailures",
+                    "Math.min(count - 1, MAX_DOUBLINGS)",
+                    "0",
+                    Invariant.P10_FAILBACK_BACKS_OFF),
+            new CoreMutant(
+                    "enforces the stop timeout in a failback",
+                    "session/SessionTransition",
+                    "isRunning() ? StopLimit.WAIVED : stopLimit",
+                    "StopLimit.ENFORCED",
+                    Invariant.FAILBACK_CAUSES_NO_OVERLAP),
+            new CoreMutant(
+                    "lets nothing override a pending failback",
+                    "handover/HandoverTransition",
+                    "draft.requests.size() > 1 ||",
+                    "",
+                    Invariant.FAILBACK_CAN_BE_OVERRIDDEN),
+            new CoreMutant(
+                    "restarts a failing session without a delay",
+                    "session/SessionTransition",
+                    "restartAt.isPresent() ||",
+                    "",
+                    Invariant.P10_START_RATE),
+            new CoreMutant(
+                    "counts the requested stop of a session as a failure",
+                    "session/SessionTransition",
+                    "if (isRunning() && holds(",
+                    "if (holds(",
+                    Invariant.REQUESTED_STOP_IS_NO_FAILURE),
+            new CoreMutant(
+                    "counts the requested stop of a program as a failure",
+                    "run/lifecycle/ProgramLifecycle",
+                    "case Running _, Terminating _, Killing _ -> unblocked;",
+                    "case Running _, Killing _ -> unblocked; case Terminating stopped -> unblocked.precededBy("
+                            + "new ProgramCommand.ReportFailure(WorkFailure.exited(stopped.term(), 1), false));",
+                    Invariant.REQUESTED_STOP_IS_NO_FAILURE.name()));
 
     @TestFactory
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {
@@ -171,7 +226,6 @@ class CoreMutantTest {
 
     /** Called reflectively, inside the class loader that contains the mutant. */
     static boolean detects(String invariant) {
-        return Scenario.fixedSet().stream()
-                .anyMatch(run -> run.violates(Invariant.valueOf(invariant), PlantedBug.NONE));
+        return Scenario.detects(Invariant.valueOf(invariant), PlantedBug.NONE);
     }
 }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
-import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.store.ActiveCommands;
@@ -39,6 +38,7 @@ final class FakePeers {
             EnumSet.of(EndReason.STEPPED_DOWN, EndReason.UNHEALTHY, EndReason.FAILBACK);
 
     private final FakeLeadershipStore store;
+    private final FakeWorkTables work;
     private final Ticker clock;
     private final PlantedBug bug;
     private final Map<String, Row> rows = new LinkedHashMap<>();
@@ -52,7 +52,8 @@ final class FakePeers {
 
     private record Command(StepDown stepDown, Duration cooldown) {}
 
-    FakePeers(FakeLeadershipStore store, Ticker clock, PlantedBug bug) {
+    FakePeers(FakeLeadershipStore store, FakeWorkTables work, Ticker clock, PlantedBug bug) {
+        this.work = work;
         this.store = store;
         this.clock = clock;
         this.bug = bug;
@@ -60,6 +61,8 @@ final class FakePeers {
 
     void write(SimulatedInstance instance) {
         var own = instance.advertisement();
+        work.heartbeat(instance.identity());
+        work.writeState(instance.toString(), own.eligibility().work());
         rows.put(
                 instance.toString(),
                 new Row(
@@ -134,9 +137,7 @@ final class FakePeers {
                         0,
                         stepDowns),
                 new Peers(
-                        preferredTo(reader, own == null ? 0 : own.priority()).entrySet().stream()
-                                .collect(Collectors.toMap(
-                                        Map.Entry::getKey, it -> new Rank(it.getValue(), RecentFailures.NONE))),
+                        standbysOf(reader, own == null ? 0 : own.priority()),
                         otherHolder
                                 .map(store::candidacy)
                                 .filter(Set.of(Eligibility.STANDING, "cordoned", "backoff")::contains)
@@ -144,8 +145,8 @@ final class FakePeers {
                         awaitingSuccessor,
                         store.isReservedFor(new Bid(reader, 0)),
                         peer.map(rows::get).flatMap(Row::message)),
-                RecentFailures.NONE,
-                0);
+                work.failuresOf(reader),
+                work.lastSaved(reader));
     }
 
     boolean isAwaitingSuccessor(String instance) {
@@ -178,20 +179,18 @@ final class FakePeers {
                 .orElse(Duration.ZERO);
     }
 
-    private Map<String, Integer> preferredTo(String reader, int priority) {
-        var preferred = new TreeMap<String, Integer>();
+    private Map<String, Rank> standbysOf(String reader, int priority) {
+        var standbys = new TreeMap<String, Rank>();
         rows.forEach((instance, row) -> {
-            boolean outranks = row.priority() > priority
-                    || (bug == PlantedBug.EQUAL_PRIORITY_PREFERRED && row.priority() == priority);
-            if (outranks
-                    && !instance.equals(reader)
+            if (!instance.equals(reader)
                     && !store.latestHolder().equals(Optional.of(instance))
                     && (store.candidacy(instance).equals(Eligibility.STANDING)
                             || bug == PlantedBug.INELIGIBLE_INSTANCE_PREFERRED)
                     && Math.abs(clock.nanos() - row.heartbeatAt()) <= row.ttl().toNanos()) {
-                preferred.put(instance, row.priority());
+                int bonus = bug == PlantedBug.EQUAL_PRIORITY_PREFERRED && row.priority() == priority ? 1 : 0;
+                standbys.put(instance, new Rank(row.priority() + bonus, work.failuresOf(instance)));
             }
         });
-        return preferred;
+        return standbys;
     }
 }

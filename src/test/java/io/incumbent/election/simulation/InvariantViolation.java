@@ -16,6 +16,14 @@ final class InvariantViolation extends Error {
         P7_NOTHING_LEFT_BEHIND,
         P9_ONE_ACTIVE_SESSION,
         P9_ONE_SESSION_PER_TERM,
+        P10_WORK_FAILS_OVER,
+        P10_FAILBACK_BACKS_OFF,
+        P10_START_RATE,
+        P10_STATUS_SHOWS_FAILURES,
+        REQUESTED_STOP_IS_NO_FAILURE,
+        FAILURE_PREVENTS_NO_ELECTION,
+        FAILBACK_CAUSES_NO_OVERLAP,
+        FAILBACK_CAN_BE_OVERRIDDEN,
         SESSION_AVAILABLE,
         HANDOVER_TIME_LIMIT,
         PREFERRED_INSTANCE_LEADS,
@@ -34,7 +42,22 @@ final class InvariantViolation extends Error {
         STATUS_DETECTS_CRASH,
         STATUS_RECOVERS,
         /** A directed scenario reaches each state that it waits for. */
-        SCRIPT_COMPLETES
+        SCRIPT_COMPLETES;
+
+        /** Returns whether only the runs of {@link WorkScripts} check this invariant. */
+        boolean concernsWork() {
+            return switch (this) {
+                case P10_WORK_FAILS_OVER,
+                        P10_FAILBACK_BACKS_OFF,
+                        P10_START_RATE,
+                        P10_STATUS_SHOWS_FAILURES,
+                        REQUESTED_STOP_IS_NO_FAILURE,
+                        FAILURE_PREVENTS_NO_ELECTION,
+                        FAILBACK_CAUSES_NO_OVERLAP,
+                        FAILBACK_CAN_BE_OVERRIDDEN -> true;
+                default -> false;
+            };
+        }
     }
 
     private final transient Invariant invariant;

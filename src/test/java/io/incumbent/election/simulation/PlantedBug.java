@@ -108,5 +108,9 @@ enum PlantedBug {
     CLIENT_COUNTS_FROM_THE_RESPONSE,
 
     /** After an error, a session client closes its connection before its work has stopped. */
-    CLIENT_CLOSES_ON_AN_ERROR
+    CLIENT_CLOSES_ON_AN_ERROR,
+    /** Failures of the work are never saved in PostgreSQL. */
+    FAILURES_KEPT_IN_MEMORY,
+    /** A restarted process does not inherit the failures of its predecessor. */
+    FAILURES_KEPT_UNDER_INSTANCE_ID
 }

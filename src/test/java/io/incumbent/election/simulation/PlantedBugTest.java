@@ -59,9 +59,12 @@ class PlantedBugTest {
         "STATUS_ASSUMES_FREQUENT_HEARTBEATS, STATUS_RECOVERS",
         "CLIENT_COUNTS_FROM_THE_RESPONSE, P9_ONE_ACTIVE_SESSION",
         "CLIENT_CLOSES_ON_AN_ERROR, P9_ONE_ACTIVE_SESSION",
+        "FAILURES_KEPT_IN_MEMORY, P10_WORK_FAILS_OVER",
+        "FAILURES_KEPT_IN_MEMORY, P10_STATUS_SHOWS_FAILURES",
+        "FAILURES_KEPT_UNDER_INSTANCE_ID, P10_WORK_FAILS_OVER",
     })
     void simulationDetectsPlantedBug(PlantedBug bug, Invariant invariant) {
-        assertThat(Scenario.fixedSet().stream().anyMatch(run -> run.violates(invariant, bug)))
+        assertThat(Scenario.detects(invariant, bug))
                 .as("%s is detected as %s", bug, invariant)
                 .isTrue();
     }

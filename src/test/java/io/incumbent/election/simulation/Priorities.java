@@ -3,6 +3,8 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulationParameters.Feature;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -13,6 +15,7 @@ final class Priorities {
     private final RandomGenerator random;
     private final boolean enabled;
     private final boolean failsBack;
+    private final Map<String, Integer> byHost = new HashMap<>();
 
     Priorities(Simulation simulation) {
         this.simulation = simulation;
@@ -26,7 +29,11 @@ final class Priorities {
     }
 
     /** Returns the priority of an instance that starts now. */
-    int draw() {
+    int draw(String name) {
+        return simulation.workload().dependsOnHost() ? byHost.computeIfAbsent(name, _ -> draw()) : draw();
+    }
+
+    private int draw() {
         return simulation
                 .setup()
                 .map(setup -> setup.priorities().get(simulation.instances().size()))

@@ -1,11 +1,13 @@
 package io.incumbent.election.simulation;
 
+import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.LeaseModes.Mode;
 import io.incumbent.election.simulation.SimulationParameters.Feature;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -15,15 +17,28 @@ import java.util.stream.Stream;
  * script instead, to reach a state that random faults rarely produce.
  *
  * @param seeds how many seeds, counting from zero, belong to the fixed set of runs
- * @param hasSessions whether applications attach sessions, whose guarantees are then checked instead of the status
- * @param precondition the parameters that the scenario needs
+ * @param workloads the kinds of work, of which each run has one
  */
-record Scenario(
-        String name,
-        int seeds,
-        boolean hasSessions,
-        Predicate<SimulationParameters> precondition,
-        Optional<Consumer<FaultScripts>> script) {
+record Scenario(String name, int seeds, List<Workload> workloads, Group group, Consumer<Simulation> script) {
+
+    /** Where the configuration of the group comes from. */
+    sealed interface Group {}
+
+    /** @param precondition the parameters that the scenario needs */
+    record Drawn(Predicate<SimulationParameters> precondition, boolean randomFaults) implements Group {}
+
+    /** Each run starts with one of the setups, after it has settled. */
+    record Chosen(List<Setup> setups) implements Group {}
+
+    private static final Duration FAILBACK_DELAY = Duration.ofSeconds(7);
+    private static final Group RANKED = inBothModes(mode -> Setup.of(mode, 2, 1, 0));
+    private static final Group TWO_PREFERRED = inBothModes(mode -> Setup.of(mode, 1, 1, 0));
+    private static final Group FAILING_BACK =
+            inBothModes(mode -> Setup.of(mode, 2, 1, 0).withFailback(Duration.ofSeconds(3)));
+    private static final Group LAST_PREFERRED =
+            inBothModes(mode -> Setup.of(mode, 0, 1).withFailback(FAILBACK_DELAY));
+    private static final List<Workload> ANY_SESSION = List.of(Workload.REPORTING_SESSION);
+    private static final List<Workload> CRASHING = List.of(Workload.PROGRAM, Workload.CRASHING_SESSION);
 
     private static final Predicate<SimulationParameters> REDIS = it -> it.mode() == Mode.REDIS;
     private static final Predicate<SimulationParameters> PLAIN =
@@ -39,8 +54,8 @@ record Scenario(
             SMALL.and(it -> it.drift() == 0 && it.timing().renewInterval().toSeconds() >= 10);
 
     static final List<Scenario> ALL = List.of(
-            new Scenario("swarm", 300, false, _ -> true, Optional.empty()),
-            new Scenario("sessions", 60, true, _ -> true, Optional.empty()),
+            new Scenario("swarm", 300, List.of(Workload.NONE), new Drawn(_ -> true, true), Simulation::runSwarm),
+            new Scenario("sessions", 60, List.of(Workload.SESSION), new Drawn(_ -> true, true), Simulation::runSwarm),
             directed("paused-renewal", 10, _ -> true, FaultScripts::pauseDuringRenewal),
             directed("frozen-renewal", 20, _ -> true, FaultScripts::freezeDuringRenewal),
             directed("drift", 30, MAX_DRIFT.and(it -> it.mode() == Mode.POSTGRESQL), FaultScripts::pauseEachLeader),
@@ -80,16 +95,52 @@ record Scenario(
             recovery("dead-successor", 40, PLAIN, RecoveryCheck::checkDeadSuccessor),
             recovery("endless-record", 60, SLOW_POLLS, RecoveryCheck::checkNonExpiringRecord),
             recovery("copied-database", 40, SMALL, RecoveryCheck::checkCopiedDatabase),
-            recovery("unhealthy", 20, uses(Feature.HEALTH_CHECKS), RecoveryCheck::checkUnhealthyApplications));
+            recovery("unhealthy", 20, uses(Feature.HEALTH_CHECKS), RecoveryCheck::checkUnhealthyApplications),
+            work(
+                    "work-swarm",
+                    10,
+                    Workload.FAILING,
+                    new Drawn(it -> !it.reusedIds(), true),
+                    WorkScripts::failDuringRandomFaults),
+            work("work-fails", 10, Workload.FAILING, TWO_PREFERRED, WorkScripts::failOnPreferredHosts),
+            work("work-fails-back", 10, Workload.FAILING, FAILING_BACK, WorkScripts::failOnPreferredHosts),
+            work("work-fails-rarely", 1, CRASHING, TWO_PREFERRED, WorkScripts::failEveryTenMinutes),
+            work("work-fails-everywhere", 10, Workload.FAILING, RANKED, WorkScripts::failEverywhere),
+            work("work-last-host", 5, Workload.FAILING, RANKED, WorkScripts::crashAllButFailedHost),
+            work("work-switchover", 5, Workload.FAILING, RANKED, WorkScripts::switchOverTwice),
+            work("failback-long-step", 2, ANY_SESSION, LAST_PREFERRED, WorkScripts::failBackDuringLongStep),
+            work("failback-abandoned", 4, ANY_SESSION, LAST_PREFERRED, WorkScripts::loseSuccessorDuringFailback),
+            work("failback-shutdown", 4, ANY_SESSION, LAST_PREFERRED, WorkScripts::shutDownDuringFailback),
+            work("failback-unhealthy", 4, ANY_SESSION, LAST_PREFERRED, WorkScripts::failHealthCheckDuringFailback),
+            work("failback-command", 4, ANY_SESSION, LAST_PREFERRED, WorkScripts::stepDownDuringFailback));
+
+    private static Group inBothModes(Function<Mode, Setup> setup) {
+        return new Chosen(List.of(setup.apply(Mode.REDIS), setup.apply(Mode.POSTGRESQL)));
+    }
+
+    private static Scenario work(
+            String name, int seeds, List<Workload> workloads, Group group, Consumer<WorkScripts> script) {
+        return new Scenario(name, seeds, workloads, group, it -> script.accept(new WorkScripts(it)));
+    }
 
     private static Scenario directed(
             String name, int seeds, Predicate<SimulationParameters> precondition, Consumer<FaultScripts> script) {
-        return new Scenario(name, seeds, false, precondition, Optional.of(script));
+        return new Scenario(
+                name,
+                seeds,
+                List.of(Workload.NONE),
+                new Drawn(precondition, false),
+                it -> script.accept(new FaultScripts(it)));
     }
 
     private static Scenario session(
             String name, int seeds, Predicate<SimulationParameters> precondition, Consumer<FaultScripts> script) {
-        return new Scenario(name, seeds, true, precondition, Optional.of(script));
+        return new Scenario(
+                name,
+                seeds,
+                List.of(Workload.SESSION),
+                new Drawn(precondition, false),
+                it -> script.accept(new FaultScripts(it)));
     }
 
     /** Directly runs one of the checks from which a swarm run picks at its end. */
@@ -111,6 +162,13 @@ record Scenario(
                 .flatMap(scenario -> scenario.runs(0, scenario.seeds))
                 .sorted(Comparator.comparingLong(Run::seed))
                 .toList();
+    }
+
+    /** Searches the fixed set for a violation. Runs with failing work are long, so they serve only their invariants. */
+    static boolean detects(Invariant invariant, PlantedBug bug) {
+        return fixedSet().stream()
+                .filter(run -> run.scenario().workloads.getFirst().dependsOnHost() == invariant.concernsWork())
+                .anyMatch(run -> run.violates(invariant, bug));
     }
 
     static Scenario named(String name) {

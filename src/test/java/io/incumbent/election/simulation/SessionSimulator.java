@@ -104,6 +104,10 @@ final class SessionSimulator {
         latestTerm = term;
     }
 
+    void resumeAll() {
+        applications.forEach(SimulatedApplication::resume);
+    }
+
     void check() {
         var active = active();
         if (active.size() > 1) {
@@ -123,7 +127,7 @@ final class SessionSimulator {
 
     /** Checks that the work resumes after the faults, and that it moves on without a wait if its process dies. */
     void checkRecovery() {
-        applications.forEach(SimulatedApplication::resume);
+        resumeAll();
         var longestTtl = simulation.parameters().longestTtl();
         simulation.runFor(longestTtl.multipliedBy(6));
         // An instance that was shutting down may have been the last one.

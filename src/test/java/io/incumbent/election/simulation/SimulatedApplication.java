@@ -26,17 +26,21 @@ final class SimulatedApplication {
     private boolean woken;
     private boolean failed;
     private boolean paused;
+    private boolean frozen;
     private boolean hung;
+    private String idleRequest = "IDLE";
     private boolean dead;
 
     /** The deadline is in real time. */
     private static final class Work {
         private final long term;
+        private final Execution execution;
         private long deadline;
         private boolean stopping;
 
-        Work(long term) {
-            this.term = term;
+        Work(Execution execution) {
+            this.term = execution.term();
+            this.execution = execution;
         }
     }
 
@@ -78,6 +82,7 @@ final class SimulatedApplication {
 
     void kill() {
         dead = true;
+        endWork();
         if (socket != null) {
             socket.closeByClient();
         }
@@ -88,6 +93,9 @@ final class SimulatedApplication {
     }
 
     void resume() {
+        if (frozen) {
+            return;
+        }
         paused = false;
         while (!pending.isEmpty()) {
             deliver(pending.remove());
@@ -128,6 +136,7 @@ final class SimulatedApplication {
             return;
         }
         failed = false;
+        idleRequest = "IDLE";
         period = realNanos(instance.timing().trust().toMillis());
         socket = new SimulatedSocket(simulation, random, instance, this);
         send("ATTACH 1");
@@ -158,7 +167,8 @@ final class SimulatedApplication {
         woken = true;
         if (!awaitingResponse && !failed) {
             stopIfDue();
-            send(work == null ? "IDLE" : (work.stopping ? "STOPPING " : "WORKING ") + work.term);
+            send(work == null ? idleRequest : (work.stopping ? "STOPPING " : "WORKING ") + work.term);
+            idleRequest = "IDLE";
         }
     }
 
@@ -185,7 +195,7 @@ final class SimulatedApplication {
         long deadline = start + realNanos(Long.parseLong(fields[2]));
         stopIfDue();
         if (from.latestRequest().equals("IDLE") && deadline - now() > period / 4) {
-            work = new Work(Long.parseLong(fields[1]));
+            work = new Work(simulation.hosts().start(from.instance(), Long.parseLong(fields[1]), this::onWorkFailed));
             sessions.onStart(from, work.term);
         }
         if (work != null) {
@@ -236,19 +246,62 @@ final class SimulatedApplication {
             return;
         }
         work.stopping = true;
+        work.execution.stop();
         if (hung) {
             return;
         }
         long limit = simulation.healed() || random.nextBoolean() ? period / 20 : 3 * period;
-        after(random.nextLong(limit), () -> {
-            simulation.log(toString(), "has stopped");
+        after(random.nextLong(limit), this::finishStep);
+    }
+
+    /** Ends the work, which has failed or was told to stop. */
+    void finishStep() {
+        simulation.log(toString(), "has stopped");
+        endWork();
+        if (simulation.workload() == Workload.CRASHING_SESSION) {
+            exit();
+        } else if (failed) {
+            close();
+        } else {
+            sendNext();
+        }
+    }
+
+    private void endWork() {
+        if (work != null) {
+            work.execution.end();
             work = null;
-            if (failed) {
-                close();
-            } else {
-                sendNext();
-            }
+        }
+    }
+
+    private void onWorkFailed() {
+        switch (simulation.workload()) {
+            case FREEZING_SESSION -> freeze();
+            case REPORTING_SESSION -> deliver(this::reportFailure);
+            default -> exit();
+        }
+    }
+
+    /** Unlike a pause, this always outlasts the deadline. */
+    private void freeze() {
+        frozen = true;
+        pause();
+        simulation.scheduler().after(period + simulation.hosts().drawRestartDelay(), () -> {
+            frozen = false;
+            resume();
         });
+    }
+
+    private void reportFailure() {
+        if (work != null && !work.stopping) {
+            idleRequest = "FAILED " + work.term;
+            finishStep();
+        }
+    }
+
+    private void exit() {
+        kill();
+        simulation.scheduler().after(simulation.hosts().drawRestartDelay(), () -> sessions.start(instance));
     }
 
     private void after(long delay, Runnable action) {

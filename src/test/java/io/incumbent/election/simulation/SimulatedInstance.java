@@ -65,6 +65,7 @@ final class SimulatedInstance {
     private final SimulatedThreads threads;
     private final SimulatedTermWork work;
     private final ElectionComponents election;
+    private final Optional<SimulatedProgram> program;
     private final Queue<Event> events = new ArrayDeque<>();
     private boolean handlingEvents;
     private final Set<Store> partitionedFrom = EnumSet.noneOf(Store.class);
@@ -106,8 +107,11 @@ final class SimulatedInstance {
         this.login = new SimulatedLogin(simulation.scheduler());
         this.advertisement = new Advertisement(
                 new Eligibility(this::now, this::handle, true),
-                simulation.priorities().draw());
+                simulation.priorities().draw(identity.name()));
         this.election = ElectionFactory.create(settings(), environment());
+        this.program = simulation.workload().isProgram()
+                ? Optional.of(new SimulatedProgram(simulation, this, election))
+                : Optional.empty();
         election.handover().initialize(work, work.readinessTimeout());
         scheduleWakeUp();
     }
@@ -302,6 +306,7 @@ final class SimulatedInstance {
     void crash() {
         if (!crashed) {
             simulation.restarts().onCrash(this);
+            program.ifPresent(SimulatedProgram::onInstanceCrash);
             simulation.sessions().ifPresent(it -> it.onInstanceCrash(this));
         }
         crashed = true;
@@ -409,6 +414,10 @@ final class SimulatedInstance {
 
     Optional<Sessions> sessions() {
         return election.sessions();
+    }
+
+    Optional<SimulatedProgram> program() {
+        return program;
     }
 
     FencedWorker worker() {

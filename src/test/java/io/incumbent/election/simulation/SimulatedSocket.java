@@ -38,6 +38,10 @@ final class SimulatedSocket implements Sessions.Connection {
         return instance == candidate;
     }
 
+    SimulatedInstance instance() {
+        return instance;
+    }
+
     String latestRequest() {
         return latestRequest;
     }

@@ -81,7 +81,9 @@ final class SimulatedStatusEvidence {
                 partitioned ? Optional.empty() : Optional.of(snapshot()),
                 List.of(),
                 List.of(),
-                WorkSnapshot.NONE,
+                partitioned
+                        ? WorkSnapshot.NONE
+                        : simulation.stores().workTables().snapshot(store.termRow(this::toInstant), this::toInstant),
                 Optional.empty());
     }
 

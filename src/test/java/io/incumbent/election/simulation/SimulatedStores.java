@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The server side of the simulated Redis and PostgreSQL. Injects faults, such as data loss right after a grant, and
@@ -32,6 +34,7 @@ final class SimulatedStores {
     private final FakeLeadershipStore leadershipStore;
     private final SimulatedFenceLock fenceLock;
     private final FakePeers peers;
+    private final FakeWorkTables workTables;
     private final SimulatedStatusEvidence statusEvidence;
     private final Map<String, String> noncesByInstanceId = new HashMap<>();
     private final Set<Bid> releasedBids = new HashSet<>();
@@ -49,7 +52,8 @@ final class SimulatedStores {
         this.leadershipStore = new FakeLeadershipStore(() -> databaseClock.readingAt(now()), parameters.bug());
         this.postgresLease = new FakePostgresLease(
                 () -> databaseClock.readingAt(now()), this::now, leadershipStore, parameters.bug());
-        this.peers = new FakePeers(leadershipStore, () -> databaseClock.readingAt(now()), parameters.bug());
+        this.workTables = new FakeWorkTables(() -> databaseClock.readingAt(now()), this::now, parameters.bug());
+        this.peers = new FakePeers(leadershipStore, workTables, () -> databaseClock.readingAt(now()), parameters.bug());
         this.statusEvidence =
                 new SimulatedStatusEvidence(simulation, leadershipStore, () -> databaseClock.readingAt(now()));
         this.fenceLock = new SimulatedFenceLock(
@@ -160,9 +164,11 @@ final class SimulatedStores {
      */
     Standbys standbys(SimulatedInstance leader, Term term) {
         var found = leadershipStore.standbys(leader.toString(), term);
-        return simulation.parameters().bug() == PlantedBug.SUCCESSOR_NOT_CONFIRMED
-                ? new Standbys(found.alive(), found.alive(), peers.priorities(), Map.of())
-                : new Standbys(found.confirmed(), found.alive(), peers.priorities(), Map.of());
+        return new Standbys(
+                simulation.parameters().bug() == PlantedBug.SUCCESSOR_NOT_CONFIRMED ? found.alive() : found.confirmed(),
+                found.alive(),
+                peers.priorities(),
+                found.alive().stream().collect(Collectors.toMap(Function.identity(), workTables::failuresOf)));
     }
 
     TermResponse claim(Bid bid, Term highest, Duration ttl) {
@@ -249,6 +255,7 @@ final class SimulatedStores {
         fenceLock.dropAllSessions();
         leadershipStore.discardCommitsAfter(since, now());
         peers.discardLostTerms();
+        workTables.discardCommitsAfter(since);
         if (simulation.leaseModes().mode() != LeaseModes.Mode.REDIS) {
             loseLeaseWrites(since);
         }
@@ -350,6 +357,10 @@ final class SimulatedStores {
 
     FakeLeadershipStore leadershipStore() {
         return leadershipStore;
+    }
+
+    FakeWorkTables workTables() {
+        return workTables;
     }
 
     FakePeers peers() {

@@ -96,7 +96,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     @Override
     public Standbys announceStepDown(Term term) {
         self.work().onStandbyQuery();
-        writeHeartbeat();
+        writeRow();
         return self.database().standbys(self, term);
     }
 
@@ -117,6 +117,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
         if (self.database().statusEvidence().hasFrequentHeartbeats()) {
             self.database().statusEvidence().recordHeartbeat(self);
         }
+        self.database().workTables().heartbeat(self.identity());
         var poll = self.database().peers().poll(self.toString(), rejectedCommands, nominee);
         // A stored handover message stands in for its notification, so the same request limit applies.
         poll.peers().handoverMessage().ifPresent(_ -> self.requestRate().onNotification());
@@ -131,6 +132,11 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public void writeHeartbeat() {
+        self.database().workTables().save(self.identity(), self.eligibility().backoff());
+        writeRow();
+    }
+
+    private void writeRow() {
         self.database().peers().write(self);
         self.database().statusEvidence().recordHeartbeat(self);
         self.database()

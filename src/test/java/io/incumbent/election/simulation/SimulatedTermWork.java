@@ -6,7 +6,9 @@ import io.incumbent.election.protocol.Event;
 import io.incumbent.election.session.Sessions;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 /**
@@ -44,15 +46,33 @@ final class SimulatedTermWork implements TermWork {
         return simulation.setup().isPresent() || random.nextBoolean() ? Duration.ZERO : Duration.ofMillis(50);
     }
 
-    /** Takes up to one TTL while faults are being injected, and no time afterward. */
     @Override
     public void drain() throws InterruptedException {
+        drainDeliveriesAndProgram();
+        if (instance.sessions().isPresent()) {
+            instance.sessions().orElseThrow().drain();
+        }
+        onDrained();
+    }
+
+    @Override
+    public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
+        drainDeliveriesAndProgram();
+        Optional<CompletionStage<?>> overdue = instance.sessions().isPresent()
+                ? instance.sessions().orElseThrow().drainWithoutLimit()
+                : Optional.empty();
+        overdue.ifPresentOrElse(_ -> status = Status.RUNNING, this::onDrained);
+        return overdue;
+    }
+
+    /** Deliveries take up to one TTL while faults are being injected, and no time afterward. */
+    private void drainDeliveriesAndProgram() throws InterruptedException {
         if (status != Status.RUNNING) {
             throw new InvariantViolation(Invariant.WORK_RESUMED, instance + " drained its work twice in a row");
         }
         status = Status.DRAINING;
         drains++;
-        if (simulation.setup().isPresent()) {
+        if (simulation.setup().isPresent() && simulation.workload() == Workload.NONE) {
             var _ = instance.threads().await(new CompletableFuture<>(), Setup.DRAIN_TIME);
         } else if (!simulation.healed() && random.nextInt(3) == 0) {
             simulation.recordCoverage(CoverageScenario.SLOW_DRAIN);
@@ -60,11 +80,18 @@ final class SimulatedTermWork implements TermWork {
                     Duration.ofNanos(random.nextLong(instance.timing().ttl().toNanos()));
             var _ = instance.threads().await(new CompletableFuture<>(), duration);
         }
-        if (instance.sessions().isPresent()) {
-            instance.sessions().orElseThrow().drain();
+        if (instance.program().isPresent()) {
+            instance.program().orElseThrow().drain();
         }
+    }
+
+    private void onDrained() {
         status = Status.DRAINED;
         drainedAt = simulation.scheduler().now();
+    }
+
+    boolean isShutdownRequested() {
+        return shutdownRequested;
     }
 
     long firstQueryAt() {
@@ -95,7 +122,8 @@ final class SimulatedTermWork implements TermWork {
     private void checkSuccessor(Event event) {
         if (event instanceof Event.StepDownRequested(var reason, var _, var successor)
                 && reason != EndReason.EXITED
-                && reason != EndReason.DETACHED) {
+                && reason != EndReason.DETACHED
+                && !(reason == EndReason.FAILED && instance.sessions().isPresent())) {
             boolean accepted = successor
                     .map(instance.database().statusEvidence()::instance)
                     .filter(nominee -> nominee.login().preparedAt() >= drainedAt)
@@ -113,6 +141,7 @@ final class SimulatedTermWork implements TermWork {
             throw new InvariantViolation(Invariant.WORK_RESUMED, instance + " resumed its work during a drain");
         }
         instance.sessions().ifPresent(Sessions::resume);
+        instance.program().ifPresent(SimulatedProgram::resume);
         status = Status.RUNNING;
         resumedInThisTerm = true;
     }

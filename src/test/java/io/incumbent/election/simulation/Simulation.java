@@ -36,6 +36,9 @@ final class Simulation implements AutoCloseable {
     private final ApplicationFaults applications;
     private final OperatorSimulator operators;
     private final Optional<SessionSimulator> sessions;
+    private final Workload workload;
+    private final SimulatedHosts hosts = new SimulatedHosts(this);
+    private final WorkChecker workChecker = new WorkChecker(this);
     private final List<SimulatedInstance> instances = new ArrayList<>();
     /** All instances, including those that have been replaced. */
     private final List<SimulatedInstance> allInstances = new ArrayList<>();
@@ -45,21 +48,37 @@ final class Simulation implements AutoCloseable {
     private boolean healed;
     private int startCount;
 
-    /** Creates a run whose parameters are drawn from the seed, among those that the scenario accepts. */
+    /** Creates the run of a scenario for a seed. Consecutive seeds go through all workloads and setups. */
     static Simulation of(Scenario scenario, long seed, PlantedBug bug, Trace trace) {
         var random = new SplittableRandom(seed ^ ((long) scenario.name().hashCode() << 32));
-        var parameters = Stream.generate(() ->
-                        SimulationParameters.draw(random, bug, scenario.script().isEmpty()))
-                .filter(scenario.precondition())
-                .findFirst()
-                .orElseThrow();
-        return new Simulation(random, parameters, trace, Optional.empty(), scenario.hasSessions());
+        var workloads = scenario.workloads();
+        var workload = workloads.get(Math.floorMod(seed, workloads.size()));
+        return switch (scenario.group()) {
+            case Scenario.Drawn(var precondition, boolean randomFaults) -> {
+                var parameters = Stream.generate(() -> SimulationParameters.draw(random, bug, randomFaults))
+                        .filter(precondition)
+                        .findFirst()
+                        .orElseThrow();
+                yield new Simulation(random, parameters, trace, Optional.empty(), workload);
+            }
+            case Scenario.Chosen(var setups) ->
+                settled(
+                        setups.get(Math.floorMod(seed / workloads.size(), setups.size())),
+                        workload,
+                        random,
+                        bug,
+                        trace);
+        };
     }
 
     /** Creates a group without faults, and runs it until the first instance is the leader and all have joined. */
     static Simulation settled(Setup setup, long seed, PlantedBug bug, Trace trace) {
-        var simulation =
-                new Simulation(new SplittableRandom(seed), setup.parameters(bug), trace, Optional.of(setup), false);
+        return settled(setup, Workload.NONE, new SplittableRandom(seed), bug, trace);
+    }
+
+    private static Simulation settled(
+            Setup setup, Workload workload, RandomGenerator random, PlantedBug bug, Trace trace) {
+        var simulation = new Simulation(random, setup.parameters(bug), trace, Optional.of(setup), workload);
         simulation.runFor(Duration.ofMillis(100));
         while (simulation.instances.size() < setup.priorities().size()) {
             simulation.startInstance();
@@ -73,7 +92,8 @@ final class Simulation implements AutoCloseable {
             SimulationParameters parameters,
             Trace trace,
             Optional<Setup> setup,
-            boolean hasSessions) {
+            Workload workload) {
+        this.workload = workload;
         this.setup = setup;
         this.random = random;
         this.parameters = parameters;
@@ -87,7 +107,7 @@ final class Simulation implements AutoCloseable {
         this.restarts = new RestartSimulator(this);
         this.operators = new OperatorSimulator(this);
         this.applications = new ApplicationFaults(this);
-        this.sessions = hasSessions ? Optional.of(new SessionSimulator(this)) : Optional.empty();
+        this.sessions = workload.isSession() ? Optional.of(new SessionSimulator(this)) : Optional.empty();
         if (setup.isPresent()) {
             healed = true;
             network.heal();
@@ -104,10 +124,10 @@ final class Simulation implements AutoCloseable {
      * @throws InvariantViolation as soon as an invariant is violated
      */
     void run(Scenario scenario) {
-        scenario.script().ifPresentOrElse(script -> script.accept(new FaultScripts(this)), this::runSwarm);
+        scenario.script().accept(this);
     }
 
-    private void runSwarm() {
+    void runSwarm() {
         injectRandomFaults();
         heal();
         // Production never reuses IDs. With reused IDs, the safety invariants still hold, but electing the next leader
@@ -127,7 +147,7 @@ final class Simulation implements AutoCloseable {
         runUntil(scheduler.now() + time.toNanos());
     }
 
-    private void injectRandomFaults() {
+    void injectRandomFaults() {
         long ttl = parameters.timing().ttl().toNanos();
         new FaultSchedule(this).injectFaults();
         leaseModes.injectFaults();
@@ -154,7 +174,7 @@ final class Simulation implements AutoCloseable {
             }
             checker.check();
             sessions.ifPresent(SessionSimulator::check);
-            if (setup.isEmpty() && sessions.isEmpty()) {
+            if (setup.isEmpty() && workload == Workload.NONE) {
                 statusChecker.checkIfDue();
             }
         }
@@ -173,8 +193,11 @@ final class Simulation implements AutoCloseable {
             instance.setSlow(false);
             instance.resume(true);
         }
-        int targetCount = 1 + random.nextInt(parameters.instanceCount());
-        while (instances.stream().filter(SimulatedInstance::isRunning).count() < targetCount) {
+        int targetCount = workload.dependsOnHost() ? 0 : 1 + random.nextInt(parameters.instanceCount());
+        while (instances.stream()
+                        .filter(it -> it.isRunning() && !it.work().isShutdownRequested())
+                        .count()
+                < targetCount) {
             startInstance();
         }
     }
@@ -182,8 +205,9 @@ final class Simulation implements AutoCloseable {
     private void startInstance() {
         // Draw IDs from a small range, so that some of them collide.
         RandomGenerator collidingIdRandom = () -> (long) random.nextInt(64) << 32;
+        var name = workload.dependsOnHost() ? hosts.add() : "i";
         addInstance(
-                new InstanceIdentity("group", "i", "host", "1", "process " + ++startCount, collidingIdRandom), stores);
+                new InstanceIdentity("group", name, "host", "1", "process " + ++startCount, collidingIdRandom), stores);
     }
 
     /**
@@ -210,14 +234,25 @@ final class Simulation implements AutoCloseable {
 
     /** Starts a new process on the machine of {@code predecessor}. */
     void restart(SimulatedInstance predecessor, SimulatedDirectory directory) {
-        var identity = new InstanceIdentity("group", "r", "host", "1", "process " + ++startCount, random);
+        var name = workload.dependsOnHost() ? predecessor.identity().name() : "r";
+        var identity = new InstanceIdentity("group", name, "host", "1", "process " + ++startCount, random);
         track(new SimulatedInstance(identity, this, stores, predecessor.copyMachineClock(), directory));
         log(instances.getLast().toString(), () -> "restarts after " + predecessor);
     }
 
+    /** Restarts a process with the same name and a new ID, unless it has already been replaced. */
+    void restartOnHost(SimulatedInstance predecessor) {
+        if (instances.remove(predecessor)) {
+            predecessor.crash();
+            restart(predecessor, predecessor.directory());
+        }
+    }
+
     /** Replaces a process with a new one. The new process has a different ID, except in runs that reuse IDs. */
     void replace(SimulatedInstance predecessor) {
-        if (!healed && restarts.shouldOverlap(predecessor)) {
+        if (!healed && workload.dependsOnHost()) {
+            restartOnHost(predecessor);
+        } else if (!healed && restarts.shouldOverlap(predecessor)) {
             restart(predecessor, predecessor.directory());
             scheduler.after(parameters.timing().ttl().toNanos(), () -> replace(predecessor));
         } else if (!healed) {
@@ -317,6 +352,18 @@ final class Simulation implements AutoCloseable {
 
     Optional<SessionSimulator> sessions() {
         return sessions;
+    }
+
+    Workload workload() {
+        return workload;
+    }
+
+    SimulatedHosts hosts() {
+        return hosts;
+    }
+
+    WorkChecker workChecker() {
+        return workChecker;
     }
 
     Priorities priorities() {

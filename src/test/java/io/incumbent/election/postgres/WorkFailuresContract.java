@@ -1,0 +1,134 @@
+package io.incumbent.election.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.incumbent.election.RecentFailures;
+import io.incumbent.election.Term;
+import io.incumbent.election.WorkFailure;
+import io.incumbent.election.WorkMonitor;
+import io.incumbent.election.WorkState;
+import io.incumbent.election.eligibility.FailureBackoff;
+import io.incumbent.platform.config.InstanceIdentity;
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/** How failures of the work are stored and inherited. PostgreSQL and its model in the simulation must both pass. */
+public interface WorkFailuresContract {
+
+    /** A registered instance. It never applies a poll, so each heartbeat writes all of its recent failures again. */
+    interface InstanceUnderTest {
+        WorkMonitor work();
+
+        void writeHeartbeat();
+
+        /** Returns the stored failures that count against this instance. */
+        RecentFailures failures();
+
+        long lastSavedFailure();
+
+        void uncordon();
+
+        default void failIn(long term) {
+            work().reportFailure(WorkFailure.exited(new Term(term), 1), false);
+            writeHeartbeat();
+        }
+    }
+
+    InstanceUnderTest register(InstanceIdentity identity);
+
+    void advanceTime(Duration time);
+
+    private InstanceUnderTest start(String name) {
+        return register(new InstanceIdentity(
+                LeadershipStoreFixture.GROUP, name, "host", "1", "nonce", RandomGenerator.getDefault()));
+    }
+
+    @Test
+    default void recordsEachFailureOnce() {
+        var instance = start("web");
+        instance.failIn(1);
+        instance.work().reportState(WorkState.RUNNING);
+        instance.failIn(2);
+        advanceTime(Duration.ofMinutes(10));
+        instance.writeHeartbeat();
+
+        var failures = instance.failures();
+        assertThat(failures.count()).isEqualTo(2);
+        assertThat(failures.quickInARow()).isOne();
+        assertThat(failures.sinceLatest()).isBetween(Duration.ofMinutes(10), Duration.ofMinutes(15));
+        assertThat(instance.lastSavedFailure()).isEqualTo(2);
+    }
+
+    @Test
+    default void onlyLaterInstanceOfSameNameInheritsFailures() {
+        var earlier = start("web");
+        start("web").failIn(1);
+        var later = start("web");
+
+        assertThat(later.failures().count()).isOne();
+        assertThat(later.lastSavedFailure()).isZero();
+        assertThat(earlier.failures()).isEqualTo(RecentFailures.NONE);
+        assertThat(start("other").failures()).isEqualTo(RecentFailures.NONE);
+    }
+
+    @Test
+    default void failuresOfLiveInstanceAreNotInherited() {
+        var failed = start("web");
+        failed.failIn(1);
+        var namesake = start("web");
+        failed.writeHeartbeat();
+
+        assertThat(namesake.failures()).isEqualTo(RecentFailures.NONE);
+    }
+
+    @Test
+    default void uncordonForgivesOwnAndInheritedFailures() {
+        start("web").failIn(1);
+        var instance = start("web");
+        var namesake = start("web");
+        instance.failIn(2);
+        namesake.failIn(3);
+
+        instance.uncordon();
+        instance.writeHeartbeat();
+
+        assertThat(instance.failures()).isEqualTo(RecentFailures.NONE);
+        assertThat(namesake.failures().count()).isOne();
+        instance.failIn(4);
+        assertThat(instance.failures().count()).isOne();
+    }
+
+    @Test
+    default void keepsLatestFailuresOfEachName() {
+        var other = start("other");
+        other.failIn(1);
+        var oldest = start("web");
+        oldest.failIn(2);
+        var instance = start("web");
+        for (int i = 0; i < FailureBackoff.MAX_FAILURES; i++) {
+            instance.work().reportFailure(WorkFailure.exited(new Term(3), 1), true);
+        }
+        instance.writeHeartbeat();
+
+        assertThat(instance.failures().count()).isEqualTo(FailureBackoff.MAX_FAILURES);
+        assertThat(oldest.lastSavedFailure()).isZero();
+        assertThat(other.lastSavedFailure()).isOne();
+    }
+
+    @Test
+    default void forgetsFailureAfterAnHourAndDeletesItAfterADay() {
+        var instance = start("web");
+        var other = start("other");
+        instance.failIn(1);
+
+        advanceTime(Duration.ofHours(1));
+        other.failIn(2);
+        assertThat(instance.failures()).isEqualTo(RecentFailures.NONE);
+        assertThat(instance.lastSavedFailure()).isOne();
+
+        advanceTime(Duration.ofHours(23));
+        other.failIn(3);
+        assertThat(instance.lastSavedFailure()).isZero();
+    }
+}

@@ -1,0 +1,167 @@
+package io.incumbent.election.simulation;
+
+import io.incumbent.election.RecentFailures;
+import io.incumbent.election.WorkFailure;
+import io.incumbent.election.WorkState;
+import io.incumbent.election.eligibility.FailureBackoff;
+import io.incumbent.election.eligibility.WorkTracker;
+import io.incumbent.election.history.GroupSnapshot.TermRow;
+import io.incumbent.election.history.WorkSnapshot;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+
+/** Models the table {@code work_failures}, the view {@code instance_failures}, and each instance's work state. */
+final class FakeWorkTables {
+
+    private static final Duration RETENTION = Duration.ofDays(1);
+
+    private final Ticker clock;
+    private final Ticker realTime;
+    private final PlantedBug bug;
+    private final Map<String, InstanceRow> instances = new HashMap<>();
+    private final Map<String, WorkState> states = new HashMap<>();
+    private final List<FailureRow> failures = new ArrayList<>();
+    private final Set<FailureRow> forgiven = new HashSet<>();
+    private Optional<Long> stableAt = Optional.empty();
+
+    private record InstanceRow(String name, long startedAt, long heartbeatAt) {}
+
+    /** @param savedAt the real time of the commit */
+    private record FailureRow(
+            String instance,
+            long number,
+            String name,
+            WorkFailure failure,
+            boolean quick,
+            long failedAt,
+            long savedAt) {
+        long term() {
+            return failure.term().number();
+        }
+    }
+
+    FakeWorkTables(Ticker databaseClock, Ticker realTime, PlantedBug bug) {
+        this.clock = databaseClock;
+        this.realTime = realTime;
+        this.bug = bug;
+    }
+
+    /** Records a heartbeat. The first one registers the instance. */
+    void heartbeat(InstanceIdentity identity) {
+        var row = instances.get(identity.instance());
+        long now = clock.nanos();
+        instances.put(identity.instance(), new InstanceRow(identity.name(), row == null ? now : row.startedAt(), now));
+    }
+
+    void writeState(String instance, WorkTracker work) {
+        work.state().ifPresent(state -> states.put(instance, state));
+        if (work.isStable()) {
+            stableAt = Optional.of(clock.nanos());
+        }
+    }
+
+    void save(InstanceIdentity identity, FailureBackoff backoff) {
+        if (bug == PlantedBug.FAILURES_KEPT_IN_MEMORY) {
+            return;
+        }
+        for (var unsaved : backoff.unsaved()) {
+            if (savedBy(identity.instance()).noneMatch(row -> row.number() == unsaved.number())) {
+                failures.add(new FailureRow(
+                        identity.instance(),
+                        unsaved.number(),
+                        identity.name(),
+                        unsaved.failure(),
+                        unsaved.quick(),
+                        clock.nanos() - unsaved.age().toNanos(),
+                        realTime.nanos()));
+                failures.sort(Comparator.comparingLong(FailureRow::term).thenComparingLong(FailureRow::number));
+            }
+            trim(identity.name());
+        }
+    }
+
+    private void trim(String name) {
+        failures.removeAll(failures.reversed().stream()
+                .filter(row -> row.name().equals(name))
+                .skip(FailureBackoff.MAX_FAILURES)
+                .toList());
+        failures.removeIf(row -> age(row).compareTo(RETENTION) > 0);
+    }
+
+    RecentFailures failuresOf(String instance) {
+        var recent = RecentFailures.NONE;
+        for (var row : failures) {
+            if (countsAgainst(row, instance)) {
+                recent = recent.plus(age(row), row.quick());
+            }
+        }
+        return recent.after(Duration.ZERO);
+    }
+
+    private boolean countsAgainst(FailureRow row, String instance) {
+        var heir = instances.get(instance);
+        if (heir == null || !heir.name().equals(row.name()) || forgiven.contains(row)) {
+            return false;
+        }
+        var failed = instances.get(row.instance());
+        long endedAt = failed == null ? row.failedAt() : failed.heartbeatAt();
+        return row.instance().equals(instance)
+                || (endedAt - heir.startedAt() <= 0 && bug != PlantedBug.FAILURES_KEPT_UNDER_INSTANCE_ID);
+    }
+
+    long lastSaved(String instance) {
+        return savedBy(instance).mapToLong(FailureRow::number).max().orElse(0);
+    }
+
+    void forgive(String instance) {
+        forgiven.addAll(
+                failures.stream().filter(row -> countsAgainst(row, instance)).toList());
+    }
+
+    /** Loses the failures that were saved after the given real time, as a failover to a lagging replica does. */
+    void discardCommitsAfter(long since) {
+        failures.removeIf(row -> row.savedAt() > since);
+    }
+
+    /** Returns what the status query reads. Only a leader without work needs the length of its term. */
+    WorkSnapshot snapshot(Optional<TermRow> term, LongFunction<Instant> toInstant) {
+        return new WorkSnapshot(
+                toInstant.apply(clock.nanos()),
+                term.map(row -> new WorkSnapshot.Holder(
+                        row.term(),
+                        Duration.ZERO,
+                        Optional.ofNullable(states.get(row.instance())).map(WorkState::key))),
+                stableAt.map(toInstant::apply),
+                failures.stream()
+                        .sorted(Comparator.comparing(this::age))
+                        .map(row -> new WorkSnapshot.Failure(
+                                row.term(),
+                                row.instance(),
+                                row.name(),
+                                toInstant.apply(row.failedAt()),
+                                row.failure().cause().key(),
+                                null,
+                                row.quick()))
+                        .toList());
+    }
+
+    private Stream<FailureRow> savedBy(String instance) {
+        return failures.stream().filter(row -> row.instance().equals(instance));
+    }
+
+    private Duration age(FailureRow row) {
+        return Duration.ofNanos(Math.max(0, clock.nanos() - row.failedAt()));
+    }
+}

@@ -1,0 +1,54 @@
+package io.incumbent.election.simulation;
+
+import io.incumbent.election.RecentFailures;
+import io.incumbent.election.WorkMonitor;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.postgres.WorkFailuresContract;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.time.TestTicker;
+import java.time.Duration;
+
+class FakeWorkTablesTest implements WorkFailuresContract {
+
+    private final TestTicker ticker = new TestTicker();
+    private final FakeWorkTables tables = new FakeWorkTables(ticker, ticker, PlantedBug.NONE);
+
+    @Override
+    public void advanceTime(Duration time) {
+        ticker.advance(time);
+    }
+
+    @Override
+    public InstanceUnderTest register(InstanceIdentity identity) {
+        var eligibility = new Eligibility(ticker, _ -> {}, true);
+        tables.heartbeat(identity);
+        return new InstanceUnderTest() {
+            @Override
+            public WorkMonitor work() {
+                return eligibility.work();
+            }
+
+            @Override
+            public void writeHeartbeat() {
+                ticker.advance(Duration.ofMillis(1));
+                tables.save(identity, eligibility.backoff());
+                tables.heartbeat(identity);
+            }
+
+            @Override
+            public RecentFailures failures() {
+                return tables.failuresOf(identity.instance());
+            }
+
+            @Override
+            public long lastSavedFailure() {
+                return tables.lastSaved(identity.instance());
+            }
+
+            @Override
+            public void uncordon() {
+                tables.forgive(identity.instance());
+            }
+        };
+    }
+}

@@ -1,0 +1,147 @@
+package io.incumbent.election.simulation;
+
+import io.incumbent.election.Term;
+import io.incumbent.election.WorkMonitor;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.wiring.ElectionComponents;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.run.lifecycle.ProgramCommand;
+import io.incumbent.run.lifecycle.ProgramEvent;
+import io.incumbent.run.lifecycle.ProgramLifecycle;
+import io.incumbent.run.lifecycle.ProgramPolicy;
+import io.incumbent.run.lifecycle.ProgramState;
+import io.incumbent.run.lifecycle.ProgramState.Goal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Takes the place of {@code ProgramLoop} and the supervisor, and runs the real {@link ProgramLifecycle}. */
+final class SimulatedProgram {
+
+    private static final int FAILED = 1;
+    private static final int TERMINATED = 143;
+    private static final Duration STOP_TIME = Duration.ofMillis(50);
+
+    private final Simulation simulation;
+    private final SimulatedInstance instance;
+    private final ElectionComponents election;
+    private final ProgramLifecycle lifecycle;
+    private final WorkMonitor monitor;
+    private ProgramState state;
+    private CompletableFuture<Boolean> gone = CompletableFuture.completedFuture(true);
+    private Optional<Execution> execution = Optional.empty();
+    private Optional<Deadline> timer = Optional.empty();
+
+    SimulatedProgram(Simulation simulation, SimulatedInstance instance, ElectionComponents election) {
+        this.simulation = simulation;
+        this.instance = instance;
+        this.election = election;
+        this.monitor = instance.eligibility().work();
+        var timing = instance.timing();
+        this.lifecycle = new ProgramLifecycle(new ProgramPolicy(
+                simulation.workload() == Workload.RESTARTING_PROGRAM,
+                timing.ttl(),
+                timing.trust(),
+                timing.worstCaseFailover()));
+        this.state = lifecycle.initialState(instance.now());
+        election.notifier().subscribe(() -> {
+            if (!state.isWaiting() || instance.role() instanceof Role.Leader) {
+                instance.schedule(Duration.ZERO, this::observe);
+            }
+        });
+        election.notifier().delayReleaseUntil(() -> gone);
+    }
+
+    void drain() throws InterruptedException {
+        request(Goal.DRAIN);
+        var _ = instance.threads().await(gone, Deadline.MAX_DELAY);
+    }
+
+    void resume() {
+        request(Goal.RUN);
+    }
+
+    void onInstanceCrash() {
+        execution.ifPresent(Execution::end);
+    }
+
+    private void request(Goal goal) {
+        apply(new ProgramEvent.Requested(goal));
+        instance.schedule(Duration.ZERO, this::observe);
+    }
+
+    private void submit(ProgramEvent event) {
+        instance.schedule(Duration.ZERO, () -> {
+            apply(event);
+            observe();
+        });
+    }
+
+    private void observe() {
+        long now = instance.now();
+        var trust = instance.verifiedRecord().map(record -> {
+            var until = ((Role.Leader) instance.role()).trustedUntil();
+            return new ProgramEvent.Trust(record.term(), until.remaining(now), until.nanos());
+        });
+        apply(new ProgramEvent.Observed(trust, false));
+        var wakeAt = lifecycle.wakeAt(state, now);
+        if (wakeAt.isPresent() && (!wakeAt.equals(timer) || wakeAt.get().hasPassed(now))) {
+            timer = wakeAt;
+            instance.schedule(wakeAt.get().remaining(now), this::observe);
+        }
+    }
+
+    private void apply(ProgramEvent event) {
+        var step = lifecycle.step(state, event, instance.now());
+        state = step.state();
+        step.commands().forEach(this::execute);
+        monitor.reportState(state.work());
+    }
+
+    private void execute(ProgramCommand command) {
+        switch (command) {
+            case ProgramCommand.CountFailures(var term) -> {
+                var _ = monitor.failures()
+                        .thenAccept(failures -> submit(new ProgramEvent.FailuresCounted(term, failures)));
+            }
+            case ProgramCommand.ReportFailure(var failure, boolean restarts) ->
+                monitor.reportFailure(failure, restarts);
+            case ProgramCommand.BlockRelease _ -> gone = new CompletableFuture<>();
+            case ProgramCommand.UnblockRelease _ -> gone.complete(true);
+            case ProgramCommand.Start(var trust) ->
+                execution = Optional.of(simulation
+                        .hosts()
+                        .start(instance, trust.term().number(), () -> submit(new ProgramEvent.Exited(FAILED, false))));
+            case ProgramCommand.Terminate _ -> stop(STOP_TIME);
+            case ProgramCommand.Kill _ -> stop(Duration.ZERO);
+            case ProgramCommand.StepDownAndExit(var term, var _) ->
+                instance.threads().execute(() -> exit(term));
+            case ProgramCommand.ExtendDeadline _ -> {}
+            case ProgramCommand other -> simulation.log(instance.toString(), other::toString);
+        }
+    }
+
+    private void stop(Duration delay) {
+        var stopping = execution.orElseThrow();
+        stopping.stop();
+        simulation.scheduler().after(delay.toNanos(), () -> {
+            if (stopping.isRunning()) {
+                stopping.end();
+                submit(new ProgramEvent.Exited(TERMINATED, false));
+            }
+        });
+    }
+
+    private void exit(Term term) {
+        try {
+            election.handover().onProgramExit(term);
+            instance.work().onShutdownRequested(Duration.ZERO);
+            election.handover().shutDown(Duration.ZERO, Optional.empty());
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+        instance.directory().clear();
+        instance.crash();
+        simulation.scheduler().after(simulation.hosts().drawRestartDelay(), () -> simulation.restartOnHost(instance));
+    }
+}

@@ -1,0 +1,187 @@
+package io.incumbent.election.simulation;
+
+import io.incumbent.election.simulation.InvariantViolation.Invariant;
+import io.incumbent.election.status.GroupStatus;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** The scripts in which the work fails on some hosts or is slow to stop. The first host is the initial leader. */
+final class WorkScripts {
+
+    private static final Duration QUICKLY = Duration.ofSeconds(2);
+
+    private final Simulation simulation;
+    private final SimulatedHosts hosts;
+    private final WorkChecker checker;
+
+    WorkScripts(Simulation simulation) {
+        this.simulation = simulation;
+        this.hosts = simulation.hosts();
+        this.checker = simulation.workChecker();
+    }
+
+    void failOnPreferredHosts() {
+        breakAllButLast(QUICKLY);
+        checker.awaitHealthyHost(Duration.ofSeconds(30));
+        // Each failback to a session that freezes also costs the time until its deadline.
+        checker.requireStays(Duration.ofMinutes(10), simulation.workload() == Workload.FREEZING_SESSION ? 85 : 90);
+    }
+
+    /** Each backoff is over before the other preferred host fails, so each of them may fail twice. */
+    void failEveryTenMinutes() {
+        breakAllButLast(Duration.ofMinutes(10));
+        checker.awaitHealthyHost(Duration.ofMinutes(41));
+    }
+
+    /** The work fails everywhere, until one host or all of them are repaired. */
+    void failEverywhere() {
+        var timeToFailure = simulation.random().nextBoolean() ? QUICKLY : Duration.ofMillis(10);
+        hosts.names().forEach(host -> hosts.breakHost(host, timeToFailure));
+        checker.requireUnhealthyStatus(Duration.ofSeconds(70));
+        if (simulation.random().nextInt(3) == 0) {
+            hosts.names().forEach(hosts::repair);
+        } else {
+            hosts.repair(hosts.names().getLast());
+        }
+        // A program waits for up to a minute on each host before it starts again.
+        checker.awaitHealthyHost(Duration.ofSeconds(simulation.workload().isProgram() ? 190 : 30));
+        checker.requireStays(Duration.ofSeconds(65), 100);
+        checker.requireStatus(GroupStatus.State.HEALTHY, Invariant.STATUS_RECOVERS);
+    }
+
+    /** A failback becomes due during a step that outlasts the stop timeout and the validity period together. */
+    void failBackDuringLongStep() {
+        var application = awaitOverdueFailback();
+        application.finishStep();
+        requireWorkOn(hosts.names().getLast(), Duration.ofSeconds(1), Invariant.PREFERRED_INSTANCE_LEADS);
+    }
+
+    /** The successor of a pending failback is gone, so a command is rejected and the work resumes in its term. */
+    void loseSuccessorDuringFailback() {
+        var application = awaitOverdueFailback();
+        long term = hosts.current().orElseThrow().term();
+        simulation.instances().getLast().crash();
+        if (simulation.random().nextBoolean()) {
+            stepDown();
+        }
+        simulation.runFor(Duration.ofSeconds(30));
+        application.finishStep();
+        await(
+                () -> hosts.current().filter(it -> it.term() == term).isPresent(),
+                Setup.TIMING.ttl(),
+                Invariant.WORK_RESUMED,
+                "work in term " + term);
+    }
+
+    void shutDownDuringFailback() {
+        overrideFailback(leader -> leader.handOver(Duration.ofSeconds(15)));
+    }
+
+    void failHealthCheckDuringFailback() {
+        overrideFailback(leader -> {
+            leader.setApplicationHealthy(false);
+            simulation.runFor(Setup.TIMING.renewInterval().multipliedBy(4));
+        });
+    }
+
+    void stepDownDuringFailback() {
+        overrideFailback(_ -> stepDown());
+    }
+
+    private void overrideFailback(Consumer<SimulatedInstance> request) {
+        var leader = (simulation.random().nextBoolean() ? awaitOverdueFailback() : awaitFailback()).instance();
+        checker.allowOverlap();
+        request.accept(leader);
+        var limit = simulation.sessions().orElseThrow().stopTimeout().plus(Setup.TIMING.ttl());
+        requireWorkOn(hosts.names().getLast(), limit, Invariant.FAILBACK_CAN_BE_OVERRIDDEN);
+    }
+
+    private SimulatedApplication awaitFailback() {
+        var application = simulation.sessions().orElseThrow().active().getFirst();
+        application.hang();
+        await(
+                hosts.current().orElseThrow()::isStopping,
+                Duration.ofMinutes(1),
+                Invariant.SCRIPT_COMPLETES,
+                "a failback");
+        return application;
+    }
+
+    private SimulatedApplication awaitOverdueFailback() {
+        var application = awaitFailback();
+        simulation.runFor(Duration.ofSeconds(40));
+        checker.requireStatus(GroupStatus.State.DEGRADED, Invariant.P10_STATUS_SHOWS_FAILURES);
+        return application;
+    }
+
+    /** A switchover is no failure, so the preferred host wins the next one. */
+    void switchOverTwice() {
+        stepDown();
+        requireWorkOn(hosts.names().get(1), Duration.ofSeconds(5), Invariant.PREFERRED_INSTANCE_LEADS);
+        simulation.runFor(Duration.ofSeconds(5));
+        stepDown();
+        requireWorkOn(hosts.names().getFirst(), Duration.ofSeconds(5), Invariant.REQUESTED_STOP_IS_NO_FAILURE);
+    }
+
+    /** The only instance that is left has just failed, and still has to take over within the limit of P6. */
+    void crashAllButFailedHost() {
+        var failed = hosts.names().getFirst();
+        hosts.breakHost(failed, QUICKLY);
+        checker.awaitHealthyHost(Duration.ofSeconds(30));
+        hosts.repair(failed);
+        simulation.runFor(Duration.ofSeconds(5));
+        simulation.instances().stream()
+                .filter(it -> !it.identity().name().equals(failed))
+                .forEach(SimulatedInstance::crash);
+        await(
+                () -> simulation.checker().currentLeaderRecord().isPresent(),
+                Setup.TIMING.worstCaseFailover(),
+                Invariant.FAILURE_PREVENTS_NO_ELECTION,
+                "a leader");
+    }
+
+    /** Random faults delay and lose the records of failures. Once they end, the work must find the healthy host. */
+    void failDuringRandomFaults() {
+        breakAllButLast(Duration.ofMillis(simulation.random().nextLong(10, 3_000)));
+        simulation.injectRandomFaults();
+        simulation.heal();
+        simulation.sessions().ifPresent(SessionSimulator::resumeAll);
+        if (simulation.stores().databaseClockSetBackAt() >= 0) {
+            return; // Earlier failures lie in the future, and count as the latest ones until the clock has caught up.
+        }
+        var ttl = simulation.parameters().longestTtl();
+        simulation.runFor(ttl.multipliedBy(6));
+        simulation.instances().stream().filter(it -> !it.isRunning()).toList().forEach(simulation::restartOnHost);
+        checker.awaitHealthyHost(
+                ttl.plusMinutes(1).multipliedBy(2L * hosts.names().size()));
+        checker.requireStays(
+                ttl.multipliedBy(10), simulation.priorities().failbackDelay().isPresent() ? 0 : 100);
+    }
+
+    private void breakAllButLast(Duration timeToFailure) {
+        hosts.names().subList(0, hosts.names().size() - 1).forEach(host -> hosts.breakHost(host, timeToFailure));
+    }
+
+    private void stepDown() {
+        simulation
+                .operators()
+                .issueStepDown(simulation.stores().leadershipStore().latestTerm(), Optional.empty(), Duration.ZERO);
+    }
+
+    private void requireWorkOn(String host, Duration limit, Invariant invariant) {
+        await(
+                () -> hosts.current().filter(it -> it.host().equals(host)).isPresent(),
+                limit,
+                invariant,
+                "work on " + host);
+    }
+
+    private void await(BooleanSupplier condition, Duration limit, Invariant invariant, String state) {
+        simulation.runUntil(simulation.scheduler().now() + limit.toNanos(), condition);
+        if (!condition.getAsBoolean()) {
+            throw new InvariantViolation(invariant, "timed out after " + limit + " waiting for " + state);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.incumbent.election.simulation;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The work that the instances of a run supervise, and how it fails on a broken host. */
+enum Workload {
+    NONE,
+    /** Sessions that suffer random faults, but fail on no host in particular. */
+    SESSION,
+    /** A session whose process exits, both when its work fails and when it has been told to stop. */
+    CRASHING_SESSION,
+    FREEZING_SESSION,
+    /** A session that sends {@code FAILED} and stays attached. */
+    REPORTING_SESSION,
+    /** {@code incumbent run} under a process manager, which restarts it with the same name and a new ID. */
+    PROGRAM,
+    /** {@code incumbent run --restart}. */
+    RESTARTING_PROGRAM;
+
+    static final List<Workload> FAILING =
+            Stream.of(values()).filter(Workload::dependsOnHost).toList();
+
+    boolean dependsOnHost() {
+        return this != NONE && this != SESSION;
+    }
+
+    boolean isProgram() {
+        return this == PROGRAM || this == RESTARTING_PROGRAM;
+    }
+
+    boolean isSession() {
+        return this != NONE && !isProgram();
+    }
+}
