@@ -16,8 +16,8 @@ import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -41,7 +41,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     private volatile Peers peers = Peers.NONE;
     private volatile Deadline dueAt;
     private volatile Deadline earliestNextPoll;
-    private Optional<Deadline> extraPollAt = Optional.empty();
+    private final List<Deadline> extraPolls = new ArrayList<>();
     private long lastSentPoll;
     private long lastAppliedPoll;
 
@@ -85,9 +85,10 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
                 .anyMatch(rank -> rank.failures().count() > 0);
     }
 
-    /** Adds a poll to the regular ones. Only the election thread may call this. */
-    void requestPollAt(Deadline at) {
-        extraPollAt = Optional.of(at);
+    /** Replaces the additional polls, which must be in ascending order. Only the election thread may call this. */
+    void requestPollsAt(List<Deadline> times) {
+        extraPolls.clear();
+        extraPolls.addAll(times);
     }
 
     private void requestPoll() {
@@ -97,8 +98,9 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
 
     @Override
     public Deadline dueAt() {
-        var regular =
-                extraPollAt.map(at -> at.later(earliestNextPoll).earlier(dueAt)).orElse(dueAt);
+        var regular = extraPolls.isEmpty()
+                ? dueAt
+                : extraPolls.getFirst().later(earliestNextPoll).earlier(dueAt);
         return handover.pollFrom()
                 .map(from -> from.later(earliestNextPoll).earlier(regular))
                 .orElse(regular);
@@ -108,7 +110,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     public void run(Role role, long now) {
         dueAt = Deadline.after(timing.renewInterval(), now);
         earliestNextPoll = Deadline.after(MIN_POLL_INTERVAL, now);
-        extraPollAt = extraPollAt.filter(at -> !at.hasPassed(now));
+        extraPolls.removeIf(at -> at.hasPassed(now));
         long number = ++lastSentPoll;
         var rejected = commands.rejected();
         var nominee = handover.awaitedSuccessor();

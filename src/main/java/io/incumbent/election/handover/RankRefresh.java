@@ -9,6 +9,7 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Step;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Polls after each change of leader while any instance has failures. Failing work can end a term before the next
@@ -17,7 +18,10 @@ import java.time.Duration;
 public final class RankRefresh implements TransitionListener {
 
     /** Gives the former leader time to save its failure. */
-    private static final Duration DELAY = Duration.ofMillis(150);
+    private static final Duration FIRST_DELAY = Duration.ofMillis(150);
+
+    /** Gives the former leader time to become a standby again if its application restarts. */
+    private static final Duration SECOND_DELAY = Duration.ofMillis(1_500);
 
     private final Eligibility eligibility;
     private final GroupPoller poller;
@@ -32,7 +36,7 @@ public final class RankRefresh implements TransitionListener {
     public void onTransition(Role before, Event event, Step step, long now) {
         var term = step.role().knownLeader(now).map(LeaderRecord::term).orElse(latestTerm);
         if (!term.equals(latestTerm) && (eligibility.backoff().failures().count() > 0 || poller.knowsFailedStandby())) {
-            poller.requestPollAt(Deadline.after(DELAY, now));
+            poller.requestPollsAt(List.of(Deadline.after(FIRST_DELAY, now), Deadline.after(SECOND_DELAY, now)));
         }
         latestTerm = term;
     }
