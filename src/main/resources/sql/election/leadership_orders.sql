@@ -48,12 +48,7 @@ WITH o AS (
     INSERT INTO leadership_orders (group_name, action, instance, reason, ordered_by, term)
     VALUES (:group_name, :action, :instance, :reason, :issued_by,
             (SELECT term FROM leadership WHERE group_name = :group_name))
-    RETURNING id, group_name, instance, action),
-forgiven AS (
-    UPDATE work_failures w SET forgiven = true
-      FROM o JOIN instance_failures f USING (instance)
-     WHERE o.action = 'uncordon' AND w.group_name = o.group_name
-       AND (w.instance, w.number) = (f.failed_instance, f.number))
+    RETURNING id, group_name, instance, action)
 UPDATE instance_metadata m SET candidacy = CASE WHEN o.action = 'cordon' THEN 'cordoned' ELSE 'standing' END
   FROM o WHERE m.instance = o.instance AND m.group_name = o.group_name
    AND (m.candidacy = 'cordoned' OR (o.action = 'cordon' AND m.candidacy <> 'draining'));

@@ -80,7 +80,7 @@ public final class LeadershipStore implements TermStore {
     @Override
     public void prepareReadBack(Bid bid) {
         connections.call(() -> {
-            readBackConnection.open(bid);
+            readBackConnection.open(bid, leadershipTable::readBack);
             return true;
         });
     }

@@ -65,8 +65,13 @@ final class ReadBackConnection {
         }
     }
 
-    /** Opens the connection for a bid, unless it is already open. */
-    void open(Bid bid) throws SQLException {
+    /**
+     * Opens the connection for a bid, unless it is already open.
+     *
+     * @param warmUp runs on a new connection while the claim is in progress. The first query of a server process has to
+     *     load the catalog, which takes as long as the claim. Its result is ignored.
+     */
+    void open(Bid bid, ConnectionPool.Work<?> warmUp) throws SQLException {
         var opened = remove(candidate -> bid.equals(candidate.bid()));
         if (opened == null) {
             opened = removeUnassigned(LIFETIME);
@@ -75,8 +80,20 @@ final class ReadBackConnection {
             closeQuietly(remove(
                     candidate -> candidate.bid() != null && candidate.bid().number() < bid.number()));
             opened = connect(bid);
+            startInBackground(warmUp, opened.connection());
         }
         closeQuietly(replace(new Opened(opened.connection(), opened.openedAt(), bid), bid));
+    }
+
+    /** The driver runs the statements of a connection one at a time, so an early read-back waits for this one. */
+    private static void startInBackground(ConnectionPool.Work<?> work, Connection connection) {
+        Thread.startVirtualThread(() -> {
+            try {
+                var _ = work.run(connection);
+            } catch (SQLException _) {
+                // The connection has been closed, or the read-back will report the error.
+            }
+        });
     }
 
     /** Returns the bid's connection, or a new one if it has none. The caller must close it. */

@@ -38,8 +38,8 @@ class ReadBackConnectionTest {
 
     @Test
     void opensOneConnectionPerBidAndUsesItOnce() throws SQLException {
-        readBack.open(FIRST_BID);
-        readBack.open(FIRST_BID);
+        readBack.open(FIRST_BID, _ -> true);
+        readBack.open(FIRST_BID, _ -> true);
 
         try (var taken = readBack.take(FIRST_BID)) {
             assertThat(openedConnections).containsExactly(taken);
@@ -52,8 +52,8 @@ class ReadBackConnectionTest {
     @Test
     void usesPreopenedConnectionOnlyForNextBid() throws SQLException {
         readBack.openInAdvance(_ -> true);
-        readBack.open(FIRST_BID);
-        readBack.open(SECOND_BID);
+        readBack.open(FIRST_BID, _ -> true);
+        readBack.open(SECOND_BID, _ -> true);
 
         assertThat(openedConnections).hasSize(2);
         assertThat(openedConnections.getFirst().isClosed()).isTrue();
@@ -61,8 +61,8 @@ class ReadBackConnectionTest {
 
     @Test
     void closesConnectionOfEarlierBid() throws SQLException {
-        readBack.open(FIRST_BID);
-        readBack.open(SECOND_BID);
+        readBack.open(FIRST_BID, _ -> true);
+        readBack.open(SECOND_BID, _ -> true);
 
         assertThat(openedConnections.getFirst().isClosed()).isTrue();
         readBack.close(FIRST_BID);
@@ -80,7 +80,7 @@ class ReadBackConnectionTest {
                 },
                 System::nanoTime);
 
-        assertThatThrownBy(() -> unreachable.open(FIRST_BID)).isSameAs(failure);
+        assertThatThrownBy(() -> unreachable.open(FIRST_BID, _ -> true)).isSameAs(failure);
     }
 
     @Test
@@ -92,7 +92,7 @@ class ReadBackConnectionTest {
         openedConnections.getFirst().close();
         assertThat(readBack.openInAdvance(Connection::getAutoCommit)).isTrue();
         clock.addAndGet(ClaimPreparation.LIFETIME.toNanos());
-        readBack.open(FIRST_BID);
+        readBack.open(FIRST_BID, _ -> true);
         assertThat(openedConnections).hasSize(3);
     }
 
@@ -102,7 +102,7 @@ class ReadBackConnectionTest {
         readBack.openInAdvance(_ -> true);
         readBack.closeUnassigned();
         readBack.close(FIRST_BID);
-        readBack.open(FIRST_BID);
+        readBack.open(FIRST_BID, _ -> true);
         assertThat(openedConnections).hasSize(3).allMatch(ReadBackConnectionTest::isClosed);
     }
 
