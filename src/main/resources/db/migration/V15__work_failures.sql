@@ -11,7 +11,6 @@ CREATE TABLE work_failures (
     cause      text        NOT NULL,
     exit_code  integer,
     quick      boolean     NOT NULL,
-    forgiven   boolean     NOT NULL DEFAULT false,
     CONSTRAINT work_failures_pk PRIMARY KEY (instance, number)
 );
 
@@ -28,18 +27,20 @@ COMMENT ON COLUMN work_failures.failed_at IS 'When the work failed.';
 COMMENT ON COLUMN work_failures.cause IS 'One of exited, reported, disconnected, unresponsive and unhealthy. Later releases may add values.';
 COMMENT ON COLUMN work_failures.exit_code IS 'The exit code of the program, or null for any other cause.';
 COMMENT ON COLUMN work_failures.quick IS 'Whether the work failed within a minute of its start.';
-COMMENT ON COLUMN work_failures.forgiven IS 'Whether an operator has since uncordoned the instance, so that the failure no longer affects elections.';
 
 -- Names are not unique. An instance that has sent a heartbeat since another one started is not its predecessor.
 CREATE VIEW instance_failures AS
 SELECT i.instance, f.instance AS failed_instance, f.number, f.term, f.failed_at, f.cause, f.quick
   FROM instance_metadata i
-  JOIN work_failures f ON f.group_name = i.group_name AND f.name = i.name AND NOT f.forgiven
- WHERE f.instance = i.instance
-    OR coalesce((SELECT p.last_heartbeat_at FROM instance_metadata p WHERE p.instance = f.instance), f.failed_at)
-       <= i.started_at;
+  JOIN work_failures f ON f.group_name = i.group_name AND f.name = i.name
+  LEFT JOIN instance_metadata p ON p.instance = f.instance
+ WHERE (f.instance = i.instance OR coalesce(p.last_heartbeat_at, f.failed_at) <= i.started_at)
+   AND NOT EXISTS (
+       SELECT FROM leadership_orders o JOIN instance_metadata u USING (instance)
+        WHERE o.group_name = f.group_name AND o.action = 'uncordon' AND o.ordered_at >= f.failed_at AND u.name = f.name
+          AND (f.instance = u.instance OR coalesce(p.last_heartbeat_at, f.failed_at) <= u.started_at));
 
-COMMENT ON VIEW instance_failures IS 'The failures that count against each instance: its own, and those of earlier instances of its name that ended before it started.';
+COMMENT ON VIEW instance_failures IS 'The failures that count against each instance: its own, and those of earlier instances of its name that ended before it started. Uncordoning an instance clears the failures that count against it.';
 COMMENT ON COLUMN instance_failures.instance IS 'The ID of the instance against which the failure counts.';
 COMMENT ON COLUMN instance_failures.failed_instance IS 'The ID of the instance on which the work failed.';
 COMMENT ON COLUMN instance_failures.number IS 'The number of the failure on that instance.';

@@ -46,8 +46,6 @@ failures AS (
       FROM standbys JOIN instance_failures f ON f.instance = ANY (standbys.instances || :instance::text))
 SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', false) AS cordoned,
        cooldown.millis AS cooldown_millis,
-       (SELECT max(u.id) FROM leadership_orders u
-         WHERE u.group_name = :group_name AND u.instance = :instance AND u.action = 'uncordon') AS latest_uncordon,
        o.id, o.term, o.instance AS successor,
        o.ordered_at NOT BETWEEN clock_timestamp() - greatest('10 s', 2 * i.heartbeat) AND clock_timestamp() AS expired,
        standbys.instances AS standby_instances, standbys.priorities AS standby_priorities, failures.*,

@@ -106,8 +106,7 @@ WITH expected (tab, columns, privileges) AS (VALUES
            'received_at', 'received_by', 'received_term', 'source', 'traceparent', 'tracestate'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('work_failures',
-     ARRAY['cause', 'exit_code', 'failed_at', 'forgiven', 'group_name', 'hostname', 'instance', 'name', 'number',
-           'quick', 'term'],
+     ARRAY['cause', 'exit_code', 'failed_at', 'group_name', 'hostname', 'instance', 'name', 'number', 'quick', 'term'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE'])),
 expected_column (tab, name) AS (SELECT tab, unnest(columns) FROM expected),
 expected_index (name) AS (SELECT unnest(

@@ -93,7 +93,7 @@ enum Command {
             "incumbent cordon web-1 --reason 'failing disk'"),
     UNCORDON(Group.MANAGE, "Make an instance eligible for election again.", """
             This also ends the cooldown that 'incumbent step-down --for' started, and the backoff after failed \
-            health checks.""", "incumbent uncordon web-1"),
+            work or health checks.""", "incumbent uncordon web-1"),
     SIGNALS(Group.QUEUE, "List signals (stored webhooks), or show one of them.", """
             Without an ID, lists the signals that match the filters, newest first. With an ID, shows that signal with \
             its recent attempts and its body.""", """

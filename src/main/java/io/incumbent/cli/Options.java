@@ -121,8 +121,8 @@ final class Options {
         return List.of(
                 positionals("COMMAND", "The program and its arguments."),
                 flag(RESTART, """
-                        Restart the program on this instance when it exits. By default, Incumbent steps down and exits \
-                        with the program's exit code."""),
+                        Restart the program on this instance when it exits, or hand over to a standby if it keeps \
+                        failing. By default, Incumbent steps down and exits with the program's exit code."""),
                 option(STOP_TIMEOUT, "DURATION", Duration.class, OptionValues::duration)
                         .description("How long the program has to exit after SIGTERM before it is killed."
                                 + " Default: 10s.")

@@ -36,7 +36,6 @@ public final class FailureBackoff {
     private RecentFailures saved = RecentFailures.NONE;
     private long polledAt;
     private long lastNumber;
-    private long latestUncordon;
     private boolean wasUnhealthy;
 
     FailureBackoff(Ticker ticker) {
@@ -56,8 +55,6 @@ public final class FailureBackoff {
             saved = poll.failures();
             polledAt = sentAt;
             unsaved.removeIf(entry -> entry.number() <= poll.lastSavedFailure());
-            wasUnhealthy &= poll.commands().latestUncordon() <= latestUncordon;
-            latestUncordon = poll.commands().latestUncordon();
         }
         loaded.complete(true);
     }

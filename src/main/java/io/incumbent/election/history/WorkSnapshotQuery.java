@@ -1,5 +1,6 @@
 package io.incumbent.election.history;
 
+import io.incumbent.election.eligibility.FailureBackoff;
 import io.incumbent.election.history.WorkSnapshot.Failure;
 import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.platform.database.connection.Sql;
@@ -16,7 +17,7 @@ import java.util.Optional;
 public final class WorkSnapshotQuery {
 
     /** Only this many failures are kept for each instance name, so a longer list could have holes. */
-    private static final int MAX_FAILURES = 20;
+    private static final int MAX_FAILURES = FailureBackoff.MAX_FAILURES;
 
     private static final SqlStatement SELECT_WORK = SqlStatement.load("election/history.sql", "select_work");
 

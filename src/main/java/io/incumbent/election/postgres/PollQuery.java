@@ -71,7 +71,6 @@ record PollQuery(InstanceIdentity identity) {
                 Sql.optionalInstant(row, "paused_at").map(pausedAt -> new Pause(pausedAt, reason)),
                 row.getBoolean("cordoned"),
                 Duration.ofMillis(row.getLong("cooldown_millis")),
-                row.getLong("latest_uncordon"),
                 List.copyOf(stepDowns));
     }
 

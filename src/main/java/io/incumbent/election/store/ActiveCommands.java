@@ -11,13 +11,11 @@ import java.util.Optional;
  *
  * @param cordoned whether the instance is cordoned and must not be elected
  * @param cooldown the remaining cooldown after a step-down, during which the instance is not elected
- * @param latestUncordon the ID of the latest command that uncordoned the instance, or 0 if there is none
  * @param stepDowns the pending step-down commands for this instance as the leader, oldest first
  */
-public record ActiveCommands(
-        Optional<Pause> pause, boolean cordoned, Duration cooldown, long latestUncordon, List<StepDown> stepDowns) {
+public record ActiveCommands(Optional<Pause> pause, boolean cordoned, Duration cooldown, List<StepDown> stepDowns) {
 
-    public static final ActiveCommands NONE = new ActiveCommands(Optional.empty(), false, Duration.ZERO, 0, List.of());
+    public static final ActiveCommands NONE = new ActiveCommands(Optional.empty(), false, Duration.ZERO, List.of());
 
     /** Maintenance mode, in which no instance takes over from a crashed leader. */
     public record Pause(Instant since, Optional<String> reason) {}

@@ -57,10 +57,10 @@ class WorkStatementsTest {
                                         ttl)
                 VALUES ('%1$s', 3, 'b/2', 'b', 'h', now() - interval '5 s', now(), now() + interval '1 h', '1 h');
                 INSERT INTO work_failures (instance, number, group_name, name, hostname, term, failed_at, cause,
-                                           exit_code, quick, forgiven)
-                VALUES ('b', 1, '%1$s', 'b', 'host-b', 1, now() - interval '1 min', 'exited', 3, true, true),
-                       ('a', 1, '%1$s', 'a', 'host-a', 2, now(), 'reported', NULL, false, false),
-                       ('c', 1, 'other', 'c', 'host-c', 1, now(), 'exited', 1, true, false)
+                                           exit_code, quick)
+                VALUES ('b', 1, '%1$s', 'b', 'host-b', 1, now() - interval '1 min', 'exited', 3, true),
+                       ('a', 1, '%1$s', 'a', 'host-a', 2, now(), 'reported', NULL, false),
+                       ('c', 1, 'other', 'c', 'host-c', 1, now(), 'exited', 1, true)
                 """.formatted(identity.group()));
     }
 
@@ -70,7 +70,7 @@ class WorkStatementsTest {
     }
 
     @Test
-    void readsWorkOfGroupIncludingStoppedInstancesAndForgivenFailures() {
+    void readsWorkOfGroupIncludingStoppedInstances() {
         var work = queries.work();
 
         assertThat(work.holder()).contains(new WorkSnapshot.Holder(3, Duration.ofSeconds(5), Optional.of("stopping")));

@@ -37,8 +37,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupPollerTest {
 
-    private static final ActiveCommands CORDONED =
-            new ActiveCommands(Optional.empty(), true, Duration.ZERO, 0, List.of());
+    private static final ActiveCommands CORDONED = new ActiveCommands(Optional.empty(), true, Duration.ZERO, List.of());
 
     private final Ticker ticker = () -> NOW;
     private final CurrentRole currentRole = new CurrentRole(ticker);
@@ -77,7 +76,7 @@ class GroupPollerTest {
     @Test
     void commandThatArrivesDuringElectionIsExecutedOnceElected() {
         var stepDown = new StepDown(1, SampleRoles.LEADER.record().term(), Optional.empty(), false);
-        var commands = new ActiveCommands(Optional.empty(), false, Duration.ZERO, 0, List.of(stepDown));
+        var commands = new ActiveCommands(Optional.empty(), false, Duration.ZERO, List.of(stepDown));
         var poller = newPoller();
         currentRole.publish(SampleRoles.BIDDING);
         poller.run(currentRole.get(), NOW);
@@ -99,7 +98,7 @@ class GroupPollerTest {
         currentRole.publish(SampleRoles.LEADER);
         poller.run(currentRole.get(), NOW);
 
-        polls.get(0).accept(new ActiveCommands(Optional.empty(), false, Duration.ZERO, 0, List.of(stepDown)));
+        polls.get(0).accept(new ActiveCommands(Optional.empty(), false, Duration.ZERO, List.of(stepDown)));
 
         assertThat(requireNonNull(commandHandler).rejected()).containsExactly(1L);
         assertThat(eligibility.forSuccession()).isEmpty();

@@ -134,7 +134,6 @@ final class FakePeers {
                         store.pause(),
                         store.candidacy(reader).equals("cordoned"),
                         ownTerm.map(row -> cooldown(row, rejectedByReader)).orElse(Duration.ZERO),
-                        0,
                         stepDowns),
                 new Peers(
                         standbysOf(reader, own == null ? 0 : own.priority()),
