@@ -48,6 +48,9 @@ public final class Failback implements PollListener {
 
     @Override
     public void onPoll(Poll poll, Role role, long sentAt) {
+        if (inProgress.get() && poll.commands().pause().isPresent()) {
+            handover.cancelPendingFailback();
+        }
         var preferred = new TreeMap<>(poll.peers().standbys());
         preferred.values().removeIf(rank -> rank.priority() <= priority);
         var currentTerm = role.verifiedRecord(sentAt).map(LeaderRecord::term);

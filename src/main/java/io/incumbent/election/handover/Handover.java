@@ -167,6 +167,10 @@ public final class Handover implements TransitionListener, NotificationListener,
                 .filter(accepted -> accepted.isValid(currentRole.get(), ticker.nanos()));
     }
 
+    void cancelPendingFailback() {
+        handle(new HandoverEvent.FailbackCanceled());
+    }
+
     /** Starts a handover, or queues it if another one is in progress. The callback must not block. */
     void stepDown(StepDownRequest request, Consumer<Reply> callback) {
         driver.submit(id -> new HandoverEvent.Requested(id, request), callback);

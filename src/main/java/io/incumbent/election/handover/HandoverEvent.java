@@ -38,6 +38,9 @@ sealed interface HandoverEvent {
     /** The session is still working after the stop timeout. {@link OverdueWorkStopped} follows when it has stopped. */
     record DrainOverdue() implements HandoverEvent {}
 
+    /** Maintenance mode has begun, which ends a failback that is waiting for overdue work. */
+    record FailbackCanceled() implements HandoverEvent {}
+
     record OverdueWorkStopped() implements HandoverEvent {}
 
     /**

@@ -52,6 +52,11 @@ final class HandoverTransition {
                     draft.phase = new Phase.AwaitingStop(draining.search(), draining.successor());
                 }
             }
+            case HandoverEvent.FailbackCanceled _ -> {
+                if (draft.phase instanceof Phase.AwaitingStop) {
+                    abandonFailback("automatic failover is paused");
+                }
+            }
             case HandoverEvent.OverdueWorkStopped _ -> {
                 if (draft.phase instanceof Phase.AwaitingStop(var search, var successor)) {
                     draft.drain(search, successor); // Deliveries have resumed in the meantime.
@@ -91,10 +96,8 @@ final class HandoverTransition {
                 draft.phase = new Phase.Draining(draining.search(), draining.successor(), Optional.empty());
             }
             case Phase.AwaitingStop _
-            when draft.requests.size() > 1 || draft.leadership().isEmpty() -> {
-                draft.emit(new HandoverCommand.ResumeWork());
-                draft.finish("another request to step down takes precedence");
-            }
+            when draft.requests.size() > 1 || draft.leadership().isEmpty() ->
+                abandonFailback("another request to step down takes precedence");
             case Phase.AwaitingReply awaiting
             when !draft.holds(awaiting.request().term()) -> {
                 if (awaiting.isDrained()) {
@@ -124,6 +127,12 @@ final class HandoverTransition {
             case Phase.AwaitingStop _, Phase.AwaitingReply _, Phase.AwaitingRouting _, Phase.SteppingDown _ -> {}
             case Phase.Leaving _, Phase.WritingHeartbeat _ -> {}
         }
+    }
+
+    /** The session cannot take back its stop, but may start again once it has confirmed it. */
+    private void abandonFailback(String reason) {
+        draft.emit(new HandoverCommand.ResumeWork());
+        draft.finish(reason);
     }
 
     private void onRequested(long id, StepDownRequest request) {

@@ -419,6 +419,15 @@ class HandoverMachineTest {
         assertThat(send(new HandoverEvent.OverdueWorkStopped())).isEmpty();
     }
 
+    @Test
+    void maintenanceModeEndsAPendingFailback() {
+        beginOverdueFailback();
+
+        assertThat(send(new HandoverEvent.FailbackCanceled()))
+                .containsSubsequence(new ResumeWork(), failure(1, "automatic failover is paused"));
+        assertThat(send(new HandoverEvent.OverdueWorkStopped())).isEmpty();
+    }
+
     private void beginOverdueFailback() {
         request(1, StepDownRequest.failback(TERM, "a"));
         listed("a");
