@@ -40,12 +40,17 @@ class ClientProtocolTest {
 
     private final List<ApplicationProcess> applications = new ArrayList<>();
     private final ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-    private final Path socket = processes.directory().resolve("s");
+    private final Path socket;
     private final ClientLanguage language;
 
     ClientProtocolTest(ClientLanguage language) throws IOException {
         this.language = language;
+        this.socket = socketPath();
         server.bind(UnixDomainSocketAddress.of(socket));
+    }
+
+    private static Path socketPath() {
+        return processes.directory().resolve("s");
     }
 
     @BeforeAll

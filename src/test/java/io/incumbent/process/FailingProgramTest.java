@@ -53,13 +53,13 @@ class FailingProgramTest {
             assertThat(terms(group)).containsExactly("first failed", "second failed", "third");
             assertThat(group.cluster.log(third)).doesNotContain("delaying");
             await("both replicas have recorded their failures").atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                            group.rows(
-                                    "SELECT name FROM work_failures WHERE quick AND exit_code = 3 GROUP BY name HAVING count(*) >= 3"))
+                            group.rows("SELECT name FROM work_failures WHERE quick AND exit_code = 3"
+                                    + " GROUP BY name HAVING count(*) >= 3"))
                     .hasSize(2));
 
             // End the backoff of one replica.
-            group.rows(
-                    "UPDATE work_failures SET failed_at = failed_at - interval '30 min' WHERE name = 'first' RETURNING 1");
+            group.rows("UPDATE work_failures SET failed_at = failed_at - interval '30 min'"
+                    + " WHERE name = 'first' RETURNING 1");
             third.awaitLog("(?s)began.*began");
 
             assertThat(terms(group))

@@ -11,12 +11,15 @@ public final class RawRequest {
 
     private static final int READ_TIMEOUT_MILLIS = 3_000;
 
+    /** The first response of a cold server can take several seconds on a busy machine. */
+    private static final int RESPONSE_TIMEOUT_MILLIS = 60_000;
+
     private RawRequest() {}
 
     /** Returns the raw response, followed by {@code <open>} if the server did not close the connection. */
     public static String send(URI server, String request) throws IOException {
         try (var socket = new Socket(server.getHost(), server.getPort())) {
-            socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+            socket.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
             var response = new StringBuilder();
             try {
@@ -24,6 +27,7 @@ public final class RawRequest {
                         c >= 0;
                         c = socket.getInputStream().read()) {
                     response.append((char) c);
+                    socket.setSoTimeout(READ_TIMEOUT_MILLIS);
                 }
             } catch (SocketTimeoutException e) {
                 response.append("<open>");

@@ -18,6 +18,7 @@ public final class SessionEntries {
 
     private final Set<String> entries = new TreeSet<>();
     private final SessionMachine machine = new SessionMachine("orders", PERIOD, Duration.ofSeconds(10));
+    private long now;
     private SessionState state = SessionState.INITIAL;
     private Optional<SessionMachine.Held> held = Optional.empty();
 
@@ -32,10 +33,12 @@ public final class SessionEntries {
     private void play() {
         send("new connection", 1, "ATTACH 1");
         send("standby", 1, "IDLE");
-        held = Optional.of(new SessionMachine.Held(new Term(7), Deadline.after(Duration.ofMillis(7985), 0)));
+        renew();
         apply("elected", new SessionEvent.Tick());
         send("leader", 1, "IDLE");
         send("leader", 1, "WORKING 7");
+        now += SessionMachine.RESTART_INTERVAL.toNanos();
+        renew();
         send("leader", 1, "STOPPING 7");
         send("stopped", 1, "IDLE");
 
@@ -49,8 +52,16 @@ public final class SessionEntries {
         send("handover", 1, "STOPPING 7");
         send("handover", 1, "IDLE");
 
+        apply("resumed", new SessionEvent.Resumed());
+        send("resumed", 1, "IDLE");
+        send("resumed", 1, "FAILED 7");
+
         send("new connection", 3, "IDLE");
         send("new connection", 4, "ATTACH 0");
+    }
+
+    private void renew() {
+        held = Optional.of(new SessionMachine.Held(new Term(7), Deadline.after(Duration.ofMillis(7985), now)));
     }
 
     private void send(String situation, long session, String line) {
@@ -58,7 +69,7 @@ public final class SessionEntries {
     }
 
     private void apply(String cause, SessionEvent event) {
-        var step = machine.step(state, event, held, 0);
+        var step = machine.step(state, event, held, now);
         state = step.state();
         for (var command : step.commands()) {
             if (command instanceof SessionCommand.Send send) {
