@@ -162,7 +162,9 @@ final class SessionTransition {
 
     /** A client also stops when its instance hangs or cannot renew the term, and the work is not to blame for that. */
     private void reportUnannouncedEnd(Grant.Active active, WorkFailure.Cause cause) {
-        if (isRunning() && holds(active.term()) && hasTimeToWork()) {
+        // A session that is already frozen when a handover begins never receives the request to stop.
+        boolean missedStop = cause == WorkFailure.Cause.UNRESPONSIVE && draining && !active.toldToStop();
+        if ((isRunning() || missedStop) && holds(active.term()) && hasTimeToWork()) {
             commands.add(new SessionCommand.ReportFailure(new WorkFailure(active.term(), cause)));
         }
     }

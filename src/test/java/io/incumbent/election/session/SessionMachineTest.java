@@ -140,6 +140,18 @@ class SessionMachineTest {
     }
 
     @Test
+    void handoverDoesNotHideThatTheSessionIsFrozen() {
+        activateA();
+        elapse(3);
+        renew(7);
+
+        on(new SessionEvent.FailbackRequested());
+        elapse(5);
+
+        assertThat(failures()).containsExactly(WorkFailure.Cause.UNRESPONSIVE);
+    }
+
+    @Test
     void revokedValidityPeriodStopsTheWorkImmediately() {
         activateA();
         elapse(1);

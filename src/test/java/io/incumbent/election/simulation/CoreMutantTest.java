@@ -205,7 +205,7 @@ class CoreMutantTest {
             new CoreMutant(
                     "counts the requested stop of a session as a failure",
                     "session/SessionTransition",
-                    "if (isRunning() && holds(",
+                    "if ((isRunning() || missedStop) && holds(",
                     "if (holds(",
                     Invariant.REQUESTED_STOP_IS_NO_FAILURE),
             new CoreMutant(
