@@ -4,6 +4,7 @@ import {formatTime} from "./text";
 const CAUSES: Record<string, string> = {
   reported: "Reported a failure",
   disconnected: "Disconnected",
+  crashed: "Instance crashed",
   unresponsive: "Stopped responding",
   unhealthy: "Failed health checks",
 };

@@ -1755,6 +1755,7 @@ components:
           description: When the work failed (database clock).}
         cause: {type: string, examples: [exited],
           description: "One of `exited` (the program exited with an error), `reported` (the session reported a failure),
+            `crashed` (the instance died while the work was running),
             `disconnected` (the session ended), `unresponsive` (the session missed its deadline) or `unhealthy` (the
             application failed its health checks). More values may be added."}
         exitCode: {type: [integer, "null"], format: int32, examples: [3],

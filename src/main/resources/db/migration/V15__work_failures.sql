@@ -18,13 +18,13 @@ CREATE INDEX work_failures_name ON work_failures (group_name, name, failed_at);
 
 COMMENT ON TABLE work_failures IS 'The most recent failures of the work for each instance name.';
 COMMENT ON COLUMN work_failures.instance IS 'The ID of the instance on which the work failed.';
-COMMENT ON COLUMN work_failures.number IS 'Counts the failures of that instance, so that a repeated write adds no row.';
+COMMENT ON COLUMN work_failures.number IS 'Counts the failures of that instance, so that a repeated write adds no row. It is 0 for a crash, which another instance records.';
 COMMENT ON COLUMN work_failures.group_name IS 'The election group.';
 COMMENT ON COLUMN work_failures.name IS 'The name of the instance, which survives a restart.';
 COMMENT ON COLUMN work_failures.hostname IS 'The host or pod of the instance.';
 COMMENT ON COLUMN work_failures.term IS 'The term in which the work failed.';
 COMMENT ON COLUMN work_failures.failed_at IS 'When the work failed.';
-COMMENT ON COLUMN work_failures.cause IS 'One of exited, reported, disconnected, unresponsive and unhealthy. Later releases may add values.';
+COMMENT ON COLUMN work_failures.cause IS 'One of exited, reported, disconnected, unresponsive, unhealthy and crashed. Later releases may add values.';
 COMMENT ON COLUMN work_failures.exit_code IS 'The exit code of the program, or null for any other cause.';
 COMMENT ON COLUMN work_failures.quick IS 'Whether the work failed within a minute of its start.';
 
@@ -56,7 +56,7 @@ COMMENT ON COLUMN instance_metadata.work_stable_at IS 'The latest time at which 
 
 ALTER TABLE leadership_history ADD COLUMN work_overran boolean NOT NULL DEFAULT false;
 
-COMMENT ON COLUMN leadership_history.work_overran IS 'Whether the work did not stop within the time limit of the handover that ended the term.';
+COMMENT ON COLUMN leadership_history.work_overran IS 'Whether the work did not stop within its time limit at the end of the term.';
 
 -- This migration excludes no further releases. The row for migration 8 still applies.
 INSERT INTO schema_compatibility VALUES (15, '0.1.0');

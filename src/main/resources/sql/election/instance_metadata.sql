@@ -39,10 +39,10 @@ ON CONFLICT (instance) DO UPDATE SET
 SELECT i.instance, i.priority, failures.*, coalesce(i.stands_by_for = :term AND i.last_heartbeat_at
            BETWEEN clock_timestamp() - 2 * i.heartbeat AND clock_timestamp() + 2 * i.heartbeat, false) AS confirmed
   FROM instances v JOIN instance_metadata i USING (instance) CROSS JOIN LATERAL (
-    SELECT array_agg(f.instance ORDER BY f.term, f.number) AS failed_instances,
+    SELECT array_agg(f.instance ORDER BY f.term, f.failed_at, f.number) AS failed_instances,
            array_agg(greatest(0, 1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
-                     ORDER BY f.term, f.number) AS failure_ages,
-           array_agg(f.quick ORDER BY f.term, f.number) AS quick_failures
+                     ORDER BY f.term, f.failed_at, f.number) AS failure_ages,
+           array_agg(f.quick ORDER BY f.term, f.failed_at, f.number) AS quick_failures
       FROM instance_failures f WHERE f.instance = i.instance) failures
  WHERE v.group_name = :group_name AND v.may_take_over
    AND (i.priority IS NULL OR i.last_heartbeat_at >= clock_timestamp() - i.ttl)

@@ -39,10 +39,10 @@ standbys AS (
        AND m.last_heartbeat_at BETWEEN clock_timestamp() - m.ttl AND clock_timestamp() + m.ttl
        AND NOT EXISTS (SELECT FROM leadership l WHERE l.group_name = m.group_name AND l.instance = m.instance)),
 failures AS (
-    SELECT array_agg(f.instance ORDER BY f.term, f.number) AS failed_instances,
+    SELECT array_agg(f.instance ORDER BY f.term, f.failed_at, f.number) AS failed_instances,
            array_agg(greatest(0, 1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
-                     ORDER BY f.term, f.number) AS failure_ages,
-           array_agg(f.quick ORDER BY f.term, f.number) AS quick_failures
+                     ORDER BY f.term, f.failed_at, f.number) AS failure_ages,
+           array_agg(f.quick ORDER BY f.term, f.failed_at, f.number) AS quick_failures
       FROM standbys JOIN instance_failures f ON f.instance = ANY (standbys.instances || :instance::text))
 SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', false) AS cordoned,
        cooldown.millis AS cooldown_millis,

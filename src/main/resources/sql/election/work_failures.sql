@@ -5,7 +5,23 @@ INSERT INTO work_failures (instance, number, group_name, name, hostname, term, f
 VALUES (:instance, :number, :group_name, :name, :hostname, :term, clock_timestamp() - :age_ms * interval '1 ms',
         :cause, nullif(:exit_code, 0), :quick)
 ON CONFLICT DO NOTHING;
--- Only a new failure makes the table grow, so this is also the time to delete old ones.
+
+-- name: save_crashes
+-- Records a failure for each recent leader that died while its work was running, as when a container runs out of
+-- memory. An expired term alone could also mean a partition, so a later instance of the same name must exist.
+INSERT INTO work_failures (instance, number, group_name, name, hostname, term, failed_at, cause, quick)
+SELECT p.instance, 0, p.group_name, p.name, p.hostname, h.term, greatest(p.last_heartbeat_at, h.gained_at), 'crashed',
+       coalesce(p.work_stable_at < h.gained_at, true)
+  FROM (SELECT * FROM leadership_history WHERE group_name = :group_name ORDER BY term DESC LIMIT 10) h
+  JOIN instance_metadata p USING (instance)
+ WHERE h.lost_reason IN ('expired', 'crashed') AND p.work = 'running'
+   AND p.last_heartbeat_at BETWEEN clock_timestamp() - interval '1 hour' AND h.lost_at
+   AND EXISTS (SELECT FROM instance_metadata later
+                WHERE later.group_name = p.group_name AND later.name = p.name
+                  AND later.started_at > p.last_heartbeat_at)
+ON CONFLICT DO NOTHING;
+
+-- name: delete_old
 DELETE FROM work_failures
  WHERE (instance, number) IN (
        SELECT instance, number FROM work_failures
@@ -13,5 +29,5 @@ DELETE FROM work_failures
           AND (failed_at < clock_timestamp() - interval '1 day'
                OR (instance, number) IN (SELECT instance, number FROM work_failures
                                           WHERE group_name = :group_name AND name = :name
-                                          ORDER BY term DESC, number DESC OFFSET :kept))
+                                          ORDER BY term DESC, failed_at DESC OFFSET :kept))
           FOR UPDATE SKIP LOCKED);

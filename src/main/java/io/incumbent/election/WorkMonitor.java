@@ -18,7 +18,7 @@ public interface WorkMonitor {
      */
     void reportFailure(WorkFailure failure, boolean restarts);
 
-    /** Records that the work did not stop within the time limit of a handover. */
+    /** Records that the work did not stop within its time limit. */
     void reportOverrun(Term term);
 
     /** Returns the failures that count against this instance, as soon as they have been read from PostgreSQL. */

@@ -20,7 +20,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  * another {@code STOP_MILLIS} until it has {@code stopped}.
  *
  * <p>If {@code FAIL_AFTER_STEPS} is set, the work ends with an error after that many steps, or earlier if it is told to
- * stop.
+ * stop. With {@code EXIT_ON_FAILURE}, this application exits instead.
  *
  * <p>If {@code HOLD_FILE} is set, this application does not stop while that file exists.
  *
@@ -61,6 +61,9 @@ final class SessionWorker {
             if (++steps == failAfterSteps) {
                 break;
             }
+        }
+        if (System.getenv("EXIT_ON_FAILURE") != null) {
+            System.exit(1);
         }
         if (failAfterSteps > 0) {
             throw new IllegalStateException("out of order");

@@ -99,7 +99,7 @@ public interface LeadershipQueries {
      *     the release
      * @param run the run of a job that started in this term
      * @param idle whether this is a gap between the runs of a job, which is not an outage
-     * @param workOverran whether the work did not stop within the time limit of the handover that ended this term
+     * @param workOverran whether the work did not stop within its time limit at the end of this term
      */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.ALWAYS)

@@ -14,7 +14,10 @@ import java.util.Map;
 /** Writes to the {@code work_failures} table, and reads the failures that other statements return. */
 record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
 
-    private static final SqlStatement SAVE = SqlStatement.load("election/work_failures.sql", "save");
+    private static final String FILE = "election/work_failures.sql";
+    private static final SqlStatement SAVE = SqlStatement.load(FILE, "save");
+    private static final SqlStatement SAVE_CRASHES = SqlStatement.load(FILE, "save_crashes");
+    private static final SqlStatement DELETE_OLD = SqlStatement.load(FILE, "delete_old");
 
     /** Saves the new failures of this instance. A claim never includes this write, so it cannot prevent an election. */
     void save(Connection connection) throws SQLException {
@@ -29,9 +32,22 @@ record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
                     .with("cause", unsaved.failure().cause().key())
                     .with("exit_code", unsaved.failure().exitCode().orElse(0))
                     .with("quick", unsaved.quick())
-                    .with("kept", FailureBackoff.MAX_FAILURES)
+                    .then(deleteOld())
                     .execute(connection);
         }
+    }
+
+    /** Saves the failures of instances that crashed together with their work, and so could not save them. */
+    void saveCrashes(Connection connection) throws SQLException {
+        SAVE_CRASHES.with("group_name", identity.group()).then(deleteOld()).execute(connection);
+    }
+
+    /** Only a new failure makes the table grow, so that is also the time to delete old ones. */
+    private SqlStatement deleteOld() {
+        return DELETE_OLD
+                .with("group_name", identity.group())
+                .with("name", identity.name())
+                .with("kept", FailureBackoff.MAX_FAILURES);
     }
 
     /** Reads the failures of each instance from three arrays of equal length, which list the oldest failure first. */

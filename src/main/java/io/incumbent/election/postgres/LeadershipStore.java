@@ -51,6 +51,7 @@ public final class LeadershipStore implements TermStore {
     private final CrashedInstances crashedInstances;
     private final PollQuery pollQuery;
     private volatile String databaseId = "";
+    private volatile long crashesSavedAtVersion = -1;
 
     public LeadershipStore(
             ElectionConnections connections,
@@ -201,11 +202,25 @@ public final class LeadershipStore implements TermStore {
     public void writeHeartbeat() {
         connections.updateWithRetry(Operation.HEARTBEAT, connection -> {
             try {
-                failureTable.save(connection);
+                saveFailures(connection);
             } finally {
                 leadershipTable.warmUp(connection);
             }
         });
+    }
+
+    /**
+     * A crash is certain once the next leader has been elected and the crashed instance has been restarted. Each of
+     * them then publishes a change, so a routine heartbeat does not need to look for crashes.
+     */
+    private void saveFailures(Connection connection) throws SQLException {
+        failureTable.save(connection);
+        var eligibility = instanceTable.advertisement().eligibility();
+        long version = eligibility.version();
+        if (version != crashesSavedAtVersion && eligibility.work().state().isPresent()) {
+            failureTable.saveCrashes(connection);
+            crashesSavedAtVersion = version;
+        }
     }
 
     ElectionConnections connections() {

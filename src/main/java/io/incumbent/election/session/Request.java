@@ -23,6 +23,9 @@ sealed interface Request {
      */
     record Working(Term term, boolean stopping) implements Request {}
 
+    /** The work has failed, but has not ended yet. It may never end, so the failure counts immediately. */
+    record Failing(Term term) implements Request {}
+
     /** The work has failed and has ended. The client gives up the term, and is ready to start in a later one. */
     record Failed(Term term) implements Request {}
 
@@ -41,6 +44,7 @@ sealed interface Request {
             case "ATTACH" -> new Attach(number);
             case "WORKING" -> new Working(new Term(number), false);
             case "STOPPING" -> new Working(new Term(number), true);
+            case "FAILING" -> new Failing(new Term(number));
             case "FAILED" -> new Failed(new Term(number));
             default -> new Invalid();
         };

@@ -17,6 +17,7 @@ sealed interface SessionCommand {
     /** Ends a term that no session can work under, without waiting for a standby. */
     record EndTerm(Term term, Grant.Ending cause) implements SessionCommand {}
 
+    /** Records a failure, unless one has already been recorded for its term. */
     record ReportFailure(WorkFailure failure) implements SessionCommand {}
 
     record LogGranted(long session, Term term) implements SessionCommand {}

@@ -101,12 +101,18 @@ final class SessionTransition {
             when !attached -> respond(id, Optional.empty(), new Response.Attached(machine.period(), machine.group()));
             case Request.Idle _ when attached -> onIdle(id);
             case Request.Working(var term, boolean stopping) when attached -> onWorking(id, term, stopping);
+            case Request.Failing(var term) when attached -> onFailing(id, term);
             case Request.Failed(var term) when attached -> onFailed(id, term);
-            case Request.Attach _, Request.Idle _, Request.Working _, Request.Failed _, Request.Invalid _ ->
+            case Request.Attach _,
+                    Request.Idle _,
+                    Request.Working _,
+                    Request.Failing _,
+                    Request.Failed _,
+                    Request.Invalid _ ->
                 reject(
                         id,
                         attached
-                                ? "expected IDLE, WORKING TERM, STOPPING TERM or FAILED TERM"
+                                ? "expected IDLE, WORKING TERM, STOPPING TERM, FAILING TERM or FAILED TERM"
                                 : "expected ATTACH " + Request.VERSION);
         }
     }
@@ -146,10 +152,21 @@ final class SessionTransition {
                 new Response.Run(leadership.term(), leadership.validUntil().remaining(now)));
     }
 
-    private void onFailed(long id, Term term) {
-        if (grant instanceof Grant.Active active
+    private boolean isGranted(long id, Term term) {
+        return grant instanceof Grant.Active active
                 && active.session() == id
-                && active.term().equals(term)) {
+                && active.term().equals(term);
+    }
+
+    private void onFailing(long id, Term term) {
+        if (isGranted(id, term)) {
+            commands.add(new SessionCommand.ReportFailure(new WorkFailure(term, WorkFailure.Cause.REPORTED)));
+        }
+        onWorking(id, term, true);
+    }
+
+    private void onFailed(long id, Term term) {
+        if (isGranted(id, term)) {
             commands.add(new SessionCommand.ReportFailure(new WorkFailure(term, WorkFailure.Cause.REPORTED)));
             spend(term, Ending.FAILED);
         }

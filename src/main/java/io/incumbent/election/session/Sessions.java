@@ -69,6 +69,7 @@ public final class Sessions implements TermWork, TransitionListener {
     private final List<Runnable> awaitingStop = new ArrayList<>();
     private CompletableFuture<Boolean> overdue = new CompletableFuture<>();
     private volatile SessionState state = SessionState.INITIAL;
+    private Term failedTerm = Term.NONE;
     private Optional<Deadline> timer = Optional.empty();
 
     /** @param endTerm starts ending a term without waiting for a standby, and does not block */
@@ -257,7 +258,9 @@ public final class Sessions implements TermWork, TransitionListener {
                     LOG.info(LogMessage.of("ending the term because " + cause.description())
                             .with("term", term));
                 });
+            case SessionCommand.ReportFailure(var failure) when failure.term().equals(failedTerm) -> {}
             case SessionCommand.ReportFailure(var failure) -> {
+                failedTerm = failure.term();
                 eligibility.work().reportFailure(failure, false);
                 LOG.warn(LogMessage.of("the application's work has failed, so other instances are preferred for now")
                         .with("cause", failure.cause().key())
@@ -268,9 +271,7 @@ public final class Sessions implements TermWork, TransitionListener {
                         .with("session", id)
                         .with("term", term));
             case SessionCommand.LogOverrun(long id, var term) -> {
-                if (state.draining()) {
-                    eligibility.work().reportOverrun(term);
-                }
+                eligibility.work().reportOverrun(term);
                 LOG.warn(LogMessage.of("application session reached its deadline without confirming that its work had"
                                 + " stopped; only fencing protects against that work now")
                         .with("session", id)

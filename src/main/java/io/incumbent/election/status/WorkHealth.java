@@ -120,6 +120,7 @@ public final class WorkHealth {
             case "reported" -> "the application reported a failure";
             case "disconnected" -> "the application disconnected";
             case "unresponsive" -> "the application stopped responding";
+            case "crashed" -> "the instance crashed";
             case "unhealthy" -> "the application failed its health checks";
             default -> failure.cause().replace('_', ' ');
         };

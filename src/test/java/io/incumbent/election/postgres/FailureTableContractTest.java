@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkMonitor;
+import io.incumbent.election.WorkState;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.stores.NeedsServers;
@@ -12,6 +13,7 @@ import io.incumbent.stores.TestConnections;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,30 @@ class FailureTableContractTest implements WorkFailuresContract {
                         "failed", rank -> assertThat(rank.failures().count()).isOne());
     }
 
+    @Test
+    void restartedInstanceInheritsACrashDuringTheWork() {
+        var crashed = register(new InstanceIdentity(LeadershipStoreFixture.GROUP, "crashed", "host", "1"));
+        crashed.work().reportState(WorkState.RUNNING);
+        crashed.writeHeartbeat();
+        database.execute("""
+                INSERT INTO leadership_history
+                    (group_name, term, bid, instance, hostname, gained_at, gained_reason, lost_at, lost_reason)
+                SELECT group_name, 1, 'x/1', instance, hostname, started_at, 'elected', now(), 'expired'
+                  FROM instance_metadata
+                """);
+        var next = register(new InstanceIdentity(LeadershipStoreFixture.GROUP, "next", "host", "1"));
+        next.writeHeartbeat();
+        assertThat(crashed.failures()).as("it may only be partitioned").isEqualTo(RecentFailures.NONE);
+
+        var restarted = register(new InstanceIdentity(
+                LeadershipStoreFixture.GROUP, "crashed", "host", "1", "nonce", RandomGenerator.getDefault()));
+        restarted.writeHeartbeat();
+        next.writeHeartbeat();
+
+        assertThat(restarted.failures().count()).isOne();
+        assertThat(restarted.failures().quickInARow()).isOne();
+    }
+
     @Override
     public void advanceTime(Duration time) {
         database.execute("UPDATE work_failures SET failed_at = failed_at - interval '" + time + "'");
@@ -69,7 +95,9 @@ class FailureTableContractTest implements WorkFailuresContract {
             @Override
             public void writeHeartbeat() {
                 TestConnections.use(database.url, connection -> {
-                    new FailureTable(identity, eligibility.backoff()).save(connection);
+                    var table = new FailureTable(identity, eligibility.backoff());
+                    table.save(connection);
+                    table.saveCrashes(connection);
                     return instance.instanceTable.heartbeat().execute(connection);
                 });
             }

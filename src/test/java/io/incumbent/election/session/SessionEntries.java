@@ -54,6 +54,7 @@ public final class SessionEntries {
 
         apply("resumed", new SessionEvent.Resumed());
         send("resumed", 1, "IDLE");
+        send("resumed", 1, "FAILING 7");
         send("resumed", 1, "FAILED 7");
 
         send("new connection", 3, "IDLE");

@@ -267,6 +267,15 @@ class SessionMachineTest {
     }
 
     @Test
+    void failureCountsWhileTheWorkIsStillStopping() {
+        activateA();
+
+        assertThat(send(A, "FAILING 7")).containsExactly("1 STOP 7 8000");
+        assertThat(failures()).containsExactly(WorkFailure.Cause.REPORTED);
+        assertThat(state.work()).isEqualTo(WorkState.STOPPING);
+    }
+
+    @Test
     void failureOfAnotherSessionOrTermEndsNothing() {
         activateA();
         attach(B);

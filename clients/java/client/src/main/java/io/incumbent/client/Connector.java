@@ -58,6 +58,9 @@ final class Connector implements Conversation.Owner {
         synchronized (startLock) {
             closing = true;
         }
+        if (work.isPresent() && JvmShutdown.isSelfInitiated()) {
+            work.get().term().signalFailure();
+        }
         signalStop();
         wakeUp();
     }
@@ -128,10 +131,11 @@ final class Connector implements Conversation.Owner {
         }
     }
 
-    /** Loads and links the code that starts the work. This work is never started. */
+    /** Loads and links the code that starts and stops the work. This work is never started. */
     private void warmUp() {
         var expired = new Term(0, "", Duration.ZERO, Moment.now(), Duration.ZERO, Moment.CLOCK);
         new Work(expired, callbacks, onWorkChange).term().awaitStop();
+        JvmShutdown.isSelfInitiated();
     }
 
     /** Returns, or throws, only after the work has ended. The result is whether a failure is unreported. */

@@ -25,6 +25,7 @@ final class Conversation {
         IDLE,
         WORKING,
         STOPPING,
+        FAILING,
         FAILED
     }
 
@@ -103,7 +104,7 @@ final class Conversation {
     }
 
     boolean hasUnreportedFailure() {
-        return work.isPresent() && work.get().hasFailedToStart();
+        return work.isPresent() && work.get().term().hasFailed();
     }
 
     /** Logs once per term that the work is still in progress after its deadline. */
@@ -119,7 +120,10 @@ final class Conversation {
 
     private Request nextRequest() {
         if (work.isPresent() && !work.get().hasEnded()) {
-            return work.get().term().isActive() ? Request.WORKING : Request.STOPPING;
+            if (work.get().term().isActive()) {
+                return Request.WORKING;
+            }
+            return acceptsFailures && hasUnreportedFailure() ? Request.FAILING : Request.STOPPING;
         }
         return hasUnreportedFailure() ? Request.FAILED : Request.IDLE;
     }
@@ -156,7 +160,7 @@ final class Conversation {
                 switch (request) {
                     case ATTACH -> "ATTACH " + VERSION;
                     case IDLE -> "IDLE";
-                    case WORKING, STOPPING, FAILED -> String.join(" ", request.name(), Long.toString(latestTerm));
+                    case WORKING, STOPPING, FAILING, FAILED -> String.join(" ", request.name(), Long.toString(latestTerm));
                 });
     }
 
@@ -177,7 +181,7 @@ final class Conversation {
                 }
             }
             case IDLE -> onIdleResponse(message);
-            case WORKING, STOPPING -> onWorkResponse(message, work.orElseThrow().term());
+            case WORKING, STOPPING, FAILING -> onWorkResponse(message, work.orElseThrow().term());
         }
     }
 

@@ -47,6 +47,9 @@ public final class Session implements AutoCloseable {
      *
      * <p>This method returns early if it is called from a callback, or when the work overruns its deadline. The session
      * then detaches in the background, still only after the stop callback has returned.
+     *
+     * <p>In a shutdown hook, active work counts as failed unless an OS signal began the shutdown. To exit on purpose,
+     * close the session before you call {@link System#exit}.
      */
     @Override
     public void close() {

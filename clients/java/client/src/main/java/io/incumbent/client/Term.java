@@ -1,5 +1,6 @@
 package io.incumbent.client;
 
+import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -24,6 +25,7 @@ public final class Term {
     private Moment requestedAt;
     private Duration validFor;
     private boolean stopSignaled;
+    private boolean failed;
 
     Term(long number, String group, Duration period, Moment requestedAt, Duration validFor, Supplier<Moment> clock) {
         this.number = number;
@@ -78,6 +80,18 @@ public final class Term {
     }
 
     /**
+     * Reports that the work has failed, from any thread. The stop callback runs, and the session then gives up the term
+     * so that another replica can take over. If the stop has already been signaled, the cause is only logged.
+     */
+    public void fail(Throwable cause) {
+        if (signalFailure()) {
+            Log.log(Level.ERROR, "The work failed, so this process gives up " + this, cause);
+        } else {
+            Log.log(Level.WARNING, "The work failed while " + this + " was stopping", cause);
+        }
+    }
+
+    /**
      * Runs a transaction that commits only if this term is still current in the database. The data source must connect
      * to Incumbent's PostgreSQL database, with the READ COMMITTED isolation level.
      *
@@ -111,6 +125,22 @@ public final class Term {
             requestedAt = newRequestedAt;
             validFor = newValidFor;
             lock.notifyAll();
+        }
+    }
+
+    /** Signals the stop, and returns whether the term was still active, in which case the work has failed. */
+    boolean signalFailure() {
+        synchronized (lock) {
+            boolean wasActive = isActive();
+            failed |= wasActive;
+            signalStop();
+            return wasActive;
+        }
+    }
+
+    boolean hasFailed() {
+        synchronized (lock) {
+            return failed;
         }
     }
 

@@ -16,7 +16,6 @@ final class Work {
     private final Runnable onChange;
     private final Thread thread = new Thread(this::run, "incumbent-callbacks");
     private volatile boolean started;
-    private volatile boolean startFailed;
     private volatile boolean ended;
 
     Work(Term term, Callbacks callbacks, Runnable onChange) {
@@ -30,7 +29,7 @@ final class Work {
             thread.setDaemon(true);
             thread.start();
         } catch (OutOfMemoryError e) {
-            startFailed = true;
+            term.signalFailure();
             ended = true;
             throw e;
         }
@@ -48,11 +47,6 @@ final class Work {
     /** Returns whether the stop callback has returned normally, or the work never started. */
     boolean hasEnded() {
         return ended;
-    }
-
-    /** An exception after the stop was signaled is not a failure. */
-    boolean hasFailedToStart() {
-        return startFailed;
     }
 
     boolean isOverdue() {
@@ -78,14 +72,8 @@ final class Work {
         try {
             callbacks.onStart().accept(term);
         } catch (Throwable e) {
-            startFailed = term.isActive();
-            term.signalStop();
+            term.fail(e);
             onChange.run();
-            if (startFailed) {
-                Log.log(Level.ERROR, "The start callback failed, so this process gives up " + term, e);
-            } else {
-                Log.log(Level.WARNING, "The start callback threw an exception while " + term + " was stopping", e);
-            }
         }
     }
 
