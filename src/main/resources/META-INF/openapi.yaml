@@ -2020,7 +2020,7 @@ components:
         idle: {type: boolean,
           description: "True for a gap between the runs of a job, which is not an outage. Omitted otherwise."}
         workOverran: {type: boolean,
-          description: "True if the work did not stop within the time limit of the handover that ended this term.
+          description: "True if the work did not stop within its time limit at the end of this term.
             Omitted otherwise."}
     Pool:
       description: The utilization of a connection pool.

@@ -40,7 +40,7 @@ SELECT i.instance, i.priority, failures.*, coalesce(i.stands_by_for = :term AND 
            BETWEEN clock_timestamp() - 2 * i.heartbeat AND clock_timestamp() + 2 * i.heartbeat, false) AS confirmed
   FROM instances v JOIN instance_metadata i USING (instance) CROSS JOIN LATERAL (
     SELECT array_agg(f.instance ORDER BY f.term, f.failed_at, f.number) AS failed_instances,
-           array_agg(greatest(0, 1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
+           array_agg(abs(1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
                      ORDER BY f.term, f.failed_at, f.number) AS failure_ages,
            array_agg(f.quick ORDER BY f.term, f.failed_at, f.number) AS quick_failures
       FROM instance_failures f WHERE f.instance = i.instance) failures

@@ -38,9 +38,10 @@ standbys AS (
      WHERE m.group_name = :group_name AND m.instance <> :instance AND m.candidacy = 'standing'
        AND m.last_heartbeat_at BETWEEN clock_timestamp() - m.ttl AND clock_timestamp() + m.ttl
        AND NOT EXISTS (SELECT FROM leadership l WHERE l.group_name = m.group_name AND l.instance = m.instance)),
+-- After the clock was set back, a failure can lie in the future. It must not count as the most recent one until then.
 failures AS (
     SELECT array_agg(f.instance ORDER BY f.term, f.failed_at, f.number) AS failed_instances,
-           array_agg(greatest(0, 1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
+           array_agg(abs(1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
                      ORDER BY f.term, f.failed_at, f.number) AS failure_ages,
            array_agg(f.quick ORDER BY f.term, f.failed_at, f.number) AS quick_failures
       FROM standbys JOIN instance_failures f ON f.instance = ANY (standbys.instances || :instance::text))

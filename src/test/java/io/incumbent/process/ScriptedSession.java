@@ -44,7 +44,7 @@ final class ScriptedSession implements AutoCloseable {
     /** Extends the deadline for as long as the work is in progress, and returns the request that follows. */
     String readAfterWork(long term) throws IOException {
         var request = read();
-        while (request.matches("(WORKING|STOPPING) " + term)) {
+        while (request.matches("(WORKING|STOPPING|FAILING) " + term)) {
             send((request.startsWith("WORKING") ? "RUN " : "STOP ") + term + " 600000");
             request = read();
         }

@@ -65,7 +65,9 @@ class FailureTableContractTest implements WorkFailuresContract {
                 """);
         var next = register(new InstanceIdentity(LeadershipStoreFixture.GROUP, "next", "host", "1"));
         next.writeHeartbeat();
-        assertThat(crashed.failures()).as("it may only be partitioned").isEqualTo(RecentFailures.NONE);
+        assertThat(database.rows("SELECT cause FROM work_failures"))
+                .as("it may only be partitioned")
+                .isEmpty();
 
         var restarted = register(new InstanceIdentity(
                 LeadershipStoreFixture.GROUP, "crashed", "host", "1", "nonce", RandomGenerator.getDefault()));

@@ -162,6 +162,6 @@ final class FakeWorkTables {
     }
 
     private Duration age(FailureRow row) {
-        return Duration.ofNanos(Math.max(0, clock.nanos() - row.failedAt()));
+        return Duration.ofNanos(Math.abs(clock.nanos() - row.failedAt()));
     }
 }

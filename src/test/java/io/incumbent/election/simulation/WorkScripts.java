@@ -148,9 +148,6 @@ final class WorkScripts {
         simulation.injectRandomFaults();
         simulation.heal();
         simulation.sessions().ifPresent(SessionSimulator::resumeAll);
-        if (simulation.stores().databaseClockSetBackAt() >= 0) {
-            return; // Earlier failures lie in the future, and count as the latest ones until the clock has caught up.
-        }
         var ttl = simulation.parameters().longestTtl();
         simulation.runFor(ttl.multipliedBy(6));
         simulation.instances().stream().filter(it -> !it.isRunning()).toList().forEach(simulation::restartOnHost);
