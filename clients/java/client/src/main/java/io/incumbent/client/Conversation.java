@@ -160,7 +160,8 @@ final class Conversation {
                 switch (request) {
                     case ATTACH -> "ATTACH " + VERSION;
                     case IDLE -> "IDLE";
-                    case WORKING, STOPPING, FAILING, FAILED -> String.join(" ", request.name(), Long.toString(latestTerm));
+                    case WORKING, STOPPING, FAILING, FAILED ->
+                        String.join(" ", request.name(), Long.toString(latestTerm));
                 });
     }
 
@@ -181,7 +182,8 @@ final class Conversation {
                 }
             }
             case IDLE -> onIdleResponse(message);
-            case WORKING, STOPPING, FAILING -> onWorkResponse(message, work.orElseThrow().term());
+            case WORKING, STOPPING, FAILING ->
+                onWorkResponse(message, work.orElseThrow().term());
         }
     }
 
