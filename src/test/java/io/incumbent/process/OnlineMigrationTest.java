@@ -44,6 +44,8 @@ class OnlineMigrationTest {
                     "ALTER TABLE leadership_orders SET SCHEMA aside",
                     "ALTER TABLE leadership_lease SET SCHEMA aside",
                     "ALTER TABLE delivery_pauses SET SCHEMA aside",
+                    "ALTER TABLE work_failures SET SCHEMA aside",
+                    "ALTER VIEW instance_failures SET SCHEMA aside",
                     "DELETE FROM incumbent_schema_history WHERE version::int >= 6");
             reader.setAutoCommit(false);
             reader.createStatement().execute("SELECT FROM leadership");
