@@ -148,6 +148,7 @@ final class RunChaos implements AutoCloseable {
     private final List<Map<String, String>> settings;
     private final List<InstanceProcess> instances = new ArrayList<>();
     private final Map<Fault, Integer> faultCounts = new EnumMap<>(Fault.class);
+    private int starts;
     private Run latestRun = new Run(0, 0, 0, 0);
 
     RunChaos(PostgresServer postgres, RedisServer redis, Path records) throws IOException {
@@ -187,7 +188,16 @@ final class RunChaos implements AutoCloseable {
         var shell = RunningExecutables.copyShell(
                         makeWorldWritable(Files.createTempDirectory(shellDirectory, "instance-")))
                 .toString();
-        return cluster.run(settings.get(slot), "run", "--stop-timeout=300ms", "--", shell, program.toString(), shell);
+        // A name inherits every injected failure, so a permanent one would soon delay each start by a minute.
+        var name = Map.of("INCUMBENT_INSTANCE_NAME", "slot%d-%d".formatted(slot, starts++ / (2 * INSTANCES)));
+        return cluster.run(
+                InstanceCluster.withOverrides(settings.get(slot), name),
+                "run",
+                "--stop-timeout=300ms",
+                "--",
+                shell,
+                program.toString(),
+                shell);
     }
 
     private static Path makeWorldWritable(Path directory) throws IOException {
