@@ -217,10 +217,20 @@ final class InstanceCluster implements AutoCloseable {
     }
 
     void awaitLeadership(InstanceProcess instance) {
-        Awaitility.await("the instance is the leader")
-                .atMost(START_TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(isLeader(instance)).as(this::logs).isTrue());
+        Awaitility.await("the instance is the leader").atMost(START_TIMEOUT).untilAsserted(() -> assertThat(
+                        isLeader(instance))
+                .as(() -> describe(instance) + "\n" + logs())
+                .isTrue());
+    }
+
+    /** The log of an instance that has died or is waiting shows nothing, so a failed wait also needs its state. */
+    private String describe(InstanceProcess instance) {
+        if (!instance.isAlive()) {
+            return "The instance has exited with code " + instance.exit().join();
+        }
+        return client.getJson(instance.httpPort(), "/leadership")
+                .map(view -> "The instance reports " + view)
+                .orElse("The instance does not respond");
     }
 
     /** Waits until renewals have extended the leadership validity period the given number of times. */

@@ -80,7 +80,7 @@ public final class LeadershipClient implements AutoCloseable {
                 .sum();
     }
 
-    private Optional<JsonNode> getJson(int port, String path) {
+    public Optional<JsonNode> getJson(int port, String path) {
         return get(port, path)
                 .filter(response -> response.statusCode() == 200)
                 .map(HttpResponse::body)
