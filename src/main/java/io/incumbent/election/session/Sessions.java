@@ -262,7 +262,7 @@ public final class Sessions implements TermWork, TransitionListener {
             case SessionCommand.ReportFailure(var failure) -> {
                 failedTerm = failure.term();
                 eligibility.work().reportFailure(failure, false);
-                LOG.warn(LogMessage.of("the application's work has failed, so other instances are preferred for now")
+                LOG.warn(LogMessage.of("the application's work has failed, so this instance ranks last in elections")
                         .with("cause", failure.cause().key())
                         .with("term", failure.term()));
             }
