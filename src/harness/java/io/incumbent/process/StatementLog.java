@@ -12,7 +12,7 @@ final class StatementLog {
     private static final Pattern STATEMENT = Pattern.compile("^([^/\\s]*)/LOG: +(?:execute [^:]*|statement): (.*)");
 
     private static final Pattern TRANSACTION_CONTROL =
-            Pattern.compile("\\s*(BEGIN|COMMIT|ROLLBACK|RESET ALL|CLOSE ALL|UNLISTEN|DISCARD"
+            Pattern.compile("\\s*(BEGIN|COMMIT|RESET ALL|CLOSE ALL|UNLISTEN|DISCARD"
                     + "|SELECT (set_config|pg_advisory_unlock_all)|$)");
 
     /** The reason why a statement was sent. */
@@ -24,12 +24,22 @@ final class StatementLog {
         POOL_CHECK,
         /** The leader's periodic queries for queue statistics and the instance list. */
         SAMPLE,
-        /** Transaction overhead in the traffic pool: begin, commit or rollback, and the session reset. */
+        /** Every instance's periodic query for the failures of the work. */
+        WORK_SAMPLE,
+        /** The end of a read-only transaction. On an idle instance, only a sample has one. */
+        ROLLBACK,
+        /** Transaction overhead in the traffic pool: begin, commit, and the session reset. */
         TRANSACTION;
 
         static Purpose of(String sql) {
             if (sql.contains("pg_is_in_recovery() AS granted") || sql.startsWith("SET ") || sql.startsWith("SHOW ")) {
                 return SPLIT_BRAIN_CHECK;
+            }
+            if (sql.startsWith("ROLLBACK")) {
+                return ROLLBACK;
+            }
+            if (sql.contains("AS latest_term, l.elected_at")) {
+                return WORK_SAMPLE;
             }
             if (TRANSACTION_CONTROL.matcher(sql).lookingAt()) {
                 return TRANSACTION;

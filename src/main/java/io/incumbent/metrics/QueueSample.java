@@ -4,11 +4,9 @@ import io.incumbent.election.history.GroupSnapshotQuery;
 import io.incumbent.election.status.Roles;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
-import io.incumbent.platform.database.connection.TransactionLimits;
 import io.incumbent.webhook.query.QueueCounts;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -29,17 +27,10 @@ record QueueSample(
         int connectionsDemanded,
         int connectionsAvailable) {
 
-    static final TransactionLimits LIMITS = new TransactionLimits(Duration.ofSeconds(1));
-
     private static final SqlStatement SAMPLE_INSTANCES = SqlStatement.load("webhook/queries.sql", "sample_instances");
 
-    /**
-     * Queries the current sample.
-     *
-     * @throws SQLException if the query fails or takes longer than one second
-     */
+    /** Queries the current sample in the caller's transaction, which must have a time limit. */
     static QueueSample read(Connection connection, String group) throws SQLException {
-        LIMITS.begin(connection);
         var queue = QueueCounts.read(connection, group);
         var roles = new Roles(GroupSnapshotQuery.readWithoutStaleInstances(connection, group), Optional.empty());
         Sql.RowMapper<QueueSample> mapper = row -> new QueueSample(

@@ -5,6 +5,7 @@ import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.history.WorkSnapshotQuery;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
+import io.incumbent.platform.database.connection.TransactionLimits;
 import io.incumbent.platform.database.query.BackgroundQueries;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.Loop;
@@ -13,6 +14,7 @@ import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -37,6 +39,8 @@ public final class Sampler {
     /** After this time, a sample that has not completed is reported as hung. */
     private static final Duration MAX_SAMPLE_TIME = Duration.ofMinutes(10);
 
+    private static final TransactionLimits LIMITS = new TransactionLimits(Duration.ofSeconds(1));
+
     private final Leadership leadership;
     private final BackgroundQueries queries;
     private final InstanceIdentity identity;
@@ -45,6 +49,8 @@ public final class Sampler {
     private final Loop loop;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private Duration interval = INITIAL_INTERVAL;
+
+    private record Sample(Optional<QueueSample> queue, WorkSnapshot work) {}
 
     Sampler(
             Leadership leadership,
@@ -81,14 +87,15 @@ public final class Sampler {
             return;
         }
         interval = INTERVAL;
+        boolean isLeader = leadership.term().isPresent();
+        if (!isLeader) {
+            meters.clear();
+        }
         try {
-            if (leadership.term().isPresent()) {
-                meters.update(queries.run(connection -> QueueSample.read(connection, identity.group())));
-            } else {
-                meters.clear();
-            }
             // This also keeps a standby's connection open, so that its next request does not wait for a login.
-            workMeter.update(queries.run(this::readWork));
+            var sample = queries.run(connection -> read(connection, isLeader));
+            sample.queue().ifPresent(meters::update);
+            workMeter.update(sample.work());
         } catch (SQLException | PoolExhaustedException e) {
             // Log at DEBUG level only. The election already reports database outages, and the previous sample expires
             // automatically.
@@ -96,8 +103,11 @@ public final class Sampler {
         }
     }
 
-    private WorkSnapshot readWork(Connection connection) throws SQLException {
-        QueueSample.LIMITS.begin(connection);
-        return WorkSnapshotQuery.read(connection, identity.group());
+    /** Reads everything in one transaction, because each transaction costs four additional statements. */
+    private Sample read(Connection connection, boolean isLeader) throws SQLException {
+        LIMITS.begin(connection);
+        return new Sample(
+                isLeader ? Optional.of(QueueSample.read(connection, identity.group())) : Optional.empty(),
+                WorkSnapshotQuery.read(connection, identity.group()));
     }
 }

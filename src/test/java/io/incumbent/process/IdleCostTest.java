@@ -2,8 +2,10 @@ package io.incumbent.process;
 
 import static io.incumbent.process.StatementLog.Purpose.POOL_CHECK;
 import static io.incumbent.process.StatementLog.Purpose.RENEWAL;
+import static io.incumbent.process.StatementLog.Purpose.ROLLBACK;
 import static io.incumbent.process.StatementLog.Purpose.SAMPLE;
 import static io.incumbent.process.StatementLog.Purpose.SPLIT_BRAIN_CHECK;
+import static io.incumbent.process.StatementLog.Purpose.WORK_SAMPLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
@@ -55,10 +57,10 @@ class IdleCostTest {
     /** The statement budget for one queue poll: the fence check, the claim, and the query for the next due time. */
     private static final int MAX_STATEMENTS_PER_POLL = 16;
 
-    /** How often the leader samples its queue. */
+    /** How often an instance samples the failures of the work, and the leader also its queue. */
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(5);
 
-    /** The statement budget for one queue sample, including transaction setup and commit. */
+    /** The statement budget for one sample on the leader, including transaction setup and commit. */
     private static final int MAX_STATEMENTS_PER_SAMPLE = 8;
 
     @Test
@@ -137,6 +139,8 @@ class IdleCostTest {
         long leaderStatements = leaderSql.of(RENEWAL);
         long leaderSamples = leaderSql.of(SAMPLE);
         long standbyStatements = standbySql.of(RENEWAL);
+        var sampleTransactions = List.of(leaderSql.of(ROLLBACK), standbySql.of(ROLLBACK));
+        var workSamples = List.of(leaderSql.of(WORK_SAMPLE), standbySql.of(WORK_SAMPLE));
         long dispatcherStatements = dispatcherSql.all();
         var elapsed = leaderCpu.elapsed();
         var cpuPercentages = List.of(leaderCpu.percent(), standbyCpu.percent(), dispatcherCpu.percent());
@@ -153,10 +157,13 @@ class IdleCostTest {
         // A period contains one more event than whole intervals, and a late event can fall into it from before.
         long renewals = elapsed.dividedBy(MIN_RENEW_INTERVAL);
         long maxRenewals = renewals + 2;
+        long maxSamples = elapsed.dividedBy(SAMPLE_INTERVAL) + 2;
         long maxStatements = STATEMENTS_PER_RENEWAL * maxRenewals + 2 * (elapsed.dividedBy(HEARTBEAT_INTERVAL) + 1);
         assertThat(leaderCommands).isLessThanOrEqualTo(maxRenewals);
         assertThat(leaderStatements).isBetween(RENEWALS_TO_MEASURE - 1L, maxStatements);
-        assertThat(leaderSamples).isBetween(1L, 2 * (elapsed.dividedBy(SAMPLE_INTERVAL) + 2));
+        assertThat(leaderSamples).isBetween(1L, 2 * maxSamples);
+        assertThat(sampleTransactions).allSatisfy(count -> assertThat(count).isBetween(1L, maxSamples));
+        assertThat(workSamples).allSatisfy(count -> assertThat(count).isBetween(1L, maxSamples));
         assertThat(standbySql.of(SAMPLE)).isZero();
         assertThat(standbyCommands).isBetween(1L, maxRenewals);
         // The standby reads the term after each rejected bid.
