@@ -16,16 +16,10 @@ import io.incumbent.election.restart.RuntimeDirectory;
 import io.incumbent.election.session.SessionMachine.Held;
 import io.incumbent.election.store.SerialExecutor;
 import io.incumbent.election.store.Threads;
-import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
-import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,11 +30,10 @@ import java.util.function.Function;
 
 /**
  * Connects the {@link SessionMachine} to the election. It feeds the machine events, one at a time and together with
- * the latest role, and executes its commands. An event is normally processed on the thread that reports it.
+ * the latest role, and passes its commands to the {@link SessionExecutor}. An event is normally processed on the thread
+ * that reports it.
  */
 public final class Sessions implements TermWork, TransitionListener {
-
-    private static final Log LOG = Log.of(Sessions.class);
 
     /** The instance's end of a client's connection. Neither method may block. */
     public interface Connection {
@@ -56,8 +49,6 @@ public final class Sessions implements TermWork, TransitionListener {
     private final Threads threads;
     private final CurrentRole currentRole;
     private final Eligibility eligibility;
-    private final RuntimeDirectory directory;
-    private final BiConsumer<Term, EndReason> endTerm;
     private final SerialExecutor serial = new SerialExecutor();
     private final AtomicLong lastId = new AtomicLong();
 
@@ -65,11 +56,10 @@ public final class Sessions implements TermWork, TransitionListener {
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
 
     // Only tasks of the serial executor use the following fields, except that other threads read the state.
-    private final Map<Long, Connection> connections = new HashMap<>();
+    private final SessionExecutor sessionExecutor;
     private final List<Runnable> awaitingStop = new ArrayList<>();
     private CompletableFuture<Boolean> overdue = new CompletableFuture<>();
     private volatile SessionState state = SessionState.INITIAL;
-    private Term failedTerm = Term.NONE;
     private Optional<Deadline> timer = Optional.empty();
 
     /** @param endTerm starts ending a term without waiting for a standby, and does not block */
@@ -86,8 +76,7 @@ public final class Sessions implements TermWork, TransitionListener {
         this.threads = threads;
         this.currentRole = currentRole;
         this.eligibility = eligibility;
-        this.directory = directory;
-        this.endTerm = endTerm;
+        this.sessionExecutor = new SessionExecutor(threads, eligibility, directory, endTerm, this::drop);
         eligibility.work().reportState(WorkState.STOPPED);
         eligibility.reportQuietly(Eligibility.Source.SESSION, Optional.of(new Ineligibility.Detached()));
     }
@@ -95,13 +84,13 @@ public final class Sessions implements TermWork, TransitionListener {
     /** Registers a new connection, and returns the number that identifies it. */
     public long open(Connection connection) {
         long id = lastId.incrementAndGet();
-        serial.execute(() -> connections.put(id, connection));
+        serial.execute(() -> sessionExecutor.open(id, connection));
         return id;
     }
 
     public void onLine(long id, String line) {
         serial.execute(() -> {
-            if (connections.containsKey(id)) {
+            if (sessionExecutor.isOpen(id)) {
                 process(new SessionEvent.Received(id, Request.parse(line)));
             }
         });
@@ -110,7 +99,7 @@ public final class Sessions implements TermWork, TransitionListener {
     /** Reports that the client has closed the connection, or that its process has died. */
     public void onClosedByClient(long id) {
         serial.execute(() -> {
-            close(id);
+            sessionExecutor.close(id);
             process(new SessionEvent.ClosedByClient(id));
         });
     }
@@ -118,7 +107,7 @@ public final class Sessions implements TermWork, TransitionListener {
     /** Closes a connection. Its session counts as working until its deadline. */
     public void drop(long id) {
         serial.execute(() -> {
-            close(id);
+            sessionExecutor.close(id);
             process(new SessionEvent.Dropped(id));
         });
     }
@@ -213,7 +202,7 @@ public final class Sessions implements TermWork, TransitionListener {
         var step = machine.step(state, event, held, ticker.nanos());
         state = step.state();
         machine.wakeAt(state, held).ifPresent(this::setTimer);
-        step.commands().forEach(this::execute);
+        step.commands().forEach(sessionExecutor::execute);
         eligibility.work().reportState(state.work());
         if (state.work() == WorkState.OVERDUE) {
             overdue.complete(true);
@@ -239,74 +228,5 @@ public final class Sessions implements TermWork, TransitionListener {
             timer = Optional.empty();
         }
         process(new SessionEvent.Tick());
-    }
-
-    private void execute(SessionCommand command) {
-        switch (command) {
-            case SessionCommand.Send(long id, var response) -> send(id, response);
-            case SessionCommand.Close(long id) -> close(id);
-            case SessionCommand.ReportAvailability(boolean available) -> {
-                eligibility.report(
-                        Eligibility.Source.SESSION,
-                        available ? Optional.empty() : Optional.of(new Ineligibility.Detached()));
-                LOG.info(available ? "application attached" : "application detached");
-            }
-            // The handover must not run on the election thread, which may be the current one.
-            case SessionCommand.EndTerm(var term, var cause) ->
-                threads.schedule(Duration.ZERO, () -> {
-                    endTerm.accept(term, cause.reason());
-                    LOG.info(LogMessage.of("ending the term because " + cause.description())
-                            .with("term", term));
-                });
-            case SessionCommand.ReportFailure(var failure) when failure.term().equals(failedTerm) -> {}
-            case SessionCommand.ReportFailure(var failure) -> {
-                failedTerm = failure.term();
-                eligibility.work().reportFailure(failure, false);
-                LOG.warn(LogMessage.of("the application's work has failed, so this instance ranks last in elections")
-                        .with("cause", failure.cause().key())
-                        .with("term", failure.term()));
-            }
-            case SessionCommand.LogGranted(long id, var term) ->
-                LOG.info(LogMessage.of("application session is active")
-                        .with("session", id)
-                        .with("term", term));
-            case SessionCommand.LogOverrun(long id, var term) -> {
-                eligibility.work().reportOverrun(term);
-                LOG.warn(LogMessage.of("application session reached its deadline without confirming that its work had"
-                                + " stopped; only fencing protects against that work now")
-                        .with("session", id)
-                        .with("term", term));
-            }
-        }
-    }
-
-    private void send(long id, Response response) {
-        var connection = connections.get(id);
-        if (connection != null && !(saveDeadline(response) && connection.send(response.line()))) {
-            drop(id);
-        }
-    }
-
-    /** After a crash, the next process must know the deadline before it releases this instance's term. */
-    private boolean saveDeadline(Response response) {
-        try {
-            switch (response) {
-                case Response.Run run -> directory.recordValidityPeriod(run.validFor());
-                case Response.Stop stop -> directory.recordValidityPeriod(stop.validFor());
-                case Response.Attached _, Response.Wait _, Response.Wake _, Response.Rejected _ -> {}
-            }
-            return true;
-        } catch (UncheckedIOException e) {
-            LOG.error(
-                    LogMessage.of("cannot save a session's deadline in the runtime directory; closing the session"), e);
-            return false;
-        }
-    }
-
-    private void close(long id) {
-        var connection = connections.remove(id);
-        if (connection != null) {
-            connection.close();
-        }
     }
 }

@@ -120,7 +120,7 @@ class CoreMutantTest {
                     Invariant.WORK_RESUMED),
             new CoreMutant(
                     "does not save the deadline for the next process",
-                    "session/Sessions",
+                    "session/SessionExecutor",
                     "saveDeadline(response) && ",
                     "",
                     Invariant.P9_ONE_ACTIVE_SESSION),
@@ -156,7 +156,7 @@ class CoreMutantTest {
                     Invariant.P9_ONE_SESSION_PER_TERM),
             new CoreMutant(
                     "keeps a term whose session has ended",
-                    "session/Sessions",
+                    "session/SessionExecutor",
                     "endTerm.accept(term, cause.reason());",
                     "",
                     Invariant.SESSION_AVAILABLE),
