@@ -108,6 +108,9 @@ SELECT granted, left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostna
 -- name: renew
 -- Extends the term if the bid still holds it, and otherwise returns the current row. Records a gap if the term had
 -- already expired.
+--
+-- Consent extends a term without changing its row, so a leader that can ride through an outage reports the age of its
+-- last extension. The value is -1 for other leaders. A retry must not record the same gap again.
 WITH renewed AS (
     UPDATE leadership l
        SET renewed_at = clock_timestamp(), expires_at = clock_timestamp() + :ttl_ms * interval '1 ms',
@@ -116,9 +119,15 @@ WITH renewed AS (
     RETURNING l.*),
 gap AS (
     INSERT INTO leadership_gap (group_name, term, began_at, ended_at, ended_by, instance, hostname, renewed_at, cause)
-    SELECT r.group_name, r.term, b.expires_at, r.renewed_at, r.term, r.instance, r.hostname, b.renewed_at, 'expired'
-      FROM renewed r JOIN leadership b USING (group_name)
-     WHERE b.term = r.term AND b.bid = r.bid AND b.expires_at < r.renewed_at AND isfinite(b.expires_at)
+    SELECT r.group_name, r.term, expiry.at, r.renewed_at, r.term, r.instance, r.hostname,
+           coalesce(extension.at, b.renewed_at), 'expired'
+      FROM renewed r JOIN leadership b USING (group_name),
+           LATERAL (SELECT r.renewed_at - nullif(:since_extension_ms, -1) * interval '1 ms') extension (at),
+           LATERAL (SELECT coalesce(extension.at + r.ttl, b.expires_at)) expiry (at)
+     WHERE b.term = r.term AND b.bid = r.bid AND expiry.at < r.renewed_at AND isfinite(expiry.at)
+       AND (extension.at IS NULL OR NOT EXISTS (
+            SELECT FROM leadership_gap g
+             WHERE g.group_name = r.group_name AND g.term = r.term AND g.ended_at > expiry.at))
     ON CONFLICT DO NOTHING)
 SELECT granted, left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostname, l.elected_at,
        l.released_at IS NOT NULL AS released,

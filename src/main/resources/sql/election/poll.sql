@@ -44,12 +44,32 @@ failures AS (
            array_agg(abs(1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint
                      ORDER BY f.term, f.failed_at, f.number) AS failure_ages,
            array_agg(f.quick ORDER BY f.term, f.failed_at, f.number) AS quick_failures
-      FROM standbys JOIN instance_failures f ON f.instance = ANY (standbys.instances || :instance::text))
+      FROM standbys JOIN instance_failures f ON f.instance = ANY (standbys.instances || :instance::text)),
+-- The instances whose consent the leader may need: those with a recent heartbeat, and those that were running at the
+-- previous term's last renewal or since. After an outage, the latter may not have reconnected yet. An instance without
+-- a priority belongs to a release that sends heartbeats less often.
+members AS (
+    SELECT coalesce(array_agg(m.instance), '{}') AS member_instances,
+           coalesce(array_agg(hashtextextended(extract(epoch FROM m.last_heartbeat_at)::text, 0)), '{}')
+               AS member_heartbeats,
+           coalesce(array_agg((1000 * extract(epoch FROM silence.length))::bigint), '{}') AS member_silence_millis,
+           coalesce(array_agg(m.candidacy = 'draining'), '{}') AS members_stopped
+      FROM leadership l
+      LEFT JOIN LATERAL (SELECT g.renewed_at FROM leadership_gap g
+                          WHERE g.group_name = l.group_name AND g.term < l.term
+                          ORDER BY g.term DESC, g.began_at DESC LIMIT 1) previous ON true
+      JOIN instance_metadata m ON m.group_name = l.group_name AND m.instance <> :instance,
+           LATERAL (SELECT greatest(2 * l.ttl, 2 * m.ttl, CASE WHEN m.priority IS NULL THEN m.stale_after END))
+               silence (length)
+     WHERE :lists_members AND l.group_name = :group_name AND l.instance = :instance
+       AND m.last_heartbeat_at + silence.length >= CASE WHEN m.candidacy = 'draining' THEN clock_timestamp()
+           ELSE least(clock_timestamp(), l.elected_at, previous.renewed_at) END)
 SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', false) AS cordoned,
        cooldown.millis AS cooldown_millis,
        o.id, o.term, o.instance AS successor,
        o.ordered_at NOT BETWEEN clock_timestamp() - greatest('10 s', 2 * i.heartbeat) AND clock_timestamp() AS expired,
        standbys.instances AS standby_instances, standbys.priorities AS standby_priorities, failures.*,
+       l.instance = :instance AS holds_term, members.*,
        (SELECT max(number) FROM work_failures WHERE instance = :instance) AS last_saved_failure,
        holder.candidacy IN ('standing', 'cordoned', 'backoff') AS holder_may_resume,
        (SELECT h.instance = :instance
@@ -61,7 +81,7 @@ SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', f
            AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation AS reserved_for_self,
        left(CASE WHEN :nominee <> '' THEN (SELECT handover_message FROM instance_metadata WHERE instance = :nominee)
                  WHEN l.expires_at > clock_timestamp() THEN holder.handover_message END, 600) AS handover_message
-  FROM cooldown CROSS JOIN standbys CROSS JOIN failures
+  FROM cooldown CROSS JOIN standbys CROSS JOIN failures CROSS JOIN members
   LEFT JOIN instance_metadata i ON i.instance = :instance
   LEFT JOIN leadership l ON l.group_name = :group_name
   LEFT JOIN instance_metadata holder

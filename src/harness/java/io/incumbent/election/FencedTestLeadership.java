@@ -127,7 +127,8 @@ public final class FencedTestLeadership implements Leadership, AutoCloseable {
                 false,
                 true,
                 Optional.empty(),
-                LeadershipStoreFixture.TTL);
+                LeadershipStoreFixture.TTL,
+                false);
     }
 
     @Override

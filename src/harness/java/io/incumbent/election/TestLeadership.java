@@ -51,7 +51,8 @@ public class TestLeadership implements Leadership {
                 false,
                 true,
                 Optional.empty(),
-                Duration.ofMillis(10_500)));
+                Duration.ofMillis(10_500),
+                false));
     }
 
     public void becomeStandby(String leader, String hostname, long term) {
@@ -69,7 +70,8 @@ public class TestLeadership implements Leadership {
                 false,
                 true,
                 Optional.empty(),
-                Duration.ofMillis(10_500)));
+                Duration.ofMillis(10_500),
+                false));
     }
 
     /** Switches to the given role, with no known leader. */
@@ -94,7 +96,8 @@ public class TestLeadership implements Leadership {
                 previous.detached(),
                 previous.allowedByOperator(),
                 previous.pause(),
-                previous.worstCaseFailover()));
+                previous.worstCaseFailover(),
+                false));
     }
 
     private void setState(LeadershipState next) {
@@ -159,7 +162,8 @@ public class TestLeadership implements Leadership {
                 false,
                 true,
                 Optional.empty(),
-                Duration.ofMillis(10_500));
+                Duration.ofMillis(10_500),
+                false);
     }
 
     private static LeaderRecord leaderRecord(String instance, String hostname, long term) {

@@ -23,6 +23,8 @@ import java.util.Optional;
  * @param allowedByOperator whether operators allow this instance to be elected
  * @param pause the details of maintenance mode, or empty if the election is not paused
  * @param worstCaseFailover the longest time without a leader after a crash, derived from the configuration
+ * @param ridingThrough whether {@code leader} continues although it could not renew its term. A standby may report this
+ *     for up to one TTL after the leader has renewed again.
  */
 public record LeadershipState(
         String group,
@@ -38,7 +40,8 @@ public record LeadershipState(
         boolean detached,
         boolean allowedByOperator,
         Optional<Pause> pause,
-        Duration worstCaseFailover) {
+        Duration worstCaseFailover,
+        boolean ridingThrough) {
 
     /**
      * A condition that this instance is waiting for.

@@ -72,7 +72,10 @@ class ProgramLoopTest {
             }
         };
         var eligibility = new Eligibility(ticker, _ -> {}, true);
-        eligibility.onPoll(new Poll(ActiveCommands.NONE, Peers.NONE, RecentFailures.NONE, 0), 0, Duration.ofSeconds(3));
+        eligibility.onPoll(
+                new Poll(ActiveCommands.NONE, Peers.NONE, RecentFailures.NONE, 0, Optional.empty()),
+                0,
+                Duration.ofSeconds(3));
         return new ProgramLoop(
                 options,
                 policy,

@@ -205,7 +205,7 @@ public final class LeadershipStoreFixture {
         }
 
         public TermResponse renew(long bid, Term term) {
-            return withConnection(connection -> leadershipTable.renew(connection, bid(bid), term));
+            return withConnection(connection -> leadershipTable.renew(connection, bid(bid), term, Optional.empty()));
         }
 
         public void release(long bid, EndReason reason) {
@@ -267,7 +267,7 @@ public final class LeadershipStoreFixture {
         }
 
         Poll poll(Set<Long> rejectedCommands, Optional<String> nominee) {
-            var query = new PollQuery(identity);
+            var query = new PollQuery(identity, true);
             return withConnection(connection -> query.poll(connection, rejectedCommands, nominee));
         }
 

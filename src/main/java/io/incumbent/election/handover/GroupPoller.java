@@ -132,6 +132,9 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         peers = poll.peers();
         commands.apply(poll, role, sentAt, this::requestPoll);
         listeners.forEach(listener -> listener.onPoll(poll, role, sentAt));
+        if (role instanceof Role.Leader) {
+            poll.members().ifPresent(members -> inbox.accept(new Event.MembersPolled(role.bid(), sentAt, members)));
+        }
         if (poll.peers().handoverMessage().flatMap(Notification::parse).orElse(null)
                 instanceof HandoverMessage message) {
             handover.onNotification(message);

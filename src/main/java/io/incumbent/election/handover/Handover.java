@@ -60,11 +60,13 @@ public final class Handover implements TransitionListener, NotificationListener,
             Advertisement advertisement,
             Consumer<Event> inbox,
             ElectionStores stores,
-            ClaimPreparation preparation) {
+            ClaimPreparation preparation,
+            Consumer<Runnable> departure) {
         this.ticker = ticker;
         this.currentRole = currentRole;
         this.stores = stores;
-        var executor = new HandoverExecutor(identity, threads, advertisement, inbox, stores, preparation, this::handle);
+        var executor = new HandoverExecutor(
+                identity, threads, advertisement, inbox, stores, preparation, departure, this::handle);
         this.driver = new HandoverDriver(identity, timing, ticker, threads, currentRole, executor);
     }
 

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -47,6 +48,7 @@ final class HandoverExecutor {
     private final Consumer<Event> inbox;
     private final ElectionStores stores;
     private final ClaimPreparation preparation;
+    private final Consumer<Runnable> departure;
     private final Consumer<HandoverEvent> results;
     private final Map<Long, Consumer<Reply>> callbacks = new HashMap<>();
     private long lastRequestId;
@@ -56,6 +58,7 @@ final class HandoverExecutor {
      * Creates an executor that has no work to drain yet.
      *
      * @param inbox receives events for the election
+     * @param departure announces in Redis that this instance has left the election, and then runs its argument
      * @param results receives the results of commands, on any thread
      */
     HandoverExecutor(
@@ -65,6 +68,7 @@ final class HandoverExecutor {
             Consumer<Event> inbox,
             ElectionStores stores,
             ClaimPreparation preparation,
+            Consumer<Runnable> departure,
             Consumer<HandoverEvent> results) {
         this.identity = identity;
         this.threads = threads;
@@ -73,6 +77,7 @@ final class HandoverExecutor {
         this.inbox = inbox;
         this.stores = stores;
         this.preparation = preparation;
+        this.departure = departure;
         this.results = results;
     }
 
@@ -188,7 +193,14 @@ final class HandoverExecutor {
     private void writeHeartbeat() {
         var written = new HandoverEvent.HeartbeatWritten();
         if (identity.isRegistered()) {
-            stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, _ -> results.accept(written));
+            var pending = new AtomicInteger(2);
+            Runnable onComplete = () -> {
+                if (pending.decrementAndGet() == 0) {
+                    results.accept(written);
+                }
+            };
+            departure.accept(onComplete);
+            stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, _ -> onComplete.run());
         } else {
             results.accept(written);
         }

@@ -9,6 +9,7 @@ import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.ClaimPreparation;
+import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.time.Deadline;
@@ -30,6 +31,7 @@ public final class CommandExecutor implements Consumer<Command> {
     private final Timing timing;
     private final Ticker ticker;
     private final ElectionStores stores;
+    private final Optional<ConsentStore> consents;
     private final ClaimPreparation preparation;
     private final Consumer<Event> inbox;
     private final Drain fencedWork;
@@ -39,12 +41,14 @@ public final class CommandExecutor implements Consumer<Command> {
             Timing timing,
             Ticker ticker,
             ElectionStores stores,
+            Optional<ConsentStore> consents,
             ClaimPreparation preparation,
             Consumer<Event> inbox,
             Drain fencedWork) {
         this.timing = timing;
         this.ticker = ticker;
         this.stores = stores;
+        this.consents = consents;
         this.preparation = preparation;
         this.inbox = inbox;
         this.fencedWork = fencedWork;
@@ -89,8 +93,17 @@ public final class CommandExecutor implements Consumer<Command> {
                                 prepare,
                                 result -> claimIfPrepared(result.isPresent(), claim, deadline));
             }
-            case Command.RenewTerm(var bid, var term, var timeout) ->
-                submitTermCall(bid, sentAt, timeout, () -> stores.terms().renew(bid, term));
+            case Command.RenewTerm(var bid, var term, var sinceExtension, var timeout) ->
+                submitTermCall(bid, sentAt, timeout, () -> stores.terms().renew(bid, term, sinceExtension));
+            // The leader repeats this request on a timer, so a failure needs no event.
+            case Command.RequestConsent(var request, var timeout) ->
+                stores.calls()
+                        .submit(
+                                CallKind.LEASE_READ,
+                                timeout,
+                                () -> consents.orElseThrow().request(request, timeout),
+                                result -> result.ifPresent(
+                                        mailbox -> inbox.accept(new Event.RepliesRead(request, mailbox))));
             case Command.ReadTerm(var bid, var timeout) ->
                 submit(
                         CallKind.TERM_READ,

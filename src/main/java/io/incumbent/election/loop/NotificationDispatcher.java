@@ -16,8 +16,8 @@ public final class NotificationDispatcher {
     /**
      * Creates the dispatcher.
      *
-     * @param listeners receive notifications about handovers and operator commands. Any other message makes this
-     *     instance bid.
+     * @param listeners receive notifications about handovers, consent and operator commands. Any other message makes
+     *     this instance bid.
      */
     public NotificationDispatcher(
             InstanceIdentity identity, Consumer<Event> inbox, List<NotificationListener> listeners) {
@@ -32,6 +32,8 @@ public final class NotificationDispatcher {
         if (notification.isEmpty()) {
             boolean isSuccessor = text.endsWith(" " + identity.instance());
             inbox.accept(new Event.ReleaseNotified(isSuccessor));
+        } else if (notification.get() instanceof Notification.ConsentRequested) {
+            inbox.accept(new Event.ConsentRequested());
         }
     }
 

@@ -7,6 +7,11 @@ package io.incumbent.election.loop;
  */
 public interface NotificationSubscription extends PeriodicTask {
 
+    /** Returns whether notifications are known not to arrive at the moment. */
+    default boolean isInterrupted() {
+        return false;
+    }
+
     /** Ends the subscription, unless it ends together with the store's client anyway. */
     default void close() {}
 }

@@ -6,7 +6,6 @@ import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.SplitBrain;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.time.Deadline;
@@ -78,7 +77,10 @@ public final class SplitBrainCheck implements PeriodicTask {
 
     private void readBack(Optional<LeaderRecord> ownRecord, Optional<LeaseHolder> redis, long now) {
         stores.submit(CallKind.READ_BACK, stores.terms()::readBack, response -> {
-            if (response.isPresent() && response.get() instanceof VerifyResponse.Observed(var postgres)) {
+            var expected = ownRecord.map(LeaderRecord::bid).or(() -> redis.map(LeaseHolder::bid));
+            var observed = response.flatMap(it -> it.expecting(expected));
+            if (observed.isPresent()) {
+                var postgres = observed.get().holder();
                 log.recordComparison(redis, postgres);
                 evaluate(ownRecord, SplitBrain.between(redis, postgres), postgres, now);
             }

@@ -67,7 +67,9 @@ public final class TermConfirmation {
     }
 
     private boolean checkResponse(LeaderRecord expected, Optional<VerifyResponse> response) {
-        if (response.isPresent() && response.get() instanceof VerifyResponse.Observed(var holder)) {
+        var observed = response.flatMap(it -> it.expecting(Optional.of(expected.bid())));
+        if (observed.isPresent()) {
+            var holder = observed.get().holder();
             if (holder.equals(Optional.of(expected))) {
                 return true;
             }

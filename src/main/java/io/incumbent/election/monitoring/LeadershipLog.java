@@ -93,7 +93,11 @@ public final class LeadershipLog implements TransitionListener {
                 .with("marginMs", timing.margin().toMillis());
         var withStore =
                 switch (leaseStore) {
-                    case REDIS -> message.with("redisOutage", timing.redisOutage());
+                    case REDIS ->
+                        message.with("redisOutage", timing.redisOutage())
+                                .with(
+                                        "databaseOutage",
+                                        timing.ridesThroughDatabaseOutage() ? "RIDE_THROUGH" : "STEP_DOWN");
                     case POSTGRESQL -> message.with("leaseStore", "postgresql");
                 };
         LOG.info(

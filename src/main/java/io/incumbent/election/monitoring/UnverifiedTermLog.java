@@ -65,6 +65,7 @@ final class UnverifiedTermLog {
         return switch (event) {
             case Event.Verified(var _, VerifyResponse.Observed(var record)) ->
                 record.isPresent() ? Cause.OTHER : Cause.NOBODY;
+            case Event.Verified(var _, VerifyResponse.Expired _) -> Cause.NOBODY;
             case Event.LeaseResponded _ -> Cause.LEASE;
             case Event.ClockJumped _ -> Cause.CLOCK;
             case Event _ -> role.verified() ? Cause.LEASE : Cause.NO_ANSWER;
@@ -72,9 +73,12 @@ final class UnverifiedTermLog {
     }
 
     private static String describeObservedHolder(Event event) {
-        return event instanceof Event.Verified(var _, VerifyResponse.Observed(var record))
-                ? record.map(UnverifiedTermLog::format).orElse("nobody")
-                : "none";
+        return switch (event) {
+            case Event.Verified(var _, VerifyResponse.Observed(var record)) ->
+                record.map(UnverifiedTermLog::format).orElse("nobody");
+            case Event.Verified(var _, VerifyResponse.Expired _) -> "nobody";
+            case Event _ -> "none";
+        };
     }
 
     private void count(Cause cause, int amount) {

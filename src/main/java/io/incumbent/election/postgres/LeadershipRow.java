@@ -3,6 +3,7 @@ package io.incumbent.election.postgres;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.platform.database.connection.Sql;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -38,5 +39,12 @@ record LeadershipRow(boolean granted, LeaderRecord record, boolean released, Dur
     /** Returns whether the term is currently held. */
     boolean isHeld() {
         return !released && remaining.isPositive();
+    }
+
+    VerifyResponse toVerification() {
+        if (released) {
+            return new VerifyResponse.Observed(Optional.empty());
+        }
+        return isHeld() ? new VerifyResponse.Observed(Optional.of(record)) : new VerifyResponse.Expired(record);
     }
 }

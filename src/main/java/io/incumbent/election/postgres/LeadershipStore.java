@@ -24,6 +24,7 @@ import jakarta.inject.Singleton;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -74,7 +75,7 @@ public final class LeadershipStore implements TermStore {
                 new FailureTable(identity, advertisement.eligibility().backoff());
         this.gapTable = new GapTable(identity);
         this.crashedInstances = new CrashedInstances(identity);
-        this.pollQuery = new PollQuery(identity);
+        this.pollQuery = new PollQuery(identity, timing.ridesThroughDatabaseOutage());
         this.readBackConnection = new ReadBackConnection(connections.fresh(), ticker);
     }
 
@@ -91,7 +92,7 @@ public final class LeadershipStore implements TermStore {
         // The login does not hold the pooled connection, which the bid may need at any moment.
         return connections.run(leadershipTable::warmUp)
                 && connections.call(() -> readBackConnection.openInAdvance(
-                        connection -> leadershipTable.readBack(connection) instanceof VerifyResponse.Observed));
+                        connection -> !(leadershipTable.readBack(connection) instanceof VerifyResponse.Failed)));
     }
 
     @Override
@@ -116,8 +117,9 @@ public final class LeadershipStore implements TermStore {
     }
 
     @Override
-    public TermResponse renew(Bid bid, Term term) {
-        return connections.run(Operation.RENEWAL, connection -> leadershipTable.renew(connection, bid, term));
+    public TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension) {
+        return connections.run(
+                Operation.RENEWAL, connection -> leadershipTable.renew(connection, bid, term, sinceExtension));
     }
 
     @Override

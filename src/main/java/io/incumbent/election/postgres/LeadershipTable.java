@@ -111,10 +111,14 @@ record LeadershipTable(
     }
 
     /** Renews the term, even if it has expired, as long as no newer term has been claimed. */
-    TermResponse renew(Connection connection, Bid bid, Term term) throws SQLException {
+    TermResponse renew(Connection connection, Bid bid, Term term, Optional<Duration> sinceExtension)
+            throws SQLException {
         return toResponse(RENEW.with("group_name", identity.group())
                 .with("bid", bid.toString())
                 .with("term", term.number())
+                .with(
+                        "since_extension_ms",
+                        sinceExtension.map(Duration::toMillis).orElse(-1L))
                 .with("ttl_ms", timing.ttl())
                 .with("stamp", newStamp())
                 .queryFirst(connection, LeadershipRow::of)
@@ -145,8 +149,9 @@ record LeadershipTable(
 
     VerifyResponse readBack(Connection connection) throws SQLException {
         Sql.RowMapper<VerifyResponse> toVerification = row -> row.getBoolean("granted")
-                ? new VerifyResponse.Observed(
-                        LeadershipRow.of(row).filter(LeadershipRow::isHeld).map(LeadershipRow::record))
+                ? LeadershipRow.of(row)
+                        .map(LeadershipRow::toVerification)
+                        .orElse(new VerifyResponse.Observed(Optional.empty()))
                 : new VerifyResponse.Failed();
         return READ_BACK.with("group_name", identity.group()).queryOne(connection, toVerification);
     }

@@ -2,6 +2,7 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Member;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.ActiveCommands.Pause;
 import io.incumbent.election.store.ActiveCommands.StepDown;
@@ -22,9 +23,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Reads the operator commands and the state of the other instances, and records rejected commands. */
-record PollQuery(InstanceIdentity identity) {
+record PollQuery(InstanceIdentity identity, boolean listsMembers) {
 
     private static final String FILE = "election/poll.sql";
     private static final SqlStatement POLL = SqlStatement.load(FILE, "poll").expendable();
@@ -41,7 +43,8 @@ record PollQuery(InstanceIdentity identity) {
                     readCommands(row, stepDowns),
                     readPeers(row, failures),
                     failures.getOrDefault(identity.instance(), RecentFailures.NONE),
-                    row.getLong("last_saved_failure"));
+                    row.getLong("last_saved_failure"),
+                    listsMembers && row.getBoolean("holds_term") ? Optional.of(readMembers(row)) : Optional.empty());
         };
         return POLL.with("group_name", identity.group())
                 .with("instance", identity.instance())
@@ -49,6 +52,7 @@ record PollQuery(InstanceIdentity identity) {
                         "rejected_commands",
                         rejectedCommands.stream().map(String::valueOf).collect(Collectors.joining(",")))
                 .with("nominee", nominee.orElse(""))
+                .with("lists_members", listsMembers)
                 .query(connection, mapper)
                 .getLast();
     }
@@ -88,5 +92,15 @@ record PollQuery(InstanceIdentity identity) {
                 row.getBoolean("awaiting_successor"),
                 row.getBoolean("reserved_for_self"),
                 Sql.optionalString(row, "handover_message"));
+    }
+
+    private static List<Member> readMembers(ResultSet row) throws SQLException {
+        var instances = (String[]) row.getArray("member_instances").getArray();
+        var heartbeats = (Long[]) row.getArray("member_heartbeats").getArray();
+        var silenceMillis = (Long[]) row.getArray("member_silence_millis").getArray();
+        var stopped = (Boolean[]) row.getArray("members_stopped").getArray();
+        return IntStream.range(0, instances.length)
+                .mapToObj(i -> new Member(instances[i], heartbeats[i], Duration.ofMillis(silenceMillis[i]), stopped[i]))
+                .toList();
     }
 }

@@ -50,7 +50,7 @@ record CandidateTransitions(
             // The lease or term granted to this bid may have expired during the clock jump.
             case Event.ClockJumped() -> stepDownTransitions.abandonCandidacy(role, now);
             case Event.ReleaseNotified _, Event.HolderMismatch _, Event.StepDownRequested _ -> Step.to(role);
-            case Event.LeaseRead _, Event.TermRead _ -> Step.to(role);
+            case Event.LeaseRead _, Event.TermRead _, Event.ConsentEvent _ -> Step.to(role);
             case Event.Drained _, Event.TermReleased _, Event.LeaseReleased _ -> Step.to(role);
         };
     }
@@ -219,7 +219,7 @@ record CandidateTransitions(
                     when !verifying.readBackUntil().hasPassed(now) ->
                         Step.to(verifying.withRetryAt(
                                 Optional.of(Deadline.after(Timing.READ_BACK_RETRY_INTERVAL, now))));
-                    case VerifyResponse.Observed _, VerifyResponse.Failed _ ->
+                    case VerifyResponse.Observed _, VerifyResponse.Expired _, VerifyResponse.Failed _ ->
                         stepDownTransitions.abandonCandidacy(role, now);
                 };
             case Bidding _, Claiming _ -> Step.to(role);

@@ -33,8 +33,16 @@ public sealed interface Command {
     /** Reads the term holder from PostgreSQL. It never extends the term, so a lost response is harmless. */
     record ReadTerm(Bid bid, Duration timeout) implements Command {}
 
-    /** Extends the term in PostgreSQL. */
-    record RenewTerm(Bid bid, Term term, Duration timeout) implements Command {}
+    /**
+     * Extends the term in PostgreSQL.
+     *
+     * @param sinceExtension how long ago the term was last extended, by PostgreSQL or by consent. If empty, the stored
+     *     expiry shows whether there was a gap in the leadership.
+     */
+    record RenewTerm(Bid bid, Term term, Optional<Duration> sinceExtension, Duration timeout) implements Command {}
+
+    /** Attaches a request to the lease in Redis, notifies the other instances, and reads their replies. */
+    record RequestConsent(ConsentRequest request, Duration timeout) implements Command {}
 
     /** Reads the term holder on a new connection to the PostgreSQL primary. */
     record Verify(Bid bid, Duration timeout) implements Command {}

@@ -23,6 +23,7 @@ public final class Election {
     private final ElectionDeadlines deadlines;
     private final CandidateTransitions candidateTransitions;
     private final LeaderTransitions leaderTransitions;
+    private final RideThroughTransitions rideThroughTransitions;
     private final StepDownTransitions stepDownTransitions;
 
     /**
@@ -34,6 +35,7 @@ public final class Election {
         this.deadlines = new ElectionDeadlines(timing, random);
         this.stepDownTransitions = new StepDownTransitions(deadlines);
         this.leaderTransitions = new LeaderTransitions(deadlines, stepDownTransitions);
+        this.rideThroughTransitions = new RideThroughTransitions(deadlines);
         this.candidateTransitions = new CandidateTransitions(deadlines, leaderTransitions, stepDownTransitions);
     }
 
@@ -52,7 +54,7 @@ public final class Election {
         return switch (role) {
             case Standby standby -> nextForStandby(standby, event, now);
             case Candidate candidate -> candidateTransitions.next(candidate, event, now);
-            case Leader leader -> leaderTransitions.next(leader, event, now);
+            case Leader leader -> rideThroughTransitions.after(leaderTransitions.next(leader, event, now), event, now);
             case SteppingDown steppingDown -> stepDownTransitions.next(steppingDown, event, now);
             case Stopped stopped -> stepDownTransitions.onLateResponse(stopped, event);
         };
@@ -93,7 +95,7 @@ public final class Election {
                         role.bid(), role.bidAt(), role.notBefore(), Optional.empty(), role.failedVerifications()));
             case Event.StopRequested _ -> Step.to(new Stopped(role.bid()));
             case Event.Tick _, Event.StepDownRequested _, Event.HolderMismatch _ -> Step.to(role);
-            case Event.LeaseRead _, Event.TermRead _ -> Step.to(role);
+            case Event.LeaseRead _, Event.TermRead _, Event.ConsentEvent _ -> Step.to(role);
             case Event.LeaseResponded _, Event.TermResponded _, Event.Verified _ ->
                 stepDownTransitions.onLateResponse(role, event);
             case Event.Drained _, Event.TermReleased _, Event.LeaseReleased _ -> Step.to(role);

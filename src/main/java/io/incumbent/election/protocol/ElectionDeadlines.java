@@ -20,6 +20,11 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
         return Deadline.after(timing.trust(), sentAt);
     }
 
+    /** Returns when the request was sent whose grant may be relied on until the given time. */
+    long startOfTrust(Deadline trust) {
+        return trust.nanos() - timing.trust().toNanos();
+    }
+
     /**
      * Returns the trust deadline after a successful renewal. The deadline never moves backward, because responses may
      * arrive out of order. A request sent before a clock jump does not extend it, because the age of that request is

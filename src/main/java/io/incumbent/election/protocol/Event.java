@@ -4,6 +4,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -93,4 +94,22 @@ public sealed interface Event {
             this(Optional.empty());
         }
     }
+
+    /** An event that matters only for riding through a PostgreSQL outage. */
+    sealed interface ConsentEvent extends Event {}
+
+    /** The leader with this bid has read the other instances from PostgreSQL. */
+    record MembersPolled(Bid bid, long sentAt, List<Member> members) implements ConsentEvent {}
+
+    /** The response to {@link Command.RequestConsent}. The mailbox has no request if the bid has lost the lease. */
+    record RepliesRead(ConsentRequest request, ConsentMailbox mailbox) implements ConsentEvent {}
+
+    /** A notification reported that the leader is asking for consent. This is only a hint. */
+    record ConsentRequested() implements ConsentEvent {}
+
+    /** A standby has looked for the leader's request. The mailbox is empty if Redis did not respond. */
+    record RequestRead(Optional<ConsentMailbox> mailbox) implements ConsentEvent {}
+
+    /** A standby has tested whether it can commit durably and log in to PostgreSQL, as a new leader must. */
+    record CommitTested(long sentAt, boolean succeeded) implements ConsentEvent {}
 }

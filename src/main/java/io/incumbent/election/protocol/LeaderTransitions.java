@@ -10,6 +10,7 @@ import io.incumbent.election.protocol.Role.UnresponsiveStores;
 import io.incumbent.election.protocol.Role.Verifying;
 import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 stepDownTransitions.handOver(role, EndReason.SHUTDOWN, true, successor, now);
             case Event.Tick _, Event.ReleaseNotified _, Event.HolderMismatch _, Event.StepDownRequested _ ->
                 Step.to(role);
-            case Event.LeaseRead _, Event.TermRead _ -> Step.to(role);
+            case Event.LeaseRead _, Event.TermRead _, Event.ConsentEvent _ -> Step.to(role);
             case Event.Drained _, Event.TermReleased _, Event.LeaseReleased _ -> Step.to(role);
         };
     }
@@ -77,6 +78,9 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
      * therefore sends only reads to an unresponsive store, and resumes renewing when it gets a response. Otherwise, on
      * a one-way or very slow link, its renewals would block other instances even though it cannot act.
      *
+     * <p>For the same reasons, the leader does not renew the lease while a request for consent is open, and sends only
+     * reads to an unresponsive PostgreSQL after a veto.
+     *
      * <p>Calls made after the validity period has expired use the full call timeout.
      */
     private Step renew(Leader role, long now) {
@@ -86,16 +90,17 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 : deadlines.timing().callTimeout();
         var unresponsive = role.unresponsive();
         boolean bothRespond = !unresponsive.any();
+        boolean lacksConsent = role.rideThrough().lacksConsent();
         var renewLease = new AcquireLease(role.bid(), Optional.of(role.record()), timeout);
-        var renewTerm = new RenewTerm(role.bid(), role.record().term(), timeout);
+        var renewTerm = new RenewTerm(role.bid(), role.record().term(), sinceExtension(role, now), timeout);
         var commands = new ArrayList<Command>(2);
         if (unresponsive.redis()) {
-            commands.add(trusted ? renewLease : new ReadLease(role.bid(), timeout));
-        } else if (bothRespond) {
+            commands.add(trusted && !lacksConsent ? renewLease : new ReadLease(role.bid(), timeout));
+        } else if (bothRespond && !lacksConsent) {
             commands.add(renewLease);
         }
         if (unresponsive.postgresql()) {
-            commands.add(trusted ? renewTerm : new ReadTerm(role.bid(), timeout));
+            commands.add(!role.rideThrough().isVetoed() && trusted ? renewTerm : new ReadTerm(role.bid(), timeout));
         } else if (bothRespond || ridesThroughRedisOutage()) {
             commands.add(renewTerm);
         }
@@ -131,7 +136,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 expired.later(role.notBefore()),
                 role.notBefore(),
                 role.unresponsive(),
-                Optional.of(expired));
+                Optional.of(expired),
+                role.rideThrough());
     }
 
     private Step onLeaseResponse(Leader role, LeaseResponse response, long sentAt, long now) {
@@ -140,7 +146,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             case LeaseResponse.Granted _ -> {
                 var leaseTrust = deadlines.extendTrust(role.leaseTrust(), sentAt, role.jumpedAt());
                 var renewAt = nextRenewal(role, role.unresponsive().redis(), now);
-                var renewed = withTrust(role, leaseTrust, role.termTrust());
+                var renewed = role.withTrust(leaseTrust, role.termTrust(), deadlines);
                 yield Step.to(renewed.withUnresponsive(role.unresponsive().withRedis(false))
                         .withRenewAt(renewAt));
             }
@@ -161,7 +167,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             case TermResponse.Granted _ -> {
                 var termTrust = deadlines.extendTrust(role.termTrust(), sentAt, role.jumpedAt());
                 var renewAt = nextRenewal(role, role.unresponsive().postgresql(), now);
-                var renewed = withTrust(role, role.leaseTrust(), termTrust);
+                var renewed = role.withTrust(role.leaseTrust(), termTrust, deadlines);
                 yield Step.to(renewed.withUnresponsive(role.unresponsive().withPostgresql(false))
                         .withRenewAt(renewAt));
             }
@@ -192,17 +198,15 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         return role.withRenewAt(role.renewAt().earlier(deadlines.nextRetry(now)));
     }
 
-    private Leader withTrust(Leader role, Deadline leaseTrust, Deadline termTrust) {
-        return new Leader(
-                role.bid(),
-                role.record(),
-                leaseTrust,
-                termTrust,
-                deadlines.trustedUntil(leaseTrust, termTrust),
-                role.renewAt(),
-                role.notBefore(),
-                role.unresponsive(),
-                role.jumpedAt());
+    /**
+     * Returns how long ago the term was last extended, if the expiry in PostgreSQL may not show that. After a clock
+     * jump, this instance does not know either.
+     */
+    private Optional<Duration> sinceExtension(Leader role, long now) {
+        boolean revoked = role.jumpedAt().equals(Optional.of(role.termTrust()));
+        return deadlines.timing().ridesThroughDatabaseOutage() && !revoked
+                ? Optional.of(Duration.ofNanos(now - deadlines.startOfTrust(role.termTrust())))
+                : Optional.empty();
     }
 
     private boolean ridesThroughRedisOutage() {

@@ -146,6 +146,7 @@ public sealed interface Role {
      * The instance is the leader and may act until {@code trustedUntil}. After that, it suspends work but keeps
      * renewing. If both stores grant a renewal under the same term, it resumes.
      *
+     * @param termTrust is extended by PostgreSQL or, during its outage, by the consent of the other instances
      * @param trustedUntil the earlier of {@code leaseTrust} and {@code termTrust}, or just {@code termTrust} with
      *     {@link Timing.RedisOutage#RIDE_THROUGH}
      * @param notBefore the earliest time for the next renewal, which limits the request rate
@@ -161,11 +162,54 @@ public sealed interface Role {
             Deadline renewAt,
             Deadline notBefore,
             UnresponsiveStores unresponsive,
-            Optional<Deadline> jumpedAt)
+            Optional<Deadline> jumpedAt,
+            RideThrough rideThrough)
             implements Role {
+
+        /** Creates a leader that has not polled for the other instances yet. */
+        public Leader(
+                Bid bid,
+                LeaderRecord record,
+                Deadline leaseTrust,
+                Deadline termTrust,
+                Deadline trustedUntil,
+                Deadline renewAt,
+                Deadline notBefore,
+                UnresponsiveStores unresponsive,
+                Optional<Deadline> jumpedAt) {
+            this(
+                    bid,
+                    record,
+                    leaseTrust,
+                    termTrust,
+                    trustedUntil,
+                    renewAt,
+                    notBefore,
+                    unresponsive,
+                    jumpedAt,
+                    RideThrough.initial(termTrust));
+        }
+
         @Override
         public Optional<Deadline> wakeAt() {
-            return Optional.of(renewAt);
+            return Optional.of(rideThrough.wakeAt().map(renewAt::earlier).orElse(renewAt));
+        }
+
+        /** Returns whether this instance is the leader at {@code now}, with a validity period that rests on consent. */
+        public boolean isRidingThrough(long now) {
+            return !trustedUntil.hasPassed(now)
+                    && rideThrough.known().isPresent()
+                    && termTrust.isAfter(rideThrough.grantedTrust());
+        }
+
+        Leader withTrust(Deadline lease, Deadline term, ElectionDeadlines deadlines) {
+            var until = deadlines.trustedUntil(lease, term);
+            return new Leader(bid, record, lease, term, until, renewAt, notBefore, unresponsive, jumpedAt, rideThrough);
+        }
+
+        Leader withRideThrough(RideThrough next) {
+            return new Leader(
+                    bid, record, leaseTrust, termTrust, trustedUntil, renewAt, notBefore, unresponsive, jumpedAt, next);
         }
 
         Leader withRenewalSchedule(Deadline nextRenewal, Deadline earliest) {
@@ -182,7 +226,16 @@ public sealed interface Role {
 
         private Leader with(Deadline nextRenewal, Deadline earliest, UnresponsiveStores stores) {
             return new Leader(
-                    bid, record, leaseTrust, termTrust, trustedUntil, nextRenewal, earliest, stores, jumpedAt);
+                    bid,
+                    record,
+                    leaseTrust,
+                    termTrust,
+                    trustedUntil,
+                    nextRenewal,
+                    earliest,
+                    stores,
+                    jumpedAt,
+                    rideThrough);
         }
     }
 

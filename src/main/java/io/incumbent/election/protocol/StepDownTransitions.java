@@ -94,7 +94,7 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
             case Event.LeaseResponded _, Event.TermResponded _ -> onLateResponse(role, event);
             case Event.Tick _, Event.ReleaseNotified _, Event.Verified _ -> Step.to(role);
             case Event.StepDownRequested _, Event.HolderMismatch _ -> Step.to(role);
-            case Event.LeaseRead _, Event.TermRead _, Event.ClockJumped _ -> Step.to(role);
+            case Event.LeaseRead _, Event.TermRead _, Event.ConsentEvent _, Event.ClockJumped _ -> Step.to(role);
             case Event.Drained _, Event.TermReleased _, Event.LeaseReleased _ -> Step.to(role);
         };
     }
@@ -110,7 +110,7 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
             case Event.LeaseResponded _, Event.TermResponded _, Event.Verified _, Event.Tick _ -> Step.to(role);
             case Event.ReleaseNotified _, Event.StepDownRequested _, Event.StopRequested _, Event.HolderMismatch _ ->
                 Step.to(role);
-            case Event.LeaseRead _, Event.TermRead _, Event.ClockJumped _ -> Step.to(role);
+            case Event.LeaseRead _, Event.TermRead _, Event.ConsentEvent _, Event.ClockJumped _ -> Step.to(role);
             case Event.Drained _, Event.TermReleased _, Event.LeaseReleased _ -> Step.to(role);
         };
     }

@@ -2,6 +2,7 @@ package io.incumbent.election.protocol;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The timing parameters of an election. The constructor rejects combinations that cannot work.
@@ -12,6 +13,7 @@ import java.time.Duration;
  * @param callTimeout the timeout for one call to a store
  * @param drainTimeout how long to wait for fenced work when stepping down
  * @param redisOutage what the leader does while Redis is unavailable
+ * @param databaseOutageLimit how long the leader may ride through a PostgreSQL outage, or empty if it does not
  */
 public record Timing(
         Duration ttl,
@@ -19,7 +21,8 @@ public record Timing(
         Duration margin,
         Duration callTimeout,
         Duration drainTimeout,
-        RedisOutage redisOutage) {
+        RedisOutage redisOutage,
+        Optional<Duration> databaseOutageLimit) {
 
     /**
      * The longest allowed TTL. A longer one would only prolong failover. A stored lease or term with a longer TTL is
@@ -55,6 +58,9 @@ public record Timing(
     static final Duration LEASE_RESOLUTION = Duration.ofMillis(1);
     /** How much longer than the TTL a failover may take while both stores are available. */
     public static final Duration TAKEOVER_ALLOWANCE = Duration.ofMillis(500);
+
+    /** How often the leader and the standbys read each other's messages while PostgreSQL is failing. */
+    public static final Duration CONSENT_POLL_INTERVAL = Duration.ofMillis(250);
 
     /** How long a departing leader reserves leadership for its successor, which normally needs only milliseconds. */
     private static final Duration RESERVATION = Duration.ofSeconds(2);
@@ -101,6 +107,48 @@ public record Timing(
                 "incumbent.election.drain-timeout (%s) must be shorter than incumbent.election.ttl (%s)",
                 drainTimeout,
                 ttl);
+        if (databaseOutageLimit.isPresent()) {
+            // Programs and sessions are told to stop when a quarter of the validity period is left.
+            var stopSignal = ttl.minus(margin).multipliedBy(3).dividedBy(4);
+            var consent = renewInterval.plus(callTimeout.multipliedBy(2));
+            require(
+                    consent.compareTo(stopSignal) < 0,
+                    "incumbent.election.database-outage=ride-through requires renew-interval + 2 * call-timeout (%s)"
+                            + " to be less than 3/4 of ttl - margin (%s), so that the standbys can consent before the"
+                            + " work is told to stop. Increase incumbent.election.ttl, or decrease"
+                            + " incumbent.election.renew-interval or incumbent.election.call-timeout",
+                    consent,
+                    stopSignal);
+            require(
+                    databaseOutageLimit.get().compareTo(ttl) > 0,
+                    "incumbent.election.database-outage-limit (%s) must be longer than incumbent.election.ttl (%s)",
+                    databaseOutageLimit.get(),
+                    ttl);
+        }
+    }
+
+    /** Creates the timing of an instance that does not ride through a PostgreSQL outage. */
+    public Timing(
+            Duration ttl,
+            Duration renewInterval,
+            Duration margin,
+            Duration callTimeout,
+            Duration drainTimeout,
+            RedisOutage redisOutage) {
+        this(ttl, renewInterval, margin, callTimeout, drainTimeout, redisOutage, Optional.empty());
+    }
+
+    public Timing withDatabaseRideThrough(Duration limit) {
+        return new Timing(ttl, renewInterval, margin, callTimeout, drainTimeout, redisOutage, Optional.of(limit));
+    }
+
+    public boolean ridesThroughDatabaseOutage() {
+        return databaseOutageLimit.isPresent();
+    }
+
+    /** Returns the interval between requests for consent. It leaves the standbys more time than a regular renewal. */
+    Duration consentInterval() {
+        return max(renewInterval.dividedBy(2), CONSENT_POLL_INTERVAL.multipliedBy(2));
     }
 
     /** Returns the leadership validity period, which starts when the claim or renewal request is sent. */

@@ -5,8 +5,8 @@ import io.incumbent.election.protocol.Timing;
 /**
  * The Lua scripts that operate on the lease. The first argument of every script is the ID of the caller's database.
  *
- * <p>Each script also works with a subset of its keys, which is needed while Redis Cluster migrates a slot. Omitted
- * keys are treated as missing and are not written.
+ * <p>Except for those of the mailbox, each script also works with a subset of its keys, which is needed while Redis
+ * Cluster migrates a slot. Omitted keys are treated as missing and are not written.
  */
 final class LeaseScripts {
 
@@ -188,6 +188,49 @@ final class LeaseScripts {
             local ttl = ARGV[2]
             cap_expiry(ttl)
             return describe(0)
+            """;
+
+    /**
+     * Lua helpers for the consent mailbox, which is stored in the hash of the term. A request is valid only
+     * while the lease has the value that it had when the request was stored. A regular renewal therefore cancels the
+     * request without any additional work.
+     */
+    private static final String MAILBOX_FUNCTIONS = HELPERS + LEASE_FUNCTIONS + """
+            local function field(name)
+              return type_of(keys.term) == 'hash' and redis.call('HGET', keys.term, name) or ''
+            end
+            local value = read_lease()
+            local holder, database = parse_lease(value)
+            """;
+
+    /** Stores a request for consent if its bid holds the lease. Returns the request, the replies and the last release. */
+    static final String REQUEST_CONSENT = MAILBOX_FUNCTIONS + """
+            local bid, request, channel, message = ARGV[2], ARGV[3], ARGV[4], ARGV[5]
+            if holder ~= bid or database ~= own_database then return {'', field('replies'), field('left')} end
+            redis.call('HSET', keys.term, 'request', request, 'request_lease', value)
+            publish(channel, message)
+            return {request, field('replies'), field('left')}
+            """;
+
+    /**
+     * Stores a reply, unless it is empty, and returns the same fields as {@link #REQUEST_CONSENT}. The replies are one
+     * line for each instance, newest first. Their number is limited, because each stopped instance leaves one behind.
+     */
+    static final String READ_MAILBOX = MAILBOX_FUNCTIONS + """
+            local reply, max_replies = ARGV[2], 256
+            if reply ~= '' then
+              local instance, lines = string.match(reply, '^%S+'), {reply}
+              for line in string.gmatch(field('replies'), '[^\\n]+') do
+                if line == instance .. ' departure' then
+                  lines[1] = line
+                elseif string.match(line, '^%S+') ~= instance and #lines < max_replies then
+                  table.insert(lines, line)
+                end
+              end
+              redis.call('HSET', keys.term, 'replies', table.concat(lines, '\\n'))
+            end
+            local valid = database == own_database and field('request_lease') == value
+            return {valid and field('request') or '', field('replies'), field('left')}
             """;
 
     private LeaseScripts() {}

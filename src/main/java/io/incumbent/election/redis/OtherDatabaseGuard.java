@@ -4,6 +4,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.loop.TransitionListener;
+import io.incumbent.election.protocol.ConsentMailbox;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseHolder.Origin;
@@ -29,8 +30,8 @@ import java.util.Optional;
  *
  * <p>The lease contains the ID of its holder's database, which usually reveals the conflict. However, a copy of a
  * database has the same ID, for example in a staging environment that was restored from production. That case is
- * detected indirectly. A leader renews its lease only while PostgreSQL renews its term, so if one bid keeps renewing
- * the lease while this database records no leader, the bid must belong to another database.
+ * detected indirectly. A leader renews its lease only while PostgreSQL renews its term or while it asks for consent. If
+ * one bid keeps renewing the lease without either, the bid must belong to another database.
  */
 public final class OtherDatabaseGuard implements LeaseStore, TransitionListener {
 
@@ -98,6 +99,11 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
         return Optional.of(Deadline.after(timing.ttl(), now));
     }
 
+    /** Returns whether this instance leaves the lease to another deployment. */
+    public boolean isDeferring() {
+        return deferUntil.isPresent();
+    }
+
     private static LeaseHolder asOtherDatabase(LeaseHolder holder) {
         return new LeaseHolder(holder.bid(), Optional.empty(), Origin.OTHER_DATABASE);
     }
@@ -118,6 +124,9 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
                     .orElse(new SuspectedHolder(holder, expiresAt)));
         } else if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _)) {
             suspect = Optional.empty();
+        } else if (event instanceof Event.RequestRead(var mailbox)
+                && mailbox.flatMap(ConsentMailbox::request).isPresent()) {
+            suspect = Optional.empty(); // A leader that is riding through renews its lease without its term.
         } else if (event instanceof Event.TermRead(var _, ReadResponse response)) {
             if (response == ReadResponse.HELD) {
                 deferUntil = Optional.empty();

@@ -5,7 +5,8 @@ package io.incumbent.election.redis;
  *
  * @param lease the lease key, whose value is the {@code bid database ttl stamp} of the latest grant
  * @param term a hash with the highest known term ({@code term}, {@code bid}, {@code hostname}, {@code since}, and
- *     {@code database}), a checksum of those fields ({@code check}), and the last released bid ({@code left})
+ *     {@code database}), a checksum of those fields ({@code check}), the last released bid ({@code left}), and the
+ *     messages about consent ({@code request}, {@code request_lease} and {@code replies})
  * @param reserved an expiring key with the successor that may bid first and the total length of its reservation, in the
  *     format {@code instance milliseconds}
  * @param channel the channel for notifications

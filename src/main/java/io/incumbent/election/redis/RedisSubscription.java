@@ -38,6 +38,7 @@ public final class RedisSubscription implements NotificationSubscription {
     private final NotificationDispatcher dispatcher;
     private final AtomicBoolean subscribed = new AtomicBoolean();
     private volatile boolean subscribedBefore;
+    private volatile boolean interrupted;
     private volatile Deadline dueAt;
 
     /** Creates a subscription that connects on its first run. */
@@ -77,7 +78,13 @@ public final class RedisSubscription implements NotificationSubscription {
         }
     }
 
+    @Override
+    public boolean isInterrupted() {
+        return interrupted;
+    }
+
     private void onConnectFailure(Throwable cause) {
+        interrupted = true;
         LOG.debug("failed to subscribe to lease release notifications", cause);
         subscribed.set(false);
     }
@@ -108,6 +115,7 @@ public final class RedisSubscription implements NotificationSubscription {
                 dispatcher.onMessagesMissed();
             }
             subscribedBefore = true;
+            interrupted = closed.get();
         }
 
         /**
@@ -138,6 +146,7 @@ public final class RedisSubscription implements NotificationSubscription {
                 // Bypass the Mutiny wrapper. It looks up the CDI context, which no longer exists if the connection ends
                 // after shutdown.
                 var _ = connection.getDelegate().close();
+                interrupted = true;
                 subscribed.set(false);
             }
         }

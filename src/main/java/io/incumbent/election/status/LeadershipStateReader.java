@@ -6,6 +6,7 @@ import io.incumbent.election.LeadershipState.Application;
 import io.incumbent.election.LeadershipState.Pause;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.LeadershipState.Stores;
+import io.incumbent.election.consent.ConsentDriver;
 import io.incumbent.election.eligibility.ApplicationHealth;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.loop.CurrentRole;
@@ -16,6 +17,7 @@ import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Describes this instance's view of the election, from memory. This class is thread-safe. */
 public final class LeadershipStateReader {
@@ -28,6 +30,7 @@ public final class LeadershipStateReader {
     private final Eligibility eligibility;
     private final ApplicationHealth application;
     private final WaitDiagnosis diagnosis;
+    private final Optional<ConsentDriver> consent;
     private final StateObserver observer = new StateObserver();
 
     public LeadershipStateReader(
@@ -38,7 +41,8 @@ public final class LeadershipStateReader {
             StoreCalls calls,
             Eligibility eligibility,
             ApplicationHealth application,
-            WaitDiagnosis diagnosis) {
+            WaitDiagnosis diagnosis,
+            Optional<ConsentDriver> consent) {
         this.identity = identity;
         this.timing = timing;
         this.ticker = ticker;
@@ -47,6 +51,7 @@ public final class LeadershipStateReader {
         this.eligibility = eligibility;
         this.application = application;
         this.diagnosis = diagnosis;
+        this.consent = consent;
     }
 
     public LeadershipState read() {
@@ -80,7 +85,16 @@ public final class LeadershipStateReader {
                 eligibility.isDetached(),
                 eligibility.isAllowedByOperator(),
                 pause,
-                timing.worstCaseFailover());
+                timing.worstCaseFailover(),
+                isRidingThrough(role, now));
+    }
+
+    private boolean isRidingThrough(Role role, long now) {
+        return role instanceof Role.Leader self
+                ? self.isRidingThrough(now)
+                : role.knownLeader(now)
+                        .flatMap(leader -> consent.map(it -> it.isRidingThrough(leader.bid(), now)))
+                        .orElse(false);
     }
 
     private static PublicRole publicRole(Role role, long now) {

@@ -31,7 +31,7 @@ public final class Roles {
 
     /**
      * An instance knows whether it is the leader itself. For any other instance, PostgreSQL decides: the holder of the
-     * latest term is the leader until its leadership validity period must have expired.
+     * latest term is the leader until its leadership validity period must have expired, unless it is riding through.
      */
     private static Optional<Leader> findLeader(GroupSnapshot snapshot, Optional<LeadershipState> local) {
         long latestTerm = snapshot.term().map(TermRow::term).orElse(0L);
@@ -39,13 +39,25 @@ public final class Roles {
                 .filter(self -> self.term() >= latestTerm)
                 .or(() -> snapshot.term()
                         .filter(term -> !local.map(LeadershipState::instance).equals(Optional.of(term.instance())))
-                        .filter(term -> mayBeValid(term, snapshot))
+                        .filter(term -> mayBeValid(term, snapshot) || isExtendedByConsent(term, local))
                         .map(term -> leader(term.instance(), term.hostname(), term.term(), term.electedAt())));
     }
 
     /** Returns the given instance if it is the verified leader. */
     static Optional<Leader> selfAsLeader(LeadershipState state) {
         return state.term().flatMap(_ -> state.leader()).map(Roles::leader);
+    }
+
+    /** Returns the leader that the given instance knows to be riding through a PostgreSQL outage. */
+    static Optional<Leader> ridingLeader(LeadershipState state) {
+        return state.leader().filter(_ -> state.ridingThrough()).map(Roles::leader);
+    }
+
+    private static boolean isExtendedByConsent(TermRow term, Optional<LeadershipState> local) {
+        return term.releasedAt().isEmpty()
+                && local.flatMap(Roles::ridingLeader)
+                        .filter(riding -> riding.term() == term.term())
+                        .isPresent();
     }
 
     private static Leader leader(LeaderRecord record) {

@@ -1,26 +1,14 @@
 package io.incumbent.election.status;
 
-import static java.util.Comparator.comparing;
-import static java.util.Comparator.comparingDouble;
-import static java.util.stream.Collectors.joining;
-
 import io.incumbent.election.LeadershipState;
-import io.incumbent.election.LeadershipState.PublicRole;
-import io.incumbent.election.LeadershipState.WaitingFor;
 import io.incumbent.election.history.GroupSnapshot;
-import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.GroupStatus.Pause;
-import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
-import io.incumbent.platform.logging.DurationText;
-import io.incumbent.platform.logging.OutageLog;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -30,8 +18,6 @@ import java.util.Optional;
  * partitioned.
  */
 public final class StatusEvaluator {
-
-    private static final int MAX_LISTED_INSTANCES = 4;
 
     private final Evidence evidence;
     private final Optional<LeadershipState> local;
@@ -47,7 +33,9 @@ public final class StatusEvaluator {
         this.local = evidence.local();
         this.term = evidence.snapshot().flatMap(GroupSnapshot::term);
         this.roles = evidence.snapshot().map(snapshot -> new Roles(snapshot, evidence.local()));
-        this.leader = roles.isPresent() ? roles.get().leader() : local.flatMap(Roles::selfAsLeader);
+        this.leader = roles.isPresent()
+                ? roles.get().leader()
+                : local.flatMap(Roles::selfAsLeader).or(() -> local.flatMap(Roles::ridingLeader));
         this.instances = roles.map(known -> known.instances(Optional.empty())).orElse(List.of());
         this.pause = roles.isPresent() ? term.flatMap(TermRow::pause) : local.flatMap(LeadershipState::pause);
         this.work = new WorkHealth(evidence.work());
@@ -58,8 +46,7 @@ public final class StatusEvaluator {
     }
 
     private GroupStatus status() {
-        var summary =
-                leader.map(this::withLeader).orElseGet(() -> roles.isPresent() ? withoutLeader() : leaderUnknown());
+        var summary = summary();
         return new GroupStatus(
                 evidence.group(),
                 evidence.asOf(),
@@ -79,6 +66,17 @@ public final class StatusEvaluator {
                 roles.isPresent() ? listedInstances() : null,
                 roles.isPresent() ? evidence.runs() : null,
                 work.describe(leader).orElse(null));
+    }
+
+    private Summary summary() {
+        var summarizer = new Summarizer(evidence, roles, instances, pause, work);
+        if (leader.isPresent()) {
+            return summarizer.withLeader(leader.get(), runsJob(leader.get()), worstCaseFailover());
+        }
+        if (roles.isEmpty()) {
+            return summarizer.leaderUnknown();
+        }
+        return isIdle() ? Jobs.idle(evidence.runs().getFirst()) : summarizer.noLeader(ongoingOutage());
     }
 
     /** Every invocation of a job leaves a stopped instance behind, so only the most recent leader is listed. */
@@ -125,178 +123,5 @@ public final class StatusEvaluator {
                 .filter(entry -> Outages.isGap(entry) && !Outages.isOpenGap(entry) && !entry.idle())
                 .findFirst()
                 .map(Outages::of);
-    }
-
-    private Summary withLeader(Leader current) {
-        var title = "Leader: " + current.name();
-        var unreachable = unreachableStores();
-        if (!unreachable.isEmpty()) {
-            var reason = "%s cannot reach %s. %s holds term %d, but stops acting as the leader if it cannot renew it."
-                    .formatted(reporterName(), unreachable, current.name(), current.term());
-            return new Summary(State.DEGRADED, title + " (" + unreachable + " unreachable)", reason + pauseSentence())
-                    .withAction("Restore access to %s. Do not restart the instances.".formatted(unreachable))
-                    .withRunbook("IncumbentSyncsFailing");
-        }
-        var sinceRenewal = overdueRenewal(current);
-        if (sinceRenewal.isPresent()) {
-            var reason = "%s has not renewed term %d for %s. It may have crashed or lost connectivity."
-                    .formatted(current.name(), current.term(), format(sinceRenewal.get()));
-            return new Summary(State.DEGRADED, title + " (renewal overdue)", reason + pauseSentence())
-                    .withAction("If this persists, check the leader's log and its connection to the stores.")
-                    .withRunbook("IncumbentTrustLow");
-        }
-        var degradation = work.degradation(current);
-        if (degradation.isPresent()) {
-            return degradation.get().withReasonSuffix(pauseSentence());
-        }
-        if (pause.isPresent()) {
-            var reason = "%s holds term %d.%s If the leader crashes, no standby will take over."
-                    .formatted(current.name(), current.term(), pauseSentence());
-            return new Summary(State.PAUSED, title + " (failover paused)", reason)
-                    .withAction("Run 'incumbent resume' when maintenance is complete.");
-        }
-        if (runsJob(current)) {
-            return Jobs.running(current);
-        }
-        int standbys = roles.map(Roles::standbys).orElse(0);
-        if (standbys == 0) {
-            var reason = "%s holds term %d. %s".formatted(current.name(), current.term(), describeOtherInstances());
-            return new Summary(State.NO_STANDBY, title + " (no standby available)", reason)
-                    .withAction(actionForMissingStandby().orElse("Start another instance."))
-                    .withRunbook("IncumbentNoTakeover");
-        }
-        var available = standbys == 1 ? "1 standby is available." : standbys + " standbys are available.";
-        var failover = worstCaseFailover()
-                .map(time -> " Failover is immediate after a graceful shutdown and takes at most %s after a crash."
-                        .formatted(format(time)));
-        return new Summary(State.HEALTHY, title, available + failover.orElse(""));
-    }
-
-    /** Returns the time since the leader's last renewal if the next one is overdue. */
-    private Optional<Duration> overdueRenewal(Leader current) {
-        return evidence.snapshot().flatMap(snapshot -> snapshot.instance(current.instance())
-                .flatMap(InstanceRow::renewInterval)
-                .flatMap(interval -> term.filter(row -> row.term() == current.term())
-                        .map(row -> Duration.between(row.renewedAt(), snapshot.now()))
-                        .filter(age -> age.compareTo(Roles.overdueAfter(interval)) > 0)));
-    }
-
-    private Summary withoutLeader() {
-        return isIdle() ? Jobs.idle(evidence.runs().getFirst()) : noLeader();
-    }
-
-    private Summary noLeader() {
-        var blocker = Blocker.current(term, local);
-        var sentences = new ArrayList<String>();
-        sentences.add(
-                ongoingOutage().map(outage -> outage.description() + ".").orElse("No leader has been elected yet."));
-        work.failureSentence().ifPresent(sentences::add);
-        boolean noCandidate = !hasRole(Role.STANDBY) && !hasRole(Role.SUSPENDED);
-        if (noCandidate) {
-            sentences.add(describeOtherInstances());
-        }
-        var waitingFor = local.flatMap(LeadershipState::waitingFor)
-                .filter(wait -> !wait.code().equals(Blocker.PAUSED.code()));
-        waitingFor.ifPresent(wait -> sentences.add("Election status: " + withPeriod(wait.detail())));
-        if (blocker.isEmpty() && waitingFor.isEmpty() && hasRole(Role.STANDBY)) {
-            sentences.add("A standby is waiting to take over.");
-        }
-        evidence.leaderlessImpact().ifPresent(sentences::add);
-        var action = blocker.map(Blocker::action)
-                .or(() -> noCandidate
-                        ? actionForMissingStandby().or(() -> Optional.of("Start an instance."))
-                        : Optional.empty())
-                .orElse("If this persists, check the logs of the instances and their connections to the stores.");
-        return new Summary(State.NO_LEADER, "No leader", String.join(" ", sentences) + pauseSentence())
-                .withAction(action)
-                .withRunbook("IncumbentNoLeader");
-    }
-
-    private Summary leaderUnknown() {
-        var notReady = local.flatMap(LeadershipState::waitingFor)
-                .filter(wait -> wait.code().equals("database"))
-                .map(WaitingFor::detail);
-        var cause = notReady.map(detail -> "The database is not ready: " + withPeriod(detail))
-                .orElseGet(() -> "%s cannot reach %s.".formatted(reporterName(), unreachableStores()));
-        var hint = local.filter(state -> state.role() == PublicRole.UNVERIFIED)
-                .map(_ -> "It has stopped acting as the leader. ")
-                .or(() -> local.flatMap(LeadershipState::leader)
-                        .map(holder -> "%s was last seen holding the lease for term %s. "
-                                .formatted(InstanceNames.of(holder.instance()), holder.term())));
-        var reason =
-                "%s %sIf no other instance can reach PostgreSQL, there is no leader.".formatted(cause, hint.orElse(""));
-        return new Summary(State.UNKNOWN, "Leader unknown", reason)
-                .withAction("Restore access to PostgreSQL. If it is running, check the status on another instance.")
-                .withRunbook(notReady.isPresent() ? "IncumbentDatabaseNotReady" : "IncumbentNoLeader");
-    }
-
-    /** Returns the names of the stores that the reporting instance cannot reach, or an empty string. */
-    private String unreachableStores() {
-        var stores = local.map(LeadershipState::stores);
-        var names = new ArrayList<String>();
-        if (isUnreachable(stores.flatMap(LeadershipState.Stores::redis))) {
-            names.add("Redis");
-        }
-        if (roles.isEmpty() || isUnreachable(stores.flatMap(LeadershipState.Stores::postgresql))) {
-            names.add("PostgreSQL");
-        }
-        return String.join(" and ", names);
-    }
-
-    private static boolean isUnreachable(Optional<OutageLog.Status> store) {
-        return store.filter(status -> !status.reachable()).isPresent();
-    }
-
-    private String reporterName() {
-        return local.map(state -> InstanceNames.of(state.instance())).orElse("This process");
-    }
-
-    /** Returns a sentence with a leading space, or an empty string if failover is not paused. */
-    private String pauseSentence() {
-        return pause.map(current -> " Automatic failover is paused%s."
-                        .formatted(current.reason()
-                                .map(reason -> " (reason: " + reason + ")")
-                                .orElse("")))
-                .orElse("");
-    }
-
-    private String describeOtherInstances() {
-        var others = instances.stream()
-                .filter(instance -> instance.role() != Role.LEADER && instance.role() != Role.STOPPED)
-                .sorted(comparingDouble(InstanceStatus::secondsSinceHeartbeat))
-                .limit(MAX_LISTED_INSTANCES)
-                .sorted(comparing(InstanceStatus::instance)) // Otherwise, the text would change with every heartbeat.
-                .map(instance -> "%s (%s)"
-                        .formatted(
-                                InstanceNames.of(instance.instance()),
-                                instance.roleLabel().toLowerCase(Locale.ROOT)))
-                .collect(joining(", "));
-        return others.isEmpty() ? "No other instance is running." : "No instance can take over: " + others + ".";
-    }
-
-    private Optional<String> actionForMissingStandby() {
-        if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN) || hasRole(Role.BACKOFF)) {
-            return Optional.of("Uncordon an instance, or start another one.");
-        }
-        if (hasRole(Role.DETACHED)) {
-            return Optional.of("Start the application, and check that it uses the instance's session socket.");
-        }
-        return hasRole(Role.UNHEALTHY)
-                ? Optional.of("Fix the unhealthy application on at least one instance.")
-                : Optional.empty();
-    }
-
-    private boolean hasRole(Role role) {
-        return instances.stream().anyMatch(instance -> instance.role() == role);
-    }
-
-    /** Keeps one decimal below a minute, so that a failover time such as 10.5 s is not rounded down. */
-    private static String format(Duration duration) {
-        long tenths = Math.ceilDiv(duration.toMillis(), 100);
-        return duration.toMinutes() > 0 ? DurationText.of(duration) : tenths / 10 + "." + tenths % 10 + " s";
-    }
-
-    private static String withPeriod(String text) {
-        return text.endsWith(".") ? text : text + ".";
     }
 }

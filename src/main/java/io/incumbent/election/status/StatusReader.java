@@ -87,7 +87,10 @@ public final class StatusReader {
         var entries = queries.history(filter, limit);
         var snapshot = entries.stream().filter(Outages::isOpenGap).findAny().map(_ -> queries.snapshot());
         var local = localState.get();
+        // A leader that is riding through has an expired term, which the database alone reports as a gap.
+        var ridingTerm = local.flatMap(Roles::ridingLeader).map(GroupStatus.Leader::term);
         return entries.stream()
+                .filter(entry -> !(Outages.isOpenGap(entry) && ridingTerm.equals(Optional.of(entry.term()))))
                 .map(entry -> Outages.annotate(entry, snapshot, local))
                 .toList();
     }

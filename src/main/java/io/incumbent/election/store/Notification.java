@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A handover or operator command message that an instance broadcasts through the lease store. Losing one causes a delay
+ * A message that an instance broadcasts through the lease store. Losing one causes a delay
  * but never affects safety. Lease releases use the same channel but are not represented by this type.
  */
 public sealed interface Notification {
@@ -18,6 +18,9 @@ public sealed interface Notification {
 
     /** An operator has issued a command. */
     record CommandIssued() implements Notification {}
+
+    /** The leader cannot renew its term, and has stored a request for consent. */
+    record ConsentRequested() implements Notification {}
 
     /**
      * A message between a leader and the standby that it wants to hand over to.
@@ -60,6 +63,7 @@ public sealed interface Notification {
             + " (?<successor>[\\w.-]+) (?<term>\\d{1,18})(?: (?<number>\\d{1,18}))?");
 
     String COMMAND_ISSUED_TEXT = "ordered by an operator";
+    String CONSENT_REQUESTED_TEXT = "consent requested by the leader";
 
     /**
      * Returns the text that is published on the channel. It always has several words, which distinguishes it from
@@ -69,18 +73,21 @@ public sealed interface Notification {
         return switch (this) {
             case StepDownAnnounced(var bid) -> "leaving " + bid;
             case CommandIssued() -> COMMAND_ISSUED_TEXT;
+            case ConsentRequested() -> CONSENT_REQUESTED_TEXT;
             case HandoverMessage(var kind, var successor, var term, long number) ->
                 kind.name().toLowerCase(Locale.ROOT) + " " + successor + " " + term + (number > 0 ? " " + number : "");
         };
     }
 
     /**
-     * Parses a notification about a handover or an operator command. Returns empty for any other text, which should
-     * trigger a bid.
+     * Parses a notification. Returns empty for a text that should only trigger a bid, which includes any unknown text.
      */
     static Optional<Notification> parse(String text) {
         if (text.equals(COMMAND_ISSUED_TEXT)) {
             return Optional.of(new CommandIssued());
+        }
+        if (text.equals(CONSENT_REQUESTED_TEXT)) {
+            return Optional.of(new ConsentRequested());
         }
         var matcher = HANDOVER_PATTERN.matcher(text);
         if (!matcher.matches()) {

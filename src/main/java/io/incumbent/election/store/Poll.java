@@ -1,11 +1,20 @@
 package io.incumbent.election.store;
 
 import io.incumbent.election.RecentFailures;
+import io.incumbent.election.protocol.Member;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of the query that each instance sends to PostgreSQL once per renew interval.
  *
  * @param failures the stored failures that count against this instance
  * @param lastSavedFailure the number of this instance's latest stored failure, or 0 if there is none
+ * @param members the other instances, if this instance holds the latest term and rides through PostgreSQL outages
  */
-public record Poll(ActiveCommands commands, Peers peers, RecentFailures failures, long lastSavedFailure) {}
+public record Poll(
+        ActiveCommands commands,
+        Peers peers,
+        RecentFailures failures,
+        long lastSavedFailure,
+        Optional<List<Member>> members) {}

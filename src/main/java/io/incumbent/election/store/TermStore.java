@@ -6,6 +6,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,8 +47,14 @@ public interface TermStore {
      */
     TermResponse claim(Bid bid, Term highestTerm);
 
-    /** Renews the term for another TTL. An expired term can be renewed as long as no newer term has been claimed. */
-    TermResponse renew(Bid bid, Term term);
+    /**
+     * Renews the term for another TTL. An expired term can be renewed as long as no newer term has been claimed, and
+     * the history then records a gap.
+     *
+     * @param sinceExtension how long ago the term was last extended. If present, it determines the gap instead of the
+     *     stored expiry, which does not reflect consent.
+     */
+    TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension);
 
     /**
      * Returns whether the term is held. Like {@link #claim}, this caps an expiry that is more than one TTL in the

@@ -84,8 +84,30 @@ public interface ElectionConfig {
     Timing.RedisOutage redisOutage();
 
     /**
+     * What the leader does while it cannot renew its term in PostgreSQL. With {@code step-down}, it gives up
+     * leadership. With {@code ride-through}, it remains the leader for as long as every instance that it knows
+     * promises, through Redis, not to take over. Ride-through changes the assumptions of the guarantees, and requires
+     * {@code incumbent.election.lease-store=redis}.
+     */
+    @WithDefault("step-down")
+    DatabaseOutage databaseOutage();
+
+    /**
+     * How long after its last renewal in PostgreSQL the leader may continue with
+     * {@code incumbent.election.database-outage=ride-through}. The value must be longer than the TTL.
+     */
+    @WithDefault("5m")
+    Duration databaseOutageLimit();
+
+    /**
      * How long an instance with a higher {@code incumbent.instance.priority} must be eligible before the leader hands
      * over to it. If unset, the leader remains the leader regardless of priorities.
      */
     Optional<Duration> failbackDelay();
+
+    /** What the leader does while PostgreSQL is unavailable. */
+    enum DatabaseOutage {
+        STEP_DOWN,
+        RIDE_THROUGH
+    }
 }

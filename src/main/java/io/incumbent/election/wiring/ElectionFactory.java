@@ -1,5 +1,8 @@
 package io.incumbent.election.wiring;
 
+import io.incumbent.election.consent.ConsentCalls;
+import io.incumbent.election.consent.ConsentDriver;
+import io.incumbent.election.consent.DepartureNotice;
 import io.incumbent.election.eligibility.ApplicationHealth;
 import io.incumbent.election.handover.CommandHandler;
 import io.incumbent.election.handover.Failback;
@@ -7,6 +10,7 @@ import io.incumbent.election.handover.FailingLeader;
 import io.incumbent.election.handover.GroupPoller;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.election.handover.HandoverWindow;
+import io.incumbent.election.handover.MemberRefresh;
 import io.incumbent.election.handover.RankRefresh;
 import io.incumbent.election.handover.UnhealthyLeader;
 import io.incumbent.election.history.GapReport;
@@ -28,6 +32,7 @@ import io.incumbent.election.loop.TermConfirmation;
 import io.incumbent.election.monitoring.LeaderChangeLog;
 import io.incumbent.election.monitoring.LeaderlessMonitor;
 import io.incumbent.election.monitoring.LeadershipLog;
+import io.incumbent.election.monitoring.RideThroughLog;
 import io.incumbent.election.protocol.Election;
 import io.incumbent.election.redis.OtherDatabaseGuard;
 import io.incumbent.election.restart.RuntimeDirectory;
@@ -41,6 +46,7 @@ import io.incumbent.election.store.LeaseStoreType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Assembles the election for production, the tests and the simulation. It starts no thread and calls no store. */
 public final class ElectionFactory {
@@ -68,8 +74,19 @@ public final class ElectionFactory {
         var directory = new RuntimeDirectory(environment.host().restartFile(), ticker);
         var application = new ApplicationHealth(eligibility, environment.host().healthCheck());
         var preparation = new ClaimPreparation(stores, threads);
-        var handover =
-                new Handover(identity, timing, ticker, threads, currentRole, advertisement, inbox, stores, preparation);
+        var consentCalls = backend.consents().map(it -> new ConsentCalls(stores, it, preparation, inbox));
+        var departure = new DepartureNotice(identity, timing, currentRole, consentCalls);
+        var handover = new Handover(
+                identity,
+                timing,
+                ticker,
+                threads,
+                currentRole,
+                advertisement,
+                inbox,
+                stores,
+                preparation,
+                departure::send);
         var sessions = environment
                 .host()
                 .sessionStopTimeout()
@@ -88,6 +105,11 @@ public final class ElectionFactory {
         var poller = new GroupPoller(identity, timing, ticker, inbox, stores, handover, operators, pollListeners);
         var dispatcher = new NotificationDispatcher(identity, inbox, List.of(handover, poller));
         var subscription = backend.subscribe().apply(stores, dispatcher);
+        BooleanSupplier canTakeOver = () -> eligibility.forElection().isEmpty()
+                && operators.pause().isEmpty()
+                && guard.filter(OtherDatabaseGuard::isDeferring).isEmpty();
+        BooleanSupplier missesRequests = () -> timing.ridesThroughDatabaseOutage() && subscription.isInterrupted();
+        var consent = consentCalls.map(it -> new ConsentDriver(timing, ticker, it, canTakeOver, missesRequests));
         var notifier = new LeadershipNotifier();
         var diagnosis = new WaitDiagnosis(backend.database(), calls::status, eligibility, operators::pause);
         var gaps = new GapReport(backend.terms()::recordGapCause, ticker);
@@ -97,6 +119,9 @@ public final class ElectionFactory {
         var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence));
         sessions.ifPresent(listeners::add);
         guard.ifPresent(listeners::add);
+        consent.ifPresent(it -> listeners.addAll(List.of(it, departure)));
+        timing.databaseOutageLimit()
+                .ifPresent(limit -> listeners.addAll(List.of(new MemberRefresh(poller), new RideThroughLog(limit))));
         listeners.addAll(List.of(
                 failingLeader,
                 new RankRefresh(eligibility, poller),
@@ -126,13 +151,15 @@ public final class ElectionFactory {
 
         CommandExecutor.Drain drain = (timeout, done) -> backend.fencedWork()
                 .drain(timeout, () -> notifier.workInProgress().thenRun(done));
-        var executor = new CommandExecutor(timing, ticker, stores, preparation, inbox, drain);
+        var executor = new CommandExecutor(timing, ticker, stores, backend.consents(), preparation, inbox, drain);
         var driver = new ElectionDriver(
                 new Election(timing, environment.random()),
                 currentRole,
                 ticker,
                 new ClockJumpWatch(ticker, environment.clocks().wallClock(), timing),
-                () -> eligibility.forElection().isEmpty() && precedence.mayBid(ticker.nanos()),
+                () -> eligibility.forElection().isEmpty()
+                        && precedence.mayBid(ticker.nanos())
+                        && consent.map(ConsentDriver::mayBid).orElse(true),
                 new Registrar(identity, timing, ticker, stores, backend.database(), directory, environment.random()),
                 sessions.map(it -> it.delayingReleases(executor)).orElse(executor),
                 List.copyOf(listeners),
@@ -144,7 +171,7 @@ public final class ElectionFactory {
                 subscription,
                 notifier,
                 new LeadershipStateReader(
-                        identity, timing, ticker, currentRole, calls, eligibility, application, diagnosis),
+                        identity, timing, ticker, currentRole, calls, eligibility, application, diagnosis, consent),
                 handover,
                 handoverWindow,
                 poller,

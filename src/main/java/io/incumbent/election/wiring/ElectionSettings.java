@@ -61,14 +61,21 @@ public record ElectionSettings(
      * @throws ConfigurationException if the timing settings are out of range or inconsistent
      */
     public static Timing timing(ElectionConfig config) {
+        boolean ridesThrough = config.databaseOutage() == ElectionConfig.DatabaseOutage.RIDE_THROUGH;
+        if (ridesThrough && config.leaseStore() == LeaseStoreType.POSTGRESQL) {
+            throw new ConfigurationException("incumbent.election.database-outage=ride-through requires Redis, because"
+                    + " the instances need a second store to agree on the leader while PostgreSQL is down. Set"
+                    + " incumbent.election.lease-store=redis, or set incumbent.election.database-outage=step-down");
+        }
         try {
-            return new Timing(
+            var timing = new Timing(
                     config.ttl(),
                     config.renewInterval(),
                     config.margin(),
                     config.callTimeout(),
                     config.drainTimeout(),
                     config.leaseStore() == LeaseStoreType.REDIS ? config.redisOutage() : Timing.RedisOutage.STEP_DOWN);
+            return ridesThrough ? timing.withDatabaseRideThrough(config.databaseOutageLimit()) : timing;
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(e.getMessage(), e);
         }

@@ -10,6 +10,7 @@ import io.incumbent.election.loop.NotificationSubscription;
 import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.restart.RestartFile;
+import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.StoreCalls;
@@ -50,11 +51,13 @@ public record Environment(
     /**
      * The stores.
      *
+     * @param consents empty if the lease is in PostgreSQL
      * @param termBefore reads the history entry of the latest term before the given one
      */
     public record Stores(
             StoreCalls calls,
             LeaseStore lease,
+            Optional<ConsentStore> consents,
             TermStore terms,
             BiFunction<ElectionStores, NotificationDispatcher, NotificationSubscription> subscribe,
             DatabaseReadiness database,

@@ -9,11 +9,13 @@ import io.incumbent.election.postgres.PostgresLease;
 import io.incumbent.election.postgres.PostgresSubscription;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.redis.RedisClient;
+import io.incumbent.election.redis.RedisConsents;
 import io.incumbent.election.redis.RedisErrorMessage;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.RedisLease;
 import io.incumbent.election.redis.RedisRecordLog;
 import io.incumbent.election.redis.RedisSubscription;
+import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.LeaseStoreType;
@@ -134,6 +136,8 @@ final class StoreBeans {
             subscribe = (stores, dispatcher) ->
                     new PostgresSubscription(postgresLease, listener, stores, ticker, dispatcher);
         }
-        return new Environment.Stores(calls, lease, store, subscribe, database, fence::drain, history::termBefore);
+        var consents = redis.<ConsentStore>map(it -> new RedisConsents(it.commands(), redisKeys(), store::databaseId));
+        return new Environment.Stores(
+                calls, lease, consents, store, subscribe, database, fence::drain, history::termBefore);
     }
 }

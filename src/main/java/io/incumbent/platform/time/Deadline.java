@@ -27,6 +27,10 @@ public record Deadline(long nanos) {
         return hasPassed(now) ? Duration.ZERO : Duration.ofNanos(nanos - now);
     }
 
+    public boolean isAfter(Deadline other) {
+        return nanos - other.nanos > 0;
+    }
+
     public Deadline earlier(Deadline other) {
         return nanos - other.nanos <= 0 ? this : other;
     }

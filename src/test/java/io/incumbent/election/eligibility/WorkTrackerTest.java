@@ -35,7 +35,10 @@ class WorkTrackerTest {
     }
 
     private void poll(RecentFailures saved, long lastSavedFailure) {
-        eligibility.onPoll(new Poll(ActiveCommands.NONE, Peers.NONE, saved, lastSavedFailure), now, RENEW_INTERVAL);
+        eligibility.onPoll(
+                new Poll(ActiveCommands.NONE, Peers.NONE, saved, lastSavedFailure, Optional.empty()),
+                now,
+                RENEW_INTERVAL);
     }
 
     @Test

@@ -117,7 +117,8 @@ class GroupPollerTest {
                 new Advertisement(eligibility, 0),
                 events::add,
                 stores,
-                new ClaimPreparation(stores, Threads.VIRTUAL));
+                new ClaimPreparation(stores, Threads.VIRTUAL),
+                Runnable::run);
         commandHandler = new CommandHandler(eligibility, events::add, stores, handover);
         return new GroupPoller(identity, TIMING, ticker, events::add, stores, handover, commandHandler, List.of());
     }
@@ -128,8 +129,8 @@ class GroupPollerTest {
         @Override
         @SuppressWarnings("unchecked") // The tests respond only to polls.
         public <T> void submit(CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
-            polls.add(commands ->
-                    callback.accept(Optional.of((T) new Poll(commands, Peers.NONE, RecentFailures.NONE, 0))));
+            polls.add(commands -> callback.accept(
+                    Optional.of((T) new Poll(commands, Peers.NONE, RecentFailures.NONE, 0, Optional.empty()))));
         }
     }
 }

@@ -65,7 +65,7 @@ class DurableTermTest {
         var a = store.instance("a");
         try (var connection = PostgresServer.connect(store.url)) {
             a.leadershipTable.claim(connection, a.bid(1), Term.NONE);
-            a.leadershipTable.renew(connection, a.bid(1), new Term(1));
+            a.leadershipTable.renew(connection, a.bid(1), new Term(1), Optional.empty());
             a.leadershipTable.release(connection, a.bid(1), EndReason.SHUTDOWN, Optional.empty());
 
             try (var row = connection.createStatement().executeQuery("SHOW synchronous_commit")) {

@@ -108,7 +108,8 @@ class LeadershipStoreTest {
         assertThat(granted.record().term()).isEqualTo(new Term(7));
         assertThat(onVirtualThread(store::readBack))
                 .isEqualTo(new VerifyResponse.Observed(Optional.of(granted.record())));
-        assertThat(onVirtualThread(() -> store.renew(BID, new Term(7)))).isEqualTo(granted);
+        assertThat(onVirtualThread(() -> store.renew(BID, new Term(7), Optional.empty())))
+                .isEqualTo(granted);
         assertThat(onVirtualThread(() -> fence.run(BID, new Term(7), (connection, term) -> term)))
                 .isEqualTo(new FencedResult.Committed<>(new Term(7), new Term(7)));
         assertThat(onVirtualThread(() -> new StatusReader(queries, Optional::empty).instances(Optional.empty())))
@@ -128,12 +129,13 @@ class LeadershipStoreTest {
         int originalPid = onVirtualThread(() -> backendPid(coordinationPool));
         server.pause();
 
-        assertFails(() -> store.renew(BID, term));
+        assertFails(() -> store.renew(BID, term, Optional.empty()));
         assertFails(store::readBack);
         server.resume();
 
-        await().ignoreExceptions().untilAsserted(() -> assertThat(onVirtualThread(() -> store.renew(BID, term)))
-                .isEqualTo(granted));
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(onVirtualThread(() -> store.renew(BID, term, Optional.empty())))
+                        .isEqualTo(granted));
         assertThat(onVirtualThread(() -> backendPid(coordinationPool))).isNotEqualTo(originalPid);
     }
 
@@ -144,7 +146,7 @@ class LeadershipStoreTest {
             connection.setAutoCommit(false);
             statement.execute("LOCK TABLE leadership");
 
-            assertThatThrownBy(() -> onVirtualThread(() -> store.renew(BID, new Term(1))))
+            assertThatThrownBy(() -> onVirtualThread(() -> store.renew(BID, new Term(1), Optional.empty())))
                     .satisfies(e -> assertThat(errorMessage.explain(e).text())
                             .startsWith("PostgreSQL did not respond in time")
                             .contains("a table may be locked", " key=incumbent.database.url"));
@@ -155,12 +157,12 @@ class LeadershipStoreTest {
     void reconnectsAfterServerRestart() {
         var granted = (TermResponse.Granted) onVirtualThread(() -> store.claim(BID, Term.NONE));
         server.crash();
-        assertFails(() -> store.renew(BID, granted.record().term()));
+        assertFails(() -> store.renew(BID, granted.record().term(), Optional.empty()));
         server.startAgain();
 
         await().ignoreExceptions().untilAsserted(() -> assertThat(onVirtualThread(store::readBack))
                 .isInstanceOf(VerifyResponse.Observed.class));
-        assertThat(onVirtualThread(() -> store.renew(BID, granted.record().term())))
+        assertThat(onVirtualThread(() -> store.renew(BID, granted.record().term(), Optional.empty())))
                 .isNotNull();
     }
 

@@ -91,7 +91,8 @@ class TextSettingsTest {
         var record = new LeaderRecord(BID, new Term(7), "host-of-a", electedAt());
         assertThat(granted).isEqualTo(new TermResponse.Granted(record));
         assertThat(onVirtualThread(store::readBack)).isEqualTo(new VerifyResponse.Observed(Optional.of(record)));
-        assertThat(onVirtualThread(() -> store.renew(BID, new Term(7)))).isEqualTo(granted);
+        assertThat(onVirtualThread(() -> store.renew(BID, new Term(7), Optional.empty())))
+                .isEqualTo(granted);
         assertThat(onVirtualThread(store::read)).isEqualTo(ReadResponse.HELD);
         assertThat(onVirtualThread(() -> store.claim(OTHER_BID, Term.NONE)))
                 .isInstanceOfSatisfying(TermResponse.Rejected.class, rejected -> {

@@ -343,7 +343,7 @@ class ElectionTest {
         assertThat(commands)
                 .containsExactly(
                         new AcquireLease(OUR_BID, Optional.of(OUR_RECORD), duration("0.2s")),
-                        new RenewTerm(OUR_BID, OUR_RECORD.term(), duration("0.2s")));
+                        new RenewTerm(OUR_BID, OUR_RECORD.term(), Optional.empty(), duration("0.2s")));
     }
 
     @Test

@@ -163,6 +163,7 @@ class StepDownTransitionsTest {
             case Command.ClaimTerm claim -> claim.bid();
             case Command.RenewTerm renew -> renew.bid();
             case Command.Verify verify -> verify.bid();
+            case Command.RequestConsent consent -> consent.request().bid();
             case Command.ReadLease read -> read.bid();
             case Command.ReadTerm read -> read.bid();
             case Drain drain -> drain.bid();

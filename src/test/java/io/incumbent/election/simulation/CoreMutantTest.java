@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Extended
 class CoreMutantTest {
 
-    static final List<CoreMutant> MUTANTS = List.of(
+    private static final List<CoreMutant> GENERAL = List.of(
             new CoreMutant(
                     "omits the safety margin from the validity period",
                     "protocol/ElectionDeadlines",
@@ -215,6 +215,9 @@ class CoreMutantTest {
                     "case Running _, Killing _ -> unblocked; case Terminating stopped -> unblocked.precededBy("
                             + "new ProgramCommand.ReportFailure(WorkFailure.exited(stopped.term(), 1), false));",
                     Invariant.REQUESTED_STOP_IS_NO_FAILURE.name()));
+
+    static final List<CoreMutant> MUTANTS =
+            Stream.concat(GENERAL.stream(), RideThroughMutants.ALL.stream()).toList();
 
     @TestFactory
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {

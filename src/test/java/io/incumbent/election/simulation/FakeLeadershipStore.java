@@ -10,6 +10,7 @@ import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
+import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.Standbys;
 import io.incumbent.platform.time.Ticker;
@@ -50,6 +51,8 @@ final class FakeLeadershipStore {
     private Optional<Long> pausedAt = Optional.empty();
     /** The real time at which the holder last changed. Only the invariant checks read it. */
     private long holderChangedAt;
+
+    private long previousTermRenewedAt;
 
     FakeLeadershipStore(Ticker clock, PlantedBug bug) {
         this.clock = clock;
@@ -127,6 +130,7 @@ final class FakeLeadershipStore {
             termExpiryByInstance.put(row.record.instance(), row.expiresAt);
         }
         termExpiryByInstance.remove(bid.instance());
+        previousTermRenewedAt = row == null ? clock.nanos() : row.grant.databaseTime();
         return grant(
                 new LeaderRecord(
                         bid, new Term(highestKnownTerm + 1), bid.instance(), Instant.ofEpochSecond(0, realTime)),
@@ -261,6 +265,16 @@ final class FakeLeadershipStore {
      */
     Optional<LeaderRecord> readBack() {
         return activeRow().map(Row::record);
+    }
+
+    VerifyResponse verify() {
+        return row != null && !row.released && activeRow().isEmpty()
+                ? new VerifyResponse.Expired(row.record)
+                : new VerifyResponse.Observed(readBack());
+    }
+
+    long previousTermRenewedAt() {
+        return previousTermRenewedAt;
     }
 
     boolean holds(Bid bid, Term term) {

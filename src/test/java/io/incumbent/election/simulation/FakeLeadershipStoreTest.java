@@ -72,7 +72,7 @@ class FakeLeadershipStoreTest implements LeadershipStoreContract {
 
             @Override
             public VerifyResponse readBack() {
-                return new VerifyResponse.Observed(store.readBack());
+                return store.verify();
             }
 
             @Override

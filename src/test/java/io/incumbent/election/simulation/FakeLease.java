@@ -3,6 +3,9 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.ConsentMailbox;
+import io.incumbent.election.protocol.ConsentReply;
+import io.incumbent.election.protocol.ConsentRequest;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseHolder.Origin;
 import io.incumbent.election.protocol.LeaseResponse;
@@ -45,24 +48,28 @@ final class FakeLease {
             @Nullable LeaderRecord record,
             boolean corrupted,
             @Nullable Bid lastReleased,
-            @Nullable Reservation reservation) {
-
-        static final Keys NONE = new Keys(null, null, false, null, null);
+            @Nullable Reservation reservation,
+            FakeMailbox mailbox) {
+        static final Keys NONE = new Keys(null, null, false, null, null, FakeMailbox.EMPTY);
 
         Keys withLease(@Nullable Lease lease) {
-            return new Keys(lease, record, corrupted, lastReleased, reservation);
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
         }
 
         Keys withRecord(@Nullable LeaderRecord record, boolean corrupted) {
-            return new Keys(lease, record, corrupted, lastReleased, reservation);
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
         }
 
         Keys withLastReleased(@Nullable Bid lastReleased) {
-            return new Keys(lease, record, corrupted, lastReleased, reservation);
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
+        }
+
+        Keys withMailbox(FakeMailbox mailbox) {
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
         }
 
         Keys withReservation(@Nullable Reservation reservation) {
-            return new Keys(lease, record, corrupted, lastReleased, reservation);
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
         }
     }
 
@@ -119,6 +126,27 @@ final class FakeLease {
         return currentLease().map(lease -> reject(lease.holder(), ttl)).orElse(new LeaseResponse.Reserved(reservation));
     }
 
+    ConsentMailbox requestConsent(ConsentRequest request) {
+        var grant = currentLease()
+                .filter(lease -> lease.holder().equals(request.bid()))
+                .map(Lease::grant);
+        grant.ifPresent(it -> keys = keys.withMailbox(keys.mailbox().withRequest(request, it)));
+        return keys.mailbox().read(grant, Optional.ofNullable(keys.lastReleased()));
+    }
+
+    ConsentMailbox readMailbox(Optional<ConsentReply> reply) {
+        reply.ifPresent(it -> keys = keys.withMailbox(keys.mailbox().withReply(it)));
+        return keys.mailbox().read(currentLease().map(Lease::grant), Optional.ofNullable(keys.lastReleased()));
+    }
+
+    /** Returns an independent server with the same contents. */
+    FakeLease copy() {
+        var copy = new FakeLease(clock, bug);
+        copy.keys = keys;
+        copy.grantCount = grantCount;
+        return copy;
+    }
+
     private LeaseHolder holder(Bid bid, Origin origin) {
         var holderRecord =
                 Optional.ofNullable(keys.record()).filter(record -> record.bid().equals(bid));
@@ -147,7 +175,7 @@ final class FakeLease {
     }
 
     void deleteTermKey() {
-        keys = keys.withRecord(null, false);
+        keys = keys.withRecord(null, false).withMailbox(FakeMailbox.EMPTY);
     }
 
     /** Simulates an administrator who sets the lease key manually. */

@@ -7,14 +7,17 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.protocol.Member;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.ActiveCommands.StepDown;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Rank;
+import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -45,6 +48,8 @@ final class FakePeers {
     private final NavigableMap<Term, HistoryRow> history = new TreeMap<>();
     private final List<Command> commands = new ArrayList<>();
     private final Set<Long> rejected = new HashSet<>();
+
+    private final Set<String> crashed = new HashSet<>();
 
     private record Row(int priority, Optional<String> message, long heartbeatAt, Duration ttl) {}
 
@@ -112,7 +117,7 @@ final class FakePeers {
                 .priority()));
     }
 
-    Poll poll(String reader, Set<Long> rejectedByReader, Optional<String> nominee) {
+    Poll poll(String reader, Set<Long> rejectedByReader, Optional<String> nominee, boolean listsMembers) {
         var own = rows.computeIfPresent(
                 reader, (_, row) -> new Row(row.priority(), row.message(), clock.nanos(), row.ttl()));
         var holder = store.latestHolder();
@@ -145,7 +150,32 @@ final class FakePeers {
                         store.isReservedFor(new Bid(reader, 0)),
                         peer.map(rows::get).flatMap(Row::message)),
                 work.failuresOf(reader),
-                work.lastSaved(reader));
+                work.lastSaved(reader),
+                Optional.of(reader)
+                        .filter(_ -> listsMembers && holder.equals(Optional.of(reader)))
+                        .map(this::membersFor));
+    }
+
+    void onCrashesReleased(List<String> instances) {
+        crashed.addAll(instances);
+    }
+
+    private List<Member> membersFor(String leader) {
+        var leaderTtl = requireNonNull(rows.get(leader)).ttl();
+        var members = new ArrayList<Member>();
+        rows.forEach((instance, row) -> {
+            var limit = Collections.max(List.of(leaderTtl, row.ttl())).multipliedBy(2);
+            var silentAt = Deadline.after(limit, row.heartbeatAt());
+            boolean stopped =
+                    crashed.contains(instance) || store.candidacy(instance).equals("draining");
+            boolean ranEarlier = !stopped
+                    && !silentAt.hasPassed(store.previousTermRenewedAt())
+                    && bug != PlantedBug.ONLY_RECENT_HEARTBEATS_KNOWN;
+            if (!instance.equals(leader) && (ranEarlier || !silentAt.hasPassed(clock.nanos()))) {
+                members.add(new Member(instance, row.heartbeatAt(), limit, stopped));
+            }
+        });
+        return members;
     }
 
     boolean isAwaitingSuccessor(String instance) {

@@ -27,6 +27,8 @@ final class InvariantChecker {
      */
     private final Map<Bid, Long> verificationSentAt = new HashMap<>();
 
+    private final ConsentAssumption consentAssumption = new ConsentAssumption();
+
     private Term highestVerifiedTerm = Term.NONE;
     private @Nullable SimulatedInstance newestLeader;
 
@@ -70,6 +72,10 @@ final class InvariantChecker {
         if (after instanceof Role.Leader leader) {
             if (before instanceof Role.Leader previous) {
                 onRemainedLeader(instance, previous, leader);
+                if (event instanceof Event.RepliesRead && leader.termTrust().isAfter(previous.termTrust())) {
+                    consentAssumption.onExtension(instance, leader);
+                    simulation.recordCoverage(CoverageScenario.RODE_THROUGH_DATABASE_OUTAGE);
+                }
             } else {
                 onElected(instance, leader);
             }
@@ -120,6 +126,7 @@ final class InvariantChecker {
         }
         highestVerifiedTerm = term;
         newestLeader = instance;
+        consentAssumption.onElected(instance);
         instance.work().checkResumedForNewTerm();
         instance.worker().start();
     }
@@ -178,7 +185,7 @@ final class InvariantChecker {
             case Event.StopRequested(var successor) ->
                 simulation.recordCoverage(CoverageScenario.HANDED_OVER, wasLeader && successor.isPresent());
             case Event.StepDownRequested _, Event.HolderMismatch _ -> {}
-            case Event.LeaseRead _, Event.TermRead _, Event.ClockJumped _ -> {}
+            case Event.LeaseRead _, Event.TermRead _, Event.ConsentEvent _, Event.ClockJumped _ -> {}
         }
     }
 
@@ -200,5 +207,9 @@ final class InvariantChecker {
         return simulation.instances().stream()
                 .flatMap(instance -> instance.verifiedRecord().stream())
                 .findFirst();
+    }
+
+    ConsentAssumption consentAssumption() {
+        return consentAssumption;
     }
 }

@@ -109,6 +109,8 @@ enum PlantedBug {
 
     /** After an error, a session client closes its connection before its work has stopped. */
     CLIENT_CLOSES_ON_AN_ERROR,
+    /** A new leader knows only the instances with a recent heartbeat, which after an outage may be none. */
+    ONLY_RECENT_HEARTBEATS_KNOWN,
     /** Failures of the work are never saved in PostgreSQL. */
     FAILURES_KEPT_IN_MEMORY,
     /** A restarted process does not inherit the failures of its predecessor. */

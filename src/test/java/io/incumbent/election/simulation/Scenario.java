@@ -25,7 +25,12 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     sealed interface Group {}
 
     /** @param precondition the parameters that the scenario needs */
-    record Drawn(Predicate<SimulationParameters> precondition, boolean randomFaults) implements Group {}
+    record Drawn(Predicate<SimulationParameters> precondition, boolean randomFaults, boolean ridesThrough)
+            implements Group {
+        Drawn(Predicate<SimulationParameters> precondition, boolean randomFaults) {
+            this(precondition, randomFaults, false);
+        }
+    }
 
     /** Each run starts with one of the setups, after it has settled. */
     record Chosen(List<Setup> setups) implements Group {}
@@ -37,12 +42,15 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             inBothModes(mode -> Setup.of(mode, 2, 1, 0).withFailback(Duration.ofSeconds(3)));
     private static final Group LAST_PREFERRED =
             inBothModes(mode -> Setup.of(mode, 0, 1).withFailback(FAILBACK_DELAY));
+    private static final List<Workload> NO_WORK = List.of(Workload.NONE);
+    private static final List<Workload> ANY_WORK = List.of(Workload.NONE, Workload.SESSION, Workload.PROGRAM);
     private static final List<Workload> ANY_SESSION = List.of(Workload.REPORTING_SESSION);
     private static final List<Workload> CRASHING = List.of(Workload.PROGRAM, Workload.CRASHING_SESSION);
 
     private static final Predicate<SimulationParameters> REDIS = it -> it.mode() == Mode.REDIS;
     private static final Predicate<SimulationParameters> PLAIN =
             REDIS.and(it -> it.feature() == Feature.NONE && !it.mixedTimings() && !it.reusedIds());
+    private static final Predicate<SimulationParameters> UNIQUE_IDS = REDIS.and(it -> !it.reusedIds());
     private static final Predicate<SimulationParameters> LOSSY_REDIS = REDIS.and(it -> it.hasUnreliableRedis());
     private static final Predicate<SimulationParameters> LOSSY_POSTGRESQL =
             PLAIN.and(it -> it.hasUnreliablePostgresql());
@@ -96,6 +104,21 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             recovery("endless-record", 60, SLOW_POLLS, RecoveryCheck::checkNonExpiringRecord),
             recovery("copied-database", 40, SMALL, RecoveryCheck::checkCopiedDatabase),
             recovery("unhealthy", 20, uses(Feature.HEALTH_CHECKS), RecoveryCheck::checkUnhealthyApplications),
+            outageSwarm("outage-swarm", 40, OutageScripts::runSwarm),
+            outageSwarm("outage-upgrade-swarm", 10, OutageScripts::runSwarmWithReleasedVersion),
+            outage("outage-shutdown", 12, ANY_WORK, OutageScripts::shutDownStandby),
+            outage("outage-notifications", 3, ANY_WORK, OutageScripts::loseNotifications),
+            outage("outage-step-down", 5, NO_WORK, OutageScripts::stepDownAfterOutage),
+            outage("outage-limit", 2, NO_WORK, OutageScripts::exceedLimit),
+            outage("outage-upgrade", 6, ANY_WORK, OutageScripts::includeReleasedVersion),
+            outage("outage-leader-only", 9, ANY_WORK, OutageScripts::cutOffLeader),
+            outage("outage-stale-heartbeats", 8, NO_WORK, OutageScripts::partitionAfterOutage),
+            outage(
+                    "outage-two-primaries",
+                    24,
+                    ANY_WORK,
+                    new Drawn(UNIQUE_IDS.and(MIXED_TIMINGS).and(uses(Feature.NONE)), false, true),
+                    OutageScripts::partitionDuringOutage),
             work(
                     "work-swarm",
                     10,
@@ -121,6 +144,19 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static Scenario work(
             String name, int seeds, List<Workload> workloads, Group group, Consumer<WorkScripts> script) {
         return new Scenario(name, seeds, workloads, group, it -> script.accept(new WorkScripts(it)));
+    }
+
+    private static Scenario outageSwarm(String name, int seeds, Consumer<OutageScripts> script) {
+        return outage(name, seeds, List.of(Workload.NONE, Workload.SESSION), new Drawn(UNIQUE_IDS, true, true), script);
+    }
+
+    private static Scenario outage(String name, int seeds, List<Workload> workloads, Consumer<OutageScripts> script) {
+        return outage(name, seeds, workloads, new Drawn(PLAIN, false, true), script);
+    }
+
+    private static Scenario outage(
+            String name, int seeds, List<Workload> workloads, Group group, Consumer<OutageScripts> script) {
+        return new Scenario(name, seeds, workloads, group, it -> script.accept(new OutageScripts(it)));
     }
 
     private static Scenario directed(

@@ -1,6 +1,7 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.LeadershipState;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.Eligibility;
@@ -11,6 +12,7 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.session.Sessions;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.Threads;
 import io.incumbent.election.wiring.ElectionComponents;
 import io.incumbent.election.wiring.ElectionFactory;
@@ -57,6 +59,7 @@ final class SimulatedInstance {
     private final SimulatedDirectory directory;
     private final Store leaseStore;
     private final Timing timing;
+    private final boolean supportsConsent;
     private final RequestRateChecker requestRate;
     private final ShellBugInjector bugInjector;
     private final FencedWorker worker;
@@ -97,7 +100,16 @@ final class SimulatedInstance {
         this.simulation = simulation;
         this.clock = clock;
         this.leaseStore = simulation.leaseModes().drawLeaseStore();
-        this.timing = simulation.parameters().drawTiming(simulation.random(), leaseStore);
+        this.supportsConsent =
+                leaseStore == Store.REDIS && !simulation.outages().startsReleasedVersion();
+        var drawn = simulation.parameters().drawTiming(simulation.random(), leaseStore);
+        this.timing = simulation
+                .parameters()
+                .timing()
+                .databaseOutageLimit()
+                .filter(_ -> supportsConsent)
+                .map(drawn::withDatabaseRideThrough)
+                .orElse(drawn);
         this.requestRate = new RequestRateChecker(
                 this::toString, simulation.scheduler(), simulation.operators().isEnabled());
         this.bugInjector = new ShellBugInjector(simulation, this);
@@ -143,6 +155,7 @@ final class SimulatedInstance {
                 new Environment.Stores(
                         new SimulatedStoreCalls(simulation, this, requestRate),
                         new SimulatedLease(simulation, this),
+                        supportsConsent ? Optional.of(new SimulatedConsents(simulation, this)) : Optional.empty(),
                         new SimulatedTermStore(simulation, this),
                         (_, dispatcher) -> new SimulatedSubscription(dispatcher, this::now),
                         () -> TestCoordinator.READY,
@@ -230,7 +243,8 @@ final class SimulatedInstance {
     /** Receives the text of a notification. */
     void onMessage(String text) {
         requestRate.onNotification();
-        ((SimulatedSubscription) election.subscription()).dispatcher().onMessage(text);
+        boolean understood = supportsConsent || !text.equals(Notification.CONSENT_REQUESTED_TEXT);
+        ((SimulatedSubscription) election.subscription()).dispatcher().onMessage(understood ? text : "unknown");
     }
 
     /** Returns whether a planted bug makes the release depend on a leader flag that has already been cleared. */
@@ -398,6 +412,10 @@ final class SimulatedInstance {
 
     SimulatedStores database() {
         return database;
+    }
+
+    LeadershipState state() {
+        return election.state().read();
     }
 
     Role role() {

@@ -14,11 +14,16 @@ record SimulatedLease(Simulation simulation, SimulatedInstance self) implements 
 
     @Override
     public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
-        return simulation.stores().acquire(self, bid, record);
+        return oldPrimary()
+                .map(it -> it.acquire(bid, record, self.timing().ttl()))
+                .orElseGet(() -> simulation.stores().acquire(self, bid, record));
     }
 
     @Override
     public boolean release(Bid bid, Optional<String> successor, Duration timeout) {
+        if (oldPrimary().isPresent()) {
+            return oldPrimary().get().release(bid, Optional.empty());
+        }
         boolean freed = !self.skipsRelease() && simulation.stores().releaseLease(self, bid, successor);
         simulation.checker().checkReleased(self, bid);
         return freed;
@@ -35,6 +40,12 @@ record SimulatedLease(Simulation simulation, SimulatedInstance self) implements 
                 && self.role() instanceof Role.Leader leader) {
             acquire(leader.bid(), Optional.of(leader.record()), timeout);
         }
-        return simulation.stores().probe(self);
+        return oldPrimary()
+                .map(it -> it.probe(self.timing().ttl(), self.timing().reservation()))
+                .orElseGet(() -> simulation.stores().probe(self));
+    }
+
+    private Optional<FakeLease> oldPrimary() {
+        return simulation.outages().oldPrimaryOf(self);
     }
 }

@@ -128,7 +128,9 @@ final class SimulatedNetwork {
     }
 
     boolean canReach(SimulatedInstance instance, Store store) {
-        return !unavailableStores.contains(store) && !instance.isPartitionedFrom(store);
+        boolean inOtherZone = store == Store.POSTGRESQL
+                && simulation.outages().oldPrimaryOf(instance).isPresent();
+        return !inOtherZone && !unavailableStores.contains(store) && !instance.isPartitionedFrom(store);
     }
 
     private long delay(SimulatedInstance endpoint) {

@@ -159,7 +159,8 @@ final class SimulatedStatusEvidence {
                 false,
                 true,
                 Optional.empty(),
-                instance.timing().worstCaseFailover());
+                instance.timing().worstCaseFailover(),
+                false);
     }
 
     private static Optional<OutageLog.Status> storeStatus(SimulatedInstance instance, Store store) {

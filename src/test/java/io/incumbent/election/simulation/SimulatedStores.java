@@ -136,6 +136,7 @@ final class SimulatedStores {
         simulation.recordCoverage(CoverageScenario.RELEASED_BY_RESTART);
         simulation.log("postgresql", () -> "releases all bids of " + instances);
         leadershipStore.releaseCrashed(instances, now());
+        peers.onCrashesReleased(instances);
         instances.forEach(this::checkLateClaimIsRejected);
     }
 
@@ -219,7 +220,7 @@ final class SimulatedStores {
     VerifyResponse readBack() {
         return !simulation.healed() && simulation.random().nextInt(50) == 0
                 ? new VerifyResponse.Failed()
-                : new VerifyResponse.Observed(leadershipStore.readBack());
+                : leadershipStore.verify();
     }
 
     void simulateRedisDataLoss() {

@@ -21,6 +21,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public boolean registerInstance() {
+        requireDurableCommits();
         return self.database().register(self);
     }
 
@@ -31,6 +32,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public boolean prepareClaim() {
+        requireDurableCommits();
         self.login().openInAdvance();
         return !self.database().leadershipStore().candidacy(self.toString()).equals("cordoned");
     }
@@ -42,6 +44,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public TermResponse claim(Bid bid, Term highest) {
+        requireDurableCommits();
         self.database().statusEvidence().recordHeartbeat(self);
         if (simulation.parameters().bug() == PlantedBug.CLAIM_IGNORES_TERM_OF_OTHER_MODE && isTermHeldInOtherMode()) {
             self.database()
@@ -61,7 +64,8 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     }
 
     @Override
-    public TermResponse renew(Bid bid, Term term) {
+    public TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension) {
+        requireDurableCommits();
         return self.database().renew(bid, term, self.timing().ttl());
     }
 
@@ -69,7 +73,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     public ReadResponse read() {
         if (simulation.parameters().bug() == PlantedBug.RENEWS_PAST_TRUST
                 && self.role() instanceof Role.Leader leader) {
-            renew(leader.bid(), leader.record().term());
+            renew(leader.bid(), leader.record().term(), Optional.empty());
         }
         return self.database()
                 .leadershipStore()
@@ -82,6 +86,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public void release(Bid bid, EndReason reason, Optional<String> successor) {
+        requireDurableCommits();
         if (!self.skipsRelease()) {
             self.database().releaseTerm(self, bid, successor);
             self.database().peers().onReleased(bid, reason);
@@ -90,11 +95,13 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public void releaseCrashed(List<String> instances) {
+        requireDurableCommits();
         simulation.stores().releaseCrashed(instances);
     }
 
     @Override
     public Standbys announceStepDown(Term term) {
+        requireDurableCommits();
         self.work().onStandbyQuery();
         writeRow();
         return self.database().standbys(self, term);
@@ -118,7 +125,9 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
             self.database().statusEvidence().recordHeartbeat(self);
         }
         self.database().workTables().heartbeat(self.identity());
-        var poll = self.database().peers().poll(self.toString(), rejectedCommands, nominee);
+        var poll = self.database()
+                .peers()
+                .poll(self.toString(), rejectedCommands, nominee, self.timing().ridesThroughDatabaseOutage());
         // A stored handover message stands in for its notification, so the same request limit applies.
         poll.peers().handoverMessage().ifPresent(_ -> self.requestRate().onNotification());
         return poll;
@@ -132,6 +141,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public void writeHeartbeat() {
+        requireDurableCommits();
         self.database().workTables().save(self.identity(), self.eligibility().backoff());
         writeRow();
     }
@@ -147,5 +157,11 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     @Override
     public int recordGapCause(GapCause cause) {
         return 0;
+    }
+
+    private void requireDurableCommits() {
+        if (simulation.outages().commitsStall()) {
+            throw new SimulatedStoreCalls.CallFailed();
+        }
     }
 }

@@ -30,6 +30,7 @@ final class Simulation implements AutoCloseable {
     private final LeaseModes leaseModes;
     private final SimulatedNetwork network;
     private final SimulatedStores stores;
+    private final DatabaseOutages outages;
     private final InvariantChecker checker;
     private final StatusChecker statusChecker;
     private final RestartSimulator restarts;
@@ -54,8 +55,9 @@ final class Simulation implements AutoCloseable {
         var workloads = scenario.workloads();
         var workload = workloads.get(Math.floorMod(seed, workloads.size()));
         return switch (scenario.group()) {
-            case Scenario.Drawn(var precondition, boolean randomFaults) -> {
-                var parameters = Stream.generate(() -> SimulationParameters.draw(random, bug, randomFaults))
+            case Scenario.Drawn(var precondition, boolean randomFaults, boolean ridesThrough) -> {
+                var parameters = Stream.generate(
+                                () -> SimulationParameters.draw(random, bug, randomFaults, ridesThrough))
                         .filter(precondition)
                         .findFirst()
                         .orElseThrow();
@@ -101,6 +103,7 @@ final class Simulation implements AutoCloseable {
         this.leaseModes = new LeaseModes(this);
         this.priorities = new Priorities(this);
         this.network = new SimulatedNetwork(this);
+        this.outages = new DatabaseOutages(this);
         this.stores = new SimulatedStores(this, newClock(), newClock());
         this.checker = new InvariantChecker(this);
         this.statusChecker = new StatusChecker(this, allInstances);
@@ -202,7 +205,7 @@ final class Simulation implements AutoCloseable {
         }
     }
 
-    private void startInstance() {
+    void startInstance() {
         // Draw IDs from a small range, so that some of them collide.
         RandomGenerator collidingIdRandom = () -> (long) random.nextInt(64) << 32;
         var name = workload.dependsOnHost() ? hosts.add() : "i";
@@ -376,6 +379,10 @@ final class Simulation implements AutoCloseable {
 
     SimulatedNetwork network() {
         return network;
+    }
+
+    DatabaseOutages outages() {
+        return outages;
     }
 
     SimulatedStores stores() {

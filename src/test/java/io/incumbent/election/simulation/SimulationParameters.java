@@ -44,6 +44,7 @@ record SimulationParameters(
         boolean reusedIds) {
 
     private static final int MAX_TIMING_FACTOR = 3;
+    private static final int OUTAGE_LIMIT_IN_TTLS = 12;
 
     enum UnreliableStore {
         NEITHER,
@@ -60,11 +61,13 @@ record SimulationParameters(
         FAILBACK
     }
 
-    static SimulationParameters draw(RandomGenerator random, PlantedBug bug, boolean randomFaults) {
+    static SimulationParameters draw(
+            RandomGenerator random, PlantedBug bug, boolean randomFaults, boolean ridesThrough) {
         var unreliableStore = pick(random, UnreliableStore.NEITHER, UnreliableStore.REDIS, UnreliableStore.POSTGRESQL);
         // When riding through a Redis outage, only PostgreSQL protects leadership, so it must be reliable.
         boolean rideThrough = unreliableStore != UnreliableStore.POSTGRESQL && random.nextInt(3) == 0;
-        var timing = randomTiming(random, rideThrough ? RedisOutage.RIDE_THROUGH : RedisOutage.STEP_DOWN);
+        var base = randomTiming(random, rideThrough ? RedisOutage.RIDE_THROUGH : RedisOutage.STEP_DOWN);
+        var timing = ridesThrough ? base.withDatabaseRideThrough(base.ttl().multipliedBy(OUTAGE_LIMIT_IN_TTLS)) : base;
         // The safety guarantee assumes that any two clock rates differ by less than margin / ttl. Each clock may
         // therefore drift by just under half of that.
         double drift = 0.499 * timing.margin().toNanos() / timing.ttl().toNanos();
@@ -144,7 +147,7 @@ record SimulationParameters(
     private static Timing randomTiming(RandomGenerator random, RedisOutage outage) {
         return switch (random.nextInt(4)) {
             case 0 -> timingFromMillis(10_000, 3_000, 1_000, 1_000, 2_000, outage);
-            case 1 -> timingFromMillis(10_000, 2_000, 2_000, 2_000, 1_000, outage);
+            case 1 -> timingFromMillis(10_000, 2_000, 2_000, 1_990, 1_000, outage);
             case 2 -> timingFromMillis(3_000, 1_000, 300, 500, 500, outage);
             default -> timingFromMillis(30_000, 10_000, 1_500, 3_000, 5_000, outage);
         };

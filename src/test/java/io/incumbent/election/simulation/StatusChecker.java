@@ -111,12 +111,14 @@ final class StatusChecker {
         if (parameters.unreliableStore() == UnreliableStore.POSTGRESQL || status.state() == State.UNKNOWN) {
             return;
         }
+        // PostgreSQL does not record consent. OutageScripts checks what the instances report during a ride-through.
+        boolean ridesThrough = leader.role() instanceof Role.Leader riding && riding.isRidingThrough(leader.now());
         // Because of clock drift, PostgreSQL may see the validity period end up to one margin early.
         boolean aboutToExpire = leader.role() instanceof Role.Leader role
                 && role.trustedUntil()
                         .hasPassed(leader.now() + leader.timing().margin().toNanos());
         require(
-                names(status, leader) || (aboutToExpire && status.state() == State.NO_LEADER),
+                names(status, leader) || ((aboutToExpire || ridesThrough) && status.state() == State.NO_LEADER),
                 Invariant.STATUS_NAMES_LEADER,
                 "the real leader is " + leader,
                 status);

@@ -344,6 +344,7 @@ class StatusEvaluatorTest {
                 false,
                 true,
                 Optional.empty(),
-                Duration.ofMillis(9500)));
+                Duration.ofMillis(9500),
+                false));
     }
 }

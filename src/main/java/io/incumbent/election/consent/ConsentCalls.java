@@ -1,0 +1,43 @@
+package io.incumbent.election.consent;
+
+import io.incumbent.election.protocol.ConsentMailbox;
+import io.incumbent.election.protocol.ConsentReply;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.store.ClaimPreparation;
+import io.incumbent.election.store.ConsentStore;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Performs the calls of the {@link ConsentMachine} without blocking, and delivers their results as events. */
+public record ConsentCalls(
+        ElectionStores stores, ConsentStore consents, ClaimPreparation preparation, Consumer<Event> inbox) {
+
+    void start(ConsentMachine.Call call, long now) {
+        switch (call) {
+            case ConsentMachine.ReadMailbox(var reply) ->
+                read(reply, mailbox -> inbox.accept(new Event.RequestRead(mailbox)));
+            case ConsentMachine.TestCommit() ->
+                testCommit(succeeded -> inbox.accept(new Event.CommitTested(now, succeeded)));
+        }
+    }
+
+    void read(Optional<ConsentReply> reply, Consumer<Optional<ConsentMailbox>> onComplete) {
+        stores.submit(CallKind.LEASE_READ, () -> consents.read(reply, stores.callTimeout()), onComplete);
+    }
+
+    /**
+     * Tests what a takeover needs. Polls would prove nothing, because they commit asynchronously and succeed even while
+     * PostgreSQL waits for a synchronous replica.
+     */
+    private void testCommit(Consumer<Boolean> onComplete) {
+        stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, committed -> {
+            if (committed) {
+                preparation.start(onComplete);
+            } else {
+                onComplete.accept(false);
+            }
+        });
+    }
+}

@@ -1,0 +1,166 @@
+package io.incumbent.election.consent;
+
+import io.incumbent.election.consent.ConsentState.Received;
+import io.incumbent.election.protocol.ConsentMailbox;
+import io.incumbent.election.protocol.ConsentReply;
+import io.incumbent.election.protocol.ConsentRequest;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.protocol.ReadResponse;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.TermResponse;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.platform.time.Deadline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides how an instance replies to a leader that cannot renew its term, and how long it must then refrain from
+ * bidding. This is a pure function of the state, an event of the election, and the time.
+ */
+record ConsentMachine(Timing timing) {
+
+    /**
+     * The circumstances of a step.
+     *
+     * @param role the role of this instance after the election has handled the event
+     * @param canTakeOver whether this instance could be elected if the leader stopped
+     */
+    record Context(Role role, boolean canTakeOver, boolean missesNotifications, long now) {}
+
+    /** A call to a store, whose result comes back as an event. */
+    sealed interface Call {}
+
+    record ReadMailbox(Optional<ConsentReply> reply) implements Call {}
+
+    record TestCommit() implements Call {}
+
+    /** The new state, the calls to start, and when the next step is due even without an event. */
+    record Result(ConsentState state, List<Call> calls, Optional<Deadline> wakeAt) {}
+
+    Result next(ConsentState before, Event event, Context context) {
+        long now = context.now();
+        var state = reply(observe(before, event, context), context);
+        var calls = new ArrayList<Call>();
+        // If the lease is suddenly free, a release may have ended the promise, and the election is waiting for that.
+        boolean mayBeReleased = state.promisedUntil().isPresent()
+                && !before.reads().leaseExpiry().hasPassed(now)
+                && state.reads().leaseExpiry().hasPassed(now);
+        if (!state.reply().equals(before.reply()) || mayBeReleased || isDue(nextRead(state, context), now)) {
+            // The reply is repeated, because Redis may have lost it.
+            calls.add(new ReadMailbox(
+                    state.current(now).filter(Received::open).isPresent() ? state.reply() : Optional.empty()));
+            state = state.withReads(state.reads().afterRead(now));
+        }
+        if (isDue(nextTest(state, context), now)) {
+            calls.add(new TestCommit());
+            var timeout = timing.renewInterval().plus(timing.callTimeout());
+            state = state.withCommits(state.commits().withNextTestAt(Deadline.after(timeout, now)));
+        }
+        var wakeAt = Stream.of(nextRead(state, context), nextTest(state, context), state.promisedUntil())
+                .flatMap(Optional::stream)
+                .reduce(Deadline::earlier);
+        return new Result(state, List.copyOf(calls), wakeAt);
+    }
+
+    private ConsentState observe(ConsentState before, Event event, Context context) {
+        long now = context.now();
+        var state = before.withReads(before.reads().after(event, now))
+                .withPromise(before.promisedUntil().filter(until -> !until.hasPassed(now)));
+        return switch (event) {
+            case Event.RequestRead(var mailbox) when mailbox.isPresent() -> onMailbox(state, mailbox.get(), context);
+            case Event.CommitTested(long sentAt, boolean succeeded) -> onCommitTested(state, sentAt, succeeded, now);
+            case Event.TermRead(var _, var response)
+            when response == ReadResponse.FAILED ->
+                state.withCommits(state.commits().broken());
+            case Event.TermResponded(var _, var _, TermResponse.Granted(var record)) ->
+                state.withHighestTerm(record.term());
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
+                state.withHighestTerm(rejected.highestTerm());
+            case Event _ -> state;
+        };
+    }
+
+    /** A missing request or lease ends no promise, because the leader may still be using another Redis primary. */
+    private static ConsentState onMailbox(ConsentState state, ConsentMailbox mailbox, Context context) {
+        var previous = state.received().map(Received::request);
+        if (previous.filter(it -> mailbox.showsReleaseOf(it.bid())).isPresent()) {
+            return state.withReceived(Optional.empty()).withPromise(Optional.empty());
+        }
+        var request = mailbox.request()
+                .filter(it -> !it.bid().instance().equals(context.role().bid().instance()))
+                .filter(it -> !state.highestTerm().isGreaterThan(it.term()));
+        if (request.isEmpty()
+                || previous.filter(it -> !isNewer(request.get(), it)).isPresent()) {
+            return state.withReceived(
+                    state.received().map(it -> new Received(it.request(), it.firstReadAt(), request.isPresent())));
+        }
+        boolean continues = previous.filter(request.get()::isSameOutageAs).isPresent();
+        return state.withHighestTerm(request.get().term())
+                .withReceived(Optional.of(new Received(request.get(), context.now(), true)))
+                .withCommits(continues ? state.commits() : state.commits().broken());
+    }
+
+    private static boolean isNewer(ConsentRequest request, ConsentRequest previous) {
+        return !request.bid().equals(previous.bid()) || request.number() > previous.number();
+    }
+
+    private ConsentState onCommitTested(ConsentState state, long sentAt, boolean succeeded, long now) {
+        var interval = state.received().map(it -> it.request().renewInterval()).orElse(timing.renewInterval());
+        var commits = succeeded
+                ? state.commits().extended(sentAt, now)
+                : state.commits().broken();
+        var nextTestAt =
+                Deadline.after(interval.dividedBy(2), now).later(Deadline.after(Timing.CONSENT_POLL_INTERVAL, now));
+        return state.withCommits(commits.withNextTestAt(nextTestAt));
+    }
+
+    /** A veto does not end an earlier promise, and is withdrawn if this instance can no longer take over. */
+    private ConsentState reply(ConsentState state, Context context) {
+        var received = state.current(context.now()).filter(Received::open);
+        if (received.isEmpty()) {
+            return state;
+        }
+        var request = received.get().request();
+        var self = context.role().bid().instance();
+        if (context.canTakeOver() && state.commits().justifiesVetoOf(request)) {
+            return state.withReply(new ConsentReply.Veto(self, request.bid(), request.firstNumber()));
+        }
+        if (mayBecomeLeader(context.role(), request) || state.highestTerm().isGreaterThan(request.term())) {
+            return state;
+        }
+        var until = received.get().expiresAt();
+        return state.withReply(new ConsentReply.Consent(self, request.bid(), request.number()))
+                .withPromise(Optional.of(state.promisedUntil().map(until::later).orElse(until)));
+    }
+
+    /** A former leader may not have noticed yet that it was replaced, but it cannot renew a superseded term. */
+    private static boolean mayBecomeLeader(Role role, ConsentRequest request) {
+        return switch (role) {
+            case Role.Candidate _ -> true;
+            case Role.Leader leader ->
+                !request.term().isGreaterThan(leader.record().term());
+            case Role.Standby _, Role.SteppingDown _, Role.Stopped _ -> false;
+        };
+    }
+
+    private static Optional<Deadline> nextRead(ConsentState state, Context context) {
+        long now = context.now();
+        return state.reads()
+                .dueAt(state.current(now).isPresent(), context.missesNotifications(), now)
+                .filter(_ -> context.role().verifiedRecord(now).isEmpty());
+    }
+
+    private static Optional<Deadline> nextTest(ConsentState state, Context context) {
+        return state.current(context.now())
+                .filter(it ->
+                        it.open() && context.canTakeOver() && !state.reads().databaseFailing())
+                .map(_ -> state.commits().nextTestAt());
+    }
+
+    private static boolean isDue(Optional<Deadline> deadline, long now) {
+        return deadline.filter(at -> at.hasPassed(now)).isPresent();
+    }
+}

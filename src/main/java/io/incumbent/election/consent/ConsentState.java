@@ -1,0 +1,79 @@
+package io.incumbent.election.consent;
+
+import io.incumbent.election.Term;
+import io.incumbent.election.protocol.ConsentReply;
+import io.incumbent.election.protocol.ConsentRequest;
+import io.incumbent.platform.time.Deadline;
+import java.util.Optional;
+
+/**
+ * The state of the {@link ConsentMachine}.
+ *
+ * @param highestTerm the highest term that this instance has held or heard of
+ * @param received the latest request, unless its bid has been released
+ * @param reply the latest reply of this instance
+ * @param promisedUntil when this instance may bid again, or empty if it may bid now
+ */
+record ConsentState(
+        Term highestTerm,
+        Optional<Received> received,
+        Optional<ConsentReply> reply,
+        Optional<Deadline> promisedUntil,
+        CommitStreak commits,
+        ReadSchedule reads) {
+
+    /**
+     * A request from the leader.
+     *
+     * @param firstReadAt when this instance first read this stamp
+     * @param open whether Redis still had a request at the latest read
+     */
+    record Received(ConsentRequest request, long firstReadAt, boolean open) {
+
+        /** Returns the time by which a validity period that rests on this request has ended. */
+        Deadline expiresAt() {
+            return Deadline.after(request.ttl(), firstReadAt);
+        }
+    }
+
+    static ConsentState initial(long now) {
+        return new ConsentState(
+                Term.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                CommitStreak.none(now),
+                ReadSchedule.initial(now));
+    }
+
+    /** Returns the latest request, unless it is too old to matter. */
+    Optional<Received> current(long now) {
+        return received.filter(it -> !it.expiresAt().hasPassed(now));
+    }
+
+    ConsentState withHighestTerm(Term term) {
+        return term.isGreaterThan(highestTerm)
+                ? new ConsentState(term, received, reply, promisedUntil, commits, reads)
+                : this;
+    }
+
+    ConsentState withReceived(Optional<Received> next) {
+        return new ConsentState(highestTerm, next, reply, promisedUntil, commits, reads);
+    }
+
+    ConsentState withReply(ConsentReply next) {
+        return new ConsentState(highestTerm, received, Optional.of(next), promisedUntil, commits, reads);
+    }
+
+    ConsentState withPromise(Optional<Deadline> until) {
+        return new ConsentState(highestTerm, received, reply, until, commits, reads);
+    }
+
+    ConsentState withCommits(CommitStreak next) {
+        return new ConsentState(highestTerm, received, reply, promisedUntil, next, reads);
+    }
+
+    ConsentState withReads(ReadSchedule next) {
+        return new ConsentState(highestTerm, received, reply, promisedUntil, commits, next);
+    }
+}

@@ -1,0 +1,59 @@
+package io.incumbent.election.consent;
+
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.protocol.ReadResponse;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.platform.time.Deadline;
+import java.util.Optional;
+
+/**
+ * What determines when a standby reads the mailbox. In a healthy group, it never does.
+ *
+ * @param leaseExpiry when the lease of the last known leader expires. Without a leader, there can be no request.
+ * @param databaseFailing whether this instance's latest read of the term failed
+ * @param notified whether a notification has arrived since the latest read
+ * @param lastReadAt when the latest read was sent
+ */
+record ReadSchedule(Deadline leaseExpiry, boolean databaseFailing, boolean notified, long lastReadAt) {
+
+    static ReadSchedule initial(long now) {
+        return new ReadSchedule(new Deadline(now), false, false, now - Timing.CONSENT_POLL_INTERVAL.toNanos());
+    }
+
+    /**
+     * Returns when to read next, or empty if there is no reason to.
+     *
+     * @param hasRequest whether the leader has asked recently, so that another request or a release may follow
+     */
+    Optional<Deadline> dueAt(boolean hasRequest, boolean missesNotifications, long now) {
+        if (notified) {
+            return Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL.dividedBy(2), lastReadAt));
+        }
+        boolean mayMissRequest = (databaseFailing || missesNotifications) && !leaseExpiry.hasPassed(now);
+        return hasRequest || mayMissRequest
+                ? Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL, lastReadAt))
+                : Optional.empty();
+    }
+
+    ReadSchedule after(Event event, long now) {
+        return switch (event) {
+            case Event.ConsentRequested() -> new ReadSchedule(leaseExpiry, databaseFailing, true, lastReadAt);
+            case Event.TermRead(var _, var response) ->
+                new ReadSchedule(leaseExpiry, response == ReadResponse.FAILED, notified, lastReadAt);
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)
+            when rejected.holder().record().isPresent() -> withLeaseExpiry(Deadline.after(rejected.remaining(), now));
+            case Event.LeaseResponded(var _, var _, var response)
+            when !(response instanceof LeaseResponse.Failed) -> withLeaseExpiry(new Deadline(now));
+            case Event _ -> this;
+        };
+    }
+
+    ReadSchedule afterRead(long now) {
+        return new ReadSchedule(leaseExpiry, databaseFailing, false, now);
+    }
+
+    private ReadSchedule withLeaseExpiry(Deadline expiry) {
+        return new ReadSchedule(expiry, databaseFailing, notified, lastReadAt);
+    }
+}

@@ -1,0 +1,22 @@
+package io.incumbent.election.protocol;
+
+import io.incumbent.election.Bid;
+import io.incumbent.election.Term;
+import java.time.Duration;
+
+/**
+ * A leader's request to continue without PostgreSQL. The bid and the number form a stamp that never repeats.
+ *
+ * @param number increases with each request of this bid
+ * @param firstNumber the number of the first request since the last granted term renewal, which identifies the outage
+ * @param ttl the leader's TTL, which is how long a promise must last
+ * @param renewInterval the leader's renew interval, which determines when a standby vetoes
+ * @param trustedFor what was left of the leader's validity period. Only the status uses it.
+ */
+public record ConsentRequest(
+        Bid bid, Term term, long number, long firstNumber, Duration ttl, Duration renewInterval, Duration trustedFor) {
+
+    public boolean isSameOutageAs(ConsentRequest other) {
+        return bid.equals(other.bid) && firstNumber == other.firstNumber;
+    }
+}

@@ -1,0 +1,70 @@
+package io.incumbent.election.protocol;
+
+import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The instances whose consent a leader needs. No instance can send a heartbeat during an outage, so silence counts only
+ * while the leader's own polls and renewals succeed.
+ *
+ * @param sightings also includes instances that are gone, so that an old heartbeat does not make them known again
+ * @param lastPollAt when the latest poll was sent, or empty if a renewal has failed since then
+ */
+public record KnownInstances(Map<String, Sighting> sightings, Optional<Long> lastPollAt) {
+
+    static final KnownInstances NONE = new KnownInstances(Map.of(), Optional.empty());
+
+    /** The latest heartbeat of an instance, and when the instance counts as gone unless it sends another. */
+    record Sighting(Member member, Deadline goneAt, boolean gone) {
+
+        static Sighting of(Member member, long now) {
+            return new Sighting(member, Deadline.after(member.silenceLimit(), now), member.stopped());
+        }
+    }
+
+    public List<String> instances() {
+        return sightings.values().stream()
+                .filter(it -> !it.gone())
+                .map(it -> it.member().instance())
+                .toList();
+    }
+
+    KnownInstances interrupted() {
+        return new KnownInstances(sightings, Optional.empty());
+    }
+
+    /** Applies a poll. An instance whose row is missing is merely silent, because a failover may have lost the row. */
+    KnownInstances afterPoll(List<Member> members, long sentAt, Duration pollInterval, long now) {
+        var longestGap = pollInterval.plus(pollInterval.dividedBy(2));
+        boolean uninterrupted = lastPollAt
+                .filter(last -> !Deadline.after(longestGap, last).hasPassed(sentAt))
+                .isPresent();
+        var next = new TreeMap<String, Sighting>();
+        sightings.forEach((instance, seen) -> {
+            if (!seen.gone()) {
+                next.put(
+                        instance,
+                        uninterrupted
+                                ? new Sighting(
+                                        seen.member(),
+                                        seen.goneAt(),
+                                        seen.goneAt().hasPassed(sentAt))
+                                : Sighting.of(seen.member(), now));
+            }
+        });
+        for (var member : members) {
+            var seen = sightings.get(member.instance());
+            if (seen != null && seen.member().equals(member)) {
+                next.putIfAbsent(member.instance(), seen);
+            } else {
+                next.put(member.instance(), Sighting.of(member, now));
+            }
+        }
+        return new KnownInstances(Collections.unmodifiableMap(next), Optional.of(sentAt));
+    }
+}

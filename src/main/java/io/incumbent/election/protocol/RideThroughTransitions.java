@@ -1,0 +1,175 @@
+package io.incumbent.election.protocol;
+
+import io.incumbent.election.protocol.RideThrough.AwaitingConsent;
+import io.incumbent.election.protocol.RideThrough.AwaitingLease;
+import io.incumbent.election.protocol.RideThrough.Inactive;
+import io.incumbent.election.protocol.Role.Leader;
+import io.incumbent.platform.time.Deadline;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The transitions of a leader that cannot renew its term, and continues with the consent of the other instances. They
+ * are applied after {@link LeaderTransitions}, so a rejection that ends the leadership takes precedence.
+ */
+record RideThroughTransitions(ElectionDeadlines deadlines) {
+
+    /** Completes the regular step of a leader. */
+    Step after(Step step, Event event, long now) {
+        if (!deadlines.timing().ridesThroughDatabaseOutage() || !(step.role() instanceof Leader leader)) {
+            return step;
+        }
+        var next = advance(apply(leader, event, now), now);
+        return new Step(
+                next.role(),
+                Stream.concat(step.commands().stream(), next.commands().stream())
+                        .toList());
+    }
+
+    private Leader apply(Leader role, Event event, long now) {
+        return switch (event) {
+            case Event.MembersPolled(var bid, var sentAt, var members)
+            when bid.equals(role.bid()) -> onPoll(role, members, sentAt, now);
+            case Event.TermResponded(var bid, var sentAt, TermResponse.Granted _)
+            when bid.equals(role.bid()) -> onTermGranted(role, sentAt, now);
+            case Event.TermResponded(var bid, var _, TermResponse.Failed _)
+            when bid.equals(role.bid()) -> onTermFailed(role, now);
+            case Event.LeaseResponded(var bid, var _, LeaseResponse.Rejected _)
+            when bid.equals(role.bid()) -> onLeaseLost(role, now);
+            case Event.RepliesRead(var request, var mailbox)
+            when request.bid().equals(role.bid())
+                    && request.number() == role.rideThrough().lastNumber()
+                    && role.rideThrough().phase() instanceof AwaitingConsent awaiting ->
+                mailbox.request().isPresent()
+                        ? onReplies(role, awaiting, mailbox.replies(), now)
+                        : onLeaseLost(role, now);
+            case Event _ -> role;
+        };
+    }
+
+    private Leader onPoll(Leader role, List<Member> members, long sentAt, long now) {
+        var state = role.rideThrough();
+        var known = state.known()
+                .orElse(KnownInstances.NONE)
+                .afterPoll(members, sentAt, deadlines.timing().renewInterval(), now);
+        boolean renewing =
+                !role.unresponsive().postgresql() && !state.grantedTrust().hasPassed(now);
+        return role.withRideThrough(state.withKnown(Optional.of(renewing ? known : known.interrupted())));
+    }
+
+    /** Ends the ride-through. The renewal of the lease that follows removes the request from Redis. */
+    private Leader onTermGranted(Leader role, long sentAt, long now) {
+        var state = role.rideThrough();
+        var trust = deadlines.extendTrust(state.grantedTrust(), sentAt, role.jumpedAt());
+        var renewed = role.withRideThrough(state.withGrantedTrust(trust).withPhase(new Inactive()));
+        return state.phase() instanceof Inactive ? renewed : renewed.withRenewAt(new Deadline(now));
+    }
+
+    /** The first request uses the lease renewal that was sent together with the failed term renewal. */
+    private Leader onTermFailed(Leader role, long now) {
+        var state = role.rideThrough();
+        var phase = state.phase() instanceof Inactive
+                ? new AwaitingLease(state.lastNumber() + 1, role.termTrust(), nextPoll(now))
+                : state.phase();
+        return role.withRideThrough(
+                state.withKnown(state.known().map(KnownInstances::interrupted)).withPhase(phase));
+    }
+
+    /** Discards the request, because only the lease excludes the instances that the leader does not know. */
+    private Leader onLeaseLost(Leader role, long now) {
+        return role.rideThrough().phase() instanceof AwaitingConsent awaiting
+                ? withPhase(role, new AwaitingLease(awaiting.firstNumber(), role.leaseTrust(), nextPoll(now)))
+                : role;
+    }
+
+    private Leader onReplies(Leader role, AwaitingConsent awaiting, List<ConsentReply> replies, long now) {
+        var known = role.rideThrough().known().orElseThrow().instances();
+        var missing = known.stream()
+                .filter(instance -> !hasConsented(instance, role, replies))
+                .toList();
+        var vetoedBy = replies.stream()
+                .filter(reply ->
+                        reply.equals(new ConsentReply.Veto(reply.instance(), role.bid(), awaiting.firstNumber())))
+                .map(ConsentReply::instance)
+                .findFirst();
+        var offered = awaiting.offeredTrust();
+        if (!missing.isEmpty() || vetoedBy.isPresent() || role.trustedUntil().hasPassed(now)) {
+            return withPhase(
+                    role, new AwaitingConsent(awaiting.firstNumber(), offered, awaiting.repeatAt(), missing, vetoedBy));
+        }
+        var termTrust = role.termTrust().later(offered.earlier(limit(role)));
+        var renewAt = Deadline.after(deadlines.timing().consentInterval(), deadlines.startOfTrust(offered));
+        return withPhase(
+                role.withTrust(role.leaseTrust(), termTrust, deadlines),
+                new AwaitingLease(awaiting.firstNumber(), offered, renewAt));
+    }
+
+    private static boolean hasConsented(String instance, Leader role, List<ConsentReply> replies) {
+        return replies.contains(new ConsentReply.Consent(
+                        instance, role.bid(), role.rideThrough().lastNumber()))
+                || replies.contains(new ConsentReply.Departure(instance));
+    }
+
+    /** Sends the next request if it is due. */
+    private Step advance(Leader role, long now) {
+        var state = role.rideThrough();
+        if (state.known().isEmpty()
+                || role.trustedUntil().hasPassed(now)
+                || !limit(role).isAfter(role.termTrust())) {
+            return Step.to(withPhase(role, new Inactive()));
+        }
+        return switch (state.phase()) {
+            case AwaitingLease(var first, var used, var _)
+            when role.leaseTrust().isAfter(used) ->
+                request(
+                        role.withRideThrough(state.withNextNumber()),
+                        new AwaitingConsent(first, role.leaseTrust(), nextPoll(now), List.of(), Optional.empty()),
+                        now);
+            case AwaitingLease awaiting when awaiting.renewAt().hasPassed(now) -> renewLease(role, awaiting, now);
+            case AwaitingConsent(var first, var offered, var repeatAt, var missing, var vetoedBy)
+            when repeatAt.hasPassed(now) ->
+                request(role, new AwaitingConsent(first, offered, nextPoll(now), missing, vetoedBy), now);
+            case Inactive _, AwaitingLease _, AwaitingConsent _ -> Step.to(role);
+        };
+    }
+
+    /** While Redis is unresponsive, the regular retries renew the lease. */
+    private Step renewLease(Leader role, AwaitingLease awaiting, long now) {
+        var retryAt = Deadline.after(deadlines.timing().consentInterval(), now);
+        var next = withPhase(role, new AwaitingLease(awaiting.firstNumber(), awaiting.usedTrust(), retryAt));
+        var timeout = deadlines.callTimeout(role.trustedUntil(), now);
+        return role.unresponsive().redis()
+                ? Step.to(next)
+                : Step.to(next, new Command.AcquireLease(role.bid(), Optional.of(role.record()), timeout));
+    }
+
+    private Step request(Leader role, AwaitingConsent awaiting, long now) {
+        var timing = deadlines.timing();
+        var request = new ConsentRequest(
+                role.bid(),
+                role.record().term(),
+                role.rideThrough().lastNumber(),
+                awaiting.firstNumber(),
+                timing.ttl(),
+                timing.renewInterval(),
+                role.trustedUntil().remaining(now));
+        return Step.to(
+                withPhase(role, awaiting),
+                new Command.RequestConsent(request, deadlines.callTimeout(role.trustedUntil(), now)));
+    }
+
+    /** Returns the time beyond which consent does not extend the validity period. */
+    private Deadline limit(Leader role) {
+        long renewedAt = deadlines.startOfTrust(role.rideThrough().grantedTrust());
+        return Deadline.after(deadlines.timing().databaseOutageLimit().orElseThrow(), renewedAt);
+    }
+
+    private static Deadline nextPoll(long now) {
+        return Deadline.after(Timing.CONSENT_POLL_INTERVAL, now);
+    }
+
+    private static Leader withPhase(Leader role, RideThrough.Phase phase) {
+        return role.withRideThrough(role.rideThrough().withPhase(phase));
+    }
+}

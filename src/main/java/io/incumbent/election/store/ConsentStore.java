@@ -1,0 +1,20 @@
+package io.incumbent.election.store;
+
+import io.incumbent.election.protocol.ConsentMailbox;
+import io.incumbent.election.protocol.ConsentReply;
+import io.incumbent.election.protocol.ConsentRequest;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Carries the messages that let a leader ride through a PostgreSQL outage. Losing or delaying a message can stop the
+ * leader, but never affects safety. A call without a response throws a {@link RuntimeException}.
+ */
+public interface ConsentStore {
+
+    /** Attaches a request to the current grant of the lease and notifies the group, if its bid holds the lease. */
+    ConsentMailbox request(ConsentRequest request, Duration timeout);
+
+    /** Reads the mailbox, after storing the given reply. Nothing replaces a {@link ConsentReply.Departure}. */
+    ConsentMailbox read(Optional<ConsentReply> reply, Duration timeout);
+}
