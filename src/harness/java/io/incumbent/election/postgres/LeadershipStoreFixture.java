@@ -205,7 +205,11 @@ public final class LeadershipStoreFixture {
         }
 
         public TermResponse renew(long bid, Term term) {
-            return withConnection(connection -> leadershipTable.renew(connection, bid(bid), term, Optional.empty()));
+            return renew(bid, term, Optional.empty());
+        }
+
+        TermResponse renew(long bid, Term term, Optional<Duration> sinceExtension) {
+            return withConnection(connection -> leadershipTable.renew(connection, bid(bid), term, sinceExtension));
         }
 
         public void release(long bid, EndReason reason) {

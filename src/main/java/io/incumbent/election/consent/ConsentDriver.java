@@ -84,7 +84,7 @@ public final class ConsentDriver implements TransitionListener {
         state = result.state();
         wakeAt = result.wakeAt();
         result.calls().forEach(call -> calls.start(call, now));
-        bidIfPromiseEnded(event);
+        bidIfPromiseEnded(step.role(), event);
         if (newReply.orElse(null) instanceof ConsentReply.Veto veto) {
             LOG.warn(LogMessage.of("the leader cannot renew its term, but this instance can write to PostgreSQL;"
                             + " vetoing the ride-through so that a standby takes over")
@@ -92,13 +92,13 @@ public final class ConsentDriver implements TransitionListener {
         }
     }
 
-    private void bidIfPromiseEnded(Event event) {
+    private void bidIfPromiseEnded(Role role, Event event) {
         if (event instanceof Event.LeaseResponded responded) {
             leaseIsFree = responded.response() instanceof LeaseResponse.Reserved;
         }
-        if (bidWithheld && leaseIsFree && mayBid()) {
+        if (bidWithheld && leaseIsFree && mayBid() && role instanceof Role.Standby) {
             bidWithheld = false;
-            calls.inbox().accept(new Event.ReleaseNotified());
+            calls.inbox().accept(new Event.PromiseEnded());
         }
     }
 }

@@ -48,11 +48,12 @@ record ConsentMachine(Timing timing) {
         boolean mayBeReleased = state.promisedUntil().isPresent()
                 && !before.reads().leaseExpiry().hasPassed(now)
                 && state.reads().leaseExpiry().hasPassed(now);
-        if (!state.reply().equals(before.reply()) || mayBeReleased || isDue(nextRead(state, context), now)) {
+        boolean hasNewReply = !state.reply().equals(before.reply());
+        if (hasNewReply || mayBeReleased || isDue(nextRead(state, context), now)) {
             // The reply is repeated, because Redis may have lost it.
             calls.add(new ReadMailbox(
                     state.current(now).filter(Received::open).isPresent() ? state.reply() : Optional.empty()));
-            state = state.withReads(state.reads().afterRead(now));
+            state = state.withReads(state.reads().afterRead(hasNewReply, now));
         }
         if (isDue(nextTest(state, context), now)) {
             calls.add(new TestCommit());

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param leaseExpiry when the lease of the last known leader expires. Without a leader, there can be no request.
  * @param databaseFailing whether this instance's latest read of the term failed
  * @param notified whether a notification has arrived since the latest read
- * @param lastReadAt when the latest read was sent
+ * @param lastReadAt the time from which the delay before the next read counts
  */
 record ReadSchedule(Deadline leaseExpiry, boolean databaseFailing, boolean notified, long lastReadAt) {
 
@@ -49,8 +49,10 @@ record ReadSchedule(Deadline leaseExpiry, boolean databaseFailing, boolean notif
         };
     }
 
-    ReadSchedule afterRead(long now) {
-        return new ReadSchedule(leaseExpiry, databaseFailing, false, now);
+    /** A new reply is sent without a delay, so it takes the place of the next read. This limits the request rate. */
+    ReadSchedule afterRead(boolean hasNewReply, long now) {
+        long countedAt = hasNewReply ? now + Timing.CONSENT_POLL_INTERVAL.toNanos() : now;
+        return new ReadSchedule(leaseExpiry, databaseFailing, false, countedAt);
     }
 
     private ReadSchedule withLeaseExpiry(Deadline expiry) {

@@ -90,6 +90,10 @@ public final class Election {
                         Optional.empty(),
                         role.failedVerifications()));
             }
+            // The rate limit has already delayed the probe that took the place of this bid.
+            case Event.PromiseEnded() ->
+                Step.to(new Standby(
+                        role.bid(), new Deadline(now), new Deadline(now), role.leader(), role.failedVerifications()));
             case Event.ClockJumped() ->
                 Step.to(new Standby(
                         role.bid(), role.bidAt(), role.notBefore(), Optional.empty(), role.failedVerifications()));

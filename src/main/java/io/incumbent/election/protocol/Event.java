@@ -112,4 +112,7 @@ public sealed interface Event {
 
     /** A standby has tested whether it can commit durably and log in to PostgreSQL, as a new leader must. */
     record CommitTested(long sentAt, boolean succeeded) implements ConsentEvent {}
+
+    /** A promise not to bid has ended while the lease is free. */
+    record PromiseEnded() implements ConsentEvent {}
 }

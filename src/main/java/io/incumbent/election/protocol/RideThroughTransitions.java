@@ -99,7 +99,8 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                     role, new AwaitingConsent(awaiting.firstNumber(), offered, awaiting.repeatAt(), missing, vetoedBy));
         }
         var termTrust = role.termTrust().later(offered.earlier(limit(role)));
-        var renewAt = Deadline.after(deadlines.timing().consentInterval(), deadlines.startOfTrust(offered));
+        var renewAt = Deadline.after(deadlines.timing().consentInterval(), deadlines.startOfTrust(offered))
+                .later(nextPoll(now));
         return withPhase(
                 role.withTrust(role.leaseTrust(), termTrust, deadlines),
                 new AwaitingLease(awaiting.firstNumber(), offered, renewAt));

@@ -107,8 +107,8 @@
  * same term, no other instance can have been the leader in the meantime, so the leader resumes.
  *
  * <p>While one store is unresponsive, the leader does not renew in the other one. Otherwise, it would hold on to its
- * record there forever without being able to act. It renews in both again as soon as the store responds. The exception
- * is {@link Timing.RedisOutage#RIDE_THROUGH}, where only the term counts.
+ * record there forever without being able to act. It renews in both again as soon as the store responds. The exceptions
+ * are {@link Timing.RedisOutage#RIDE_THROUGH}, where only the term counts, and riding through a PostgreSQL outage.
  *
  * <p>A renewal may take effect even if its response is lost. After its trust has expired, the leader therefore only
  * reads from an unresponsive store. Otherwise, a one-way or very slow link would keep a record alive forever that no
@@ -116,6 +116,28 @@
  *
  * <p>If the wall clock jumps ahead of the monotonic clock, the machine may have been suspended for a period that it
  * could not measure. The leader is then unverified until both stores have granted requests sent after the jump.
+ *
+ * <h2>Riding through a PostgreSQL outage</h2>
+ *
+ * <p>If configured, the promises of the other instances replace the expiry of the term. The lease alone would not be
+ * safe, because a partition can leave the leader with the old Redis primary and a standby with PostgreSQL and a new
+ * one. The lease is relied on only against instances that are not among the leader's {@link KnownInstances}.
+ *
+ * <ol>
+ *   <li>After a failed term renewal, the leader attaches a {@link ConsentRequest} with a new stamp to its latest lease
+ *       renewal. It repeats the request and reads the replies every 250 ms, and does not renew the lease meanwhile.
+ *   <li>An instance consents only while it has no bid that could succeed and knows of no higher term. It then does not
+ *       bid for the leader's TTL, counting from when it first read the stamp. Only a stored release of the leader's bid
+ *       ends that promise early. An instance that has stopped consents once to all requests.
+ *   <li>If all known instances consent to the stamp before trust expires, the term is trusted for as long as that lease
+ *       renewal. Each promise started after the renewal was sent, so it outlasts the trust. The leader then renews the
+ *       lease and asks again, twice per renew interval, up to a limit that counts from the last term renewal.
+ *   <li>Any instance that could take over vetoes once its durable commits have succeeded for two renew intervals.
+ *   <li>A granted term renewal ends the ride-through. Until then, an expired term that names the leader's bid is not a
+ *       contradiction.
+ * </ol>
+ *
+ * <p>Consent never starts a term, revives expired trust, or outweighs a rejection.
  *
  * <h2>Standbys</h2>
  *
@@ -205,7 +227,8 @@
  *   <tr><td>The copy of the term in Redis is corrupt.</td>
  *       <td>Its checksum does not match, so the copy is ignored.</td></tr>
  *   <tr><td>PostgreSQL is unavailable.</td>
- *       <td>Trust in the term expires, and there is no leader until PostgreSQL recovers.</td></tr>
+ *       <td>Trust in the term expires, and there is no leader until PostgreSQL recovers. In ride-through mode, the
+ *       leader continues by consent.</td></tr>
  *   <tr><td>PostgreSQL loses its latest commits.</td>
  *       <td>The lease still excludes other instances. A new claim is either rejected or numbered above the term stored
  *       in Redis. A leader whose own claim was lost is rejected and steps down.</td></tr>

@@ -203,7 +203,7 @@ final class LeaseScripts {
             local holder, database = parse_lease(value)
             """;
 
-    /** Stores a request for consent if its bid holds the lease. Returns the request, the replies and the last release. */
+    /** Stores a request if its bid holds the lease. Returns the request, the replies and the last release. */
     static final String REQUEST_CONSENT = MAILBOX_FUNCTIONS + """
             local bid, request, channel, message = ARGV[2], ARGV[3], ARGV[4], ARGV[5]
             if holder ~= bid or database ~= own_database then return {'', field('replies'), field('left')} end

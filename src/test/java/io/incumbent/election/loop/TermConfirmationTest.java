@@ -86,6 +86,17 @@ class TermConfirmationTest {
     }
 
     @Test
+    void confirmsExpiredTermUntilItIsReleased() {
+        database.execute("UPDATE leadership SET expires_at = now() - interval '1 min'");
+        assertThat(isConfirmed(OUR_RECORD)).isTrue();
+        assertThat(events).isEmpty();
+
+        database.execute("UPDATE leadership SET released_at = now()");
+        ticker.advance(Duration.ofSeconds(1));
+        assertThat(isConfirmed(OUR_RECORD)).isFalse();
+    }
+
+    @Test
     void rejectsSupersededTermAndNotifiesLeader() {
         setHolder(8, "theirs/1");
 

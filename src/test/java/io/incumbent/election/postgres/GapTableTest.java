@@ -100,6 +100,21 @@ class GapTableTest {
     }
 
     @Test
+    void recordsOnlyTheTimeThatConsentDidNotCover() {
+        var term = a.claimOrFail(1).term();
+        store.advanceTime("400 s");
+
+        a.renew(1, term, Optional.of(Duration.ofSeconds(3)));
+        assertThat(store.rows(SELECT_GAPS)).isEmpty();
+
+        // That renewal may have been sent long ago. The leader has since run into its limit, and retries.
+        a.renew(1, term, Optional.of(Duration.ofSeconds(100)));
+        a.renew(1, term, Optional.of(Duration.ofSeconds(101)));
+        assertThat(store.rows("SELECT ended_at - began_at, ended_at - renewed_at FROM leadership_gap"))
+                .containsExactly("00:01:30 00:01:40");
+    }
+
+    @Test
     void recordsNoGapWhileTermIsHeld() {
         var term = a.claimOrFail(1).term();
         a.claimOrFail(1);

@@ -11,6 +11,7 @@ import io.incumbent.election.protocol.TermResponse.Cordoned;
 import io.incumbent.election.protocol.TermResponse.Granted;
 import io.incumbent.election.protocol.TermResponse.Rejected;
 import io.incumbent.election.protocol.TermResponse.Reserved;
+import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.protocol.VerifyResponse.Observed;
 import java.time.Duration;
 import java.util.Optional;
@@ -100,11 +101,11 @@ public interface LeadershipStoreContract {
     @Test
     default void expiredTermCanBeClaimedByAnotherInstance() {
         var store = store();
-        claimExpectingGrant(store, OUR_BID, 0);
+        var record = claimExpectingGrant(store, OUR_BID, 0);
 
         store.advanceTime(store.ttl());
 
-        assertThat(store.readBack()).isEqualTo(new Observed(Optional.empty()));
+        assertThat(store.readBack()).isEqualTo(new VerifyResponse.Expired(record));
         assertThat(claimExpectingGrant(store, THEIR_BID, 0).term()).isEqualTo(new Term(2));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
+import io.incumbent.election.protocol.Member;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Rank;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -41,6 +42,38 @@ class PollQueryTest {
                         new Rank(0, RecentFailures.NONE),
                         "equal",
                         new Rank(-1, RecentFailures.NONE)));
+    }
+
+    @Test
+    void newLeaderListsInstancesThatRanBeforeOutage() {
+        register("former", 0).claimOrFail(1);
+        List.of("cordoned", "long-gone", "long-stopped").forEach(id -> register(id, 0));
+        store.advanceTime("1 hour");
+        store.execute(
+                "UPDATE instance_metadata SET last_heartbeat_at = now() - interval '1 hour'",
+                "UPDATE instance_metadata SET last_heartbeat_at = '-infinity' WHERE instance = 'long-gone'",
+                "UPDATE instance_metadata SET candidacy = 'draining' WHERE instance = 'long-stopped'",
+                "UPDATE instance_metadata SET candidacy = 'cordoned' WHERE instance = 'cordoned'");
+        var leader = register("leader", 0);
+        leader.claimOrFail(1);
+        register("crashed", 0);
+        leader.releaseCrashed("crashed");
+
+        assertThat(members(leader).orElseThrow())
+                .map(it -> it.instance() + " " + it.stopped())
+                .containsExactlyInAnyOrder("former false", "cordoned false", "crashed true");
+    }
+
+    @Test
+    void memberChangesOnlyWithHeartbeat() {
+        var leader = register("leader", 0);
+        var standby = register("standby", 0);
+        leader.claimOrFail(1);
+        var before = members(leader);
+        assertThat(members(leader)).isEqualTo(before);
+
+        assertThat(members(standby)).isEmpty();
+        assertThat(members(leader)).isNotEqualTo(before);
     }
 
     @Test
@@ -121,5 +154,9 @@ class PollQueryTest {
         var instance = new Instance(store.url, identity, Duration.ofMinutes(5), Duration.ofMinutes(30), priority);
         instance.register();
         return instance;
+    }
+
+    private static Optional<List<Member>> members(Instance reader) {
+        return reader.poll(Set.of(), Optional.empty()).members();
     }
 }

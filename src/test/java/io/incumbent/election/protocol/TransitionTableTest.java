@@ -33,6 +33,7 @@ import io.incumbent.election.protocol.Role.SteppingDown;
 import io.incumbent.election.protocol.Role.Stopped;
 import io.incumbent.election.protocol.Role.UnresponsiveStores;
 import io.incumbent.election.protocol.Role.Verifying;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -67,6 +68,23 @@ class TransitionTableTest {
         addLeaderTransitions();
         addSteppingDownTransitions();
         addStoppedTransitions();
+        addConsentTransitions();
+    }
+
+    /** {@link RideThroughTest} covers a leader that rides through. */
+    private static void addConsentTransitions() {
+        var request = new ConsentRequest(OUR_BID, OUR_RECORD.term(), 1, 1, Duration.ZERO, Duration.ZERO, Duration.ZERO);
+        var mailbox = new ConsentMailbox(Optional.of(request), List.of(), Optional.empty());
+        for (var role : List.of(STANDBY, BIDDING, CLAIMING, VERIFYING, LEADER, DRAINING, STOPPED)) {
+            addIgnoredEvents(
+                    role,
+                    new Event.MembersPolled(OUR_BID, NOW, List.of()),
+                    new Event.RepliesRead(request, mailbox),
+                    new Event.ConsentRequested(),
+                    new Event.RequestRead(Optional.of(mailbox)),
+                    new Event.CommitTested(NOW, true));
+            transition(role, new Event.PromiseEnded(), "0s", role.getClass());
+        }
     }
 
     private static void addStandbyTransitions() {

@@ -7,11 +7,13 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.ConsentReply;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseHolder.Origin;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.LeaseResponse.Granted;
 import io.incumbent.election.protocol.LeaseResponse.Rejected;
+import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.wiring.ChannelSubscriber;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
@@ -42,7 +44,7 @@ import redis.clients.jedis.params.XAddParams;
  * its keys.
  */
 @NeedsServers
-class RedisLeaseTest implements LeaseContract {
+class RedisLeaseTest implements LeaseContract, ConsentContract {
 
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -130,6 +132,21 @@ class RedisLeaseTest implements LeaseContract {
                 server.withClient(jedis -> jedis.flushAll());
             }
         };
+    }
+
+    @Override
+    public ConsentStore consents() {
+        return new RedisConsents(RedisAPI.api(client), KEYS, () -> "00000000-0000-0000-0000-000000000001");
+    }
+
+    @Test
+    void limitsRepliesAndIgnoresUnreadableOnes() {
+        server.withClient(jedis -> jedis.hset(KEYS.term(), "replies", "by hand\n" + "old departure\n".repeat(300)));
+        var reply = new ConsentReply.Departure("new");
+
+        assertThat(consents().read(Optional.of(reply), TIMEOUT).replies())
+                .hasSize(255)
+                .startsWith(reply);
     }
 
     @Test

@@ -15,7 +15,7 @@ final class DatabaseOutages {
     private int stalls;
     private boolean nextIsReleasedVersion;
 
-    /** Instances that are cut off from PostgreSQL, together with a Redis server that has not noticed its replacement. */
+    /** Instances that are cut off from PostgreSQL, together with a Redis primary that has been replaced. */
     private record Zone(List<SimulatedInstance> instances, FakeLease oldPrimary) {}
 
     DatabaseOutages(Simulation simulation) {
@@ -43,15 +43,19 @@ final class DatabaseOutages {
         });
     }
 
-    /** Takes PostgreSQL down, or makes it wait for a synchronous replica while reads and polls still succeed. */
     void interrupt(Duration duration) {
         if (random.nextInt(3) > 0) {
             takeDown(duration);
         } else {
-            simulation.log("postgresql", () -> "cannot commit durably for " + duration);
-            stalls++;
-            simulation.scheduler().after(duration.toNanos(), () -> stalls--);
+            stallCommits(duration);
         }
+    }
+
+    /** Makes PostgreSQL wait for a synchronous replica, while reads and polls still succeed. */
+    void stallCommits(Duration duration) {
+        simulation.log("postgresql", () -> "cannot commit durably for " + duration);
+        stalls++;
+        simulation.scheduler().after(duration.toNanos(), () -> stalls--);
     }
 
     void takeDown(Duration duration) {

@@ -2,22 +2,43 @@ package io.incumbent.election.simulation;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.protocol.ConsentMailbox;
+import io.incumbent.election.protocol.ConsentReply;
+import io.incumbent.election.protocol.ConsentRequest;
 import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.redis.ConsentContract;
 import io.incumbent.election.redis.LeaseContract;
 import io.incumbent.election.redis.LeaseUnderTest;
+import io.incumbent.election.store.ConsentStore;
 import io.incumbent.platform.time.TestTicker;
 import java.time.Duration;
 import java.util.Optional;
 
-class FakeLeaseTest implements LeaseContract {
+class FakeLeaseTest implements LeaseContract, ConsentContract {
 
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration RESERVATION = Duration.ofSeconds(5);
 
+    private final TestTicker ticker = new TestTicker();
+    private final FakeLease lease = new FakeLease(ticker, PlantedBug.NONE);
+
+    @Override
+    public ConsentStore consents() {
+        return new ConsentStore() {
+            @Override
+            public ConsentMailbox request(ConsentRequest request, Duration timeout) {
+                return lease.requestConsent(request);
+            }
+
+            @Override
+            public ConsentMailbox read(Optional<ConsentReply> reply, Duration timeout) {
+                return lease.readMailbox(reply);
+            }
+        };
+    }
+
     @Override
     public LeaseUnderTest lease() {
-        var ticker = new TestTicker();
-        var lease = new FakeLease(ticker, PlantedBug.NONE);
         return new LeaseUnderTest() {
             @Override
             public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record) {

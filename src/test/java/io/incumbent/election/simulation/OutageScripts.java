@@ -87,11 +87,12 @@ final class OutageScripts {
     /** The promises that outlast an outage must not delay a planned change. */
     void stepDownAfterOutage() {
         var leader = settle();
-        outages.interrupt(ttl);
+        outages.stallCommits(ttl); // After failed reads, the standbys would also wait for the leader to resume.
+
         requireUninterrupted(leader, ttl.plus(leader.timing().renewInterval().multipliedBy(2)));
         leader.handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN));
         recovery.runUntilReleasedAfter(Store.REDIS, simulation.stores().leaseReleasedAt(Store.REDIS));
-        simulation.runFor(Duration.ofMillis(200));
+        simulation.runFor(Duration.ofMillis(100));
         recovery.requireLeaderRecord("after a step-down");
     }
 

@@ -47,8 +47,8 @@ final class RideThroughMutants {
                     "ends a promise after a notification",
                     "consent/ConsentMachine",
                     "case Event _ -> state;",
-                    "case Event.ReleaseNotified _ -> state.withPromise(Optional.empty()).withReceived(Optional.empty());"
-                            + " case Event _ -> state;",
+                    "case Event.ReleaseNotified _ -> state.withPromise(Optional.empty())"
+                            + ".withReceived(Optional.empty()); case Event _ -> state;",
                     Invariant.P1_AT_MOST_ONE_LEADER),
             new CoreMutant(
                     "ends a promise when the lease is missing",

@@ -43,6 +43,22 @@ class StatusEvaluatorTest {
     private Optional<Pause> pause = Optional.empty();
     private List<Entry> history = List.of();
     private WorkSnapshot work = WorkSnapshot.NONE;
+    private boolean ridingThrough;
+
+    @ParameterizedTest
+    @CsvSource({A + ", LEADER", B + ", FOLLOWER"})
+    void reportsRideThroughUntilTermIsRenewed(String reporter, PublicRole role) {
+        ridingThrough = true;
+        local = localState(reporter, role, true);
+
+        assertThat(List.of(evaluate(Optional.empty()), evaluate(term(A, 60), instance(A, 60), instance(B, 1))))
+                .allSatisfy(status -> {
+                    assertThat(status.state()).isEqualTo(State.DEGRADED);
+                    assertThat(status.title()).isEqualTo("Leader: web-0 (riding through a PostgreSQL outage)");
+                    assertThat(status.outage()).isNull();
+                });
+        assertThat(evaluate(term(A, 1), instance(A, 1), instance(B, 1)).state()).isEqualTo(State.HEALTHY);
+    }
 
     @Test
     void reportsLeaderThatResumedUnderSameTermAfterRedisOutage() {
@@ -326,7 +342,7 @@ class StatusEvaluatorTest {
     }
 
     /** Returns the state of an instance that knows {@link #A} as the leader, unless it cannot reach Redis. */
-    private static Optional<LeadershipState> localState(String id, PublicRole role, boolean reachesRedis) {
+    private Optional<LeadershipState> localState(String id, PublicRole role, boolean reachesRedis) {
         var redis = new OutageLog.Status(reachesRedis, NOW, Optional.empty(), Optional.empty());
         var waitingFor = new WaitingFor("redis_unreachable", "Redis is not responding", NOW, Optional.empty());
         var leader = new LeaderRecord(new Bid(A, 1), new Term(7), "host", ago(100));
@@ -345,6 +361,6 @@ class StatusEvaluatorTest {
                 true,
                 Optional.empty(),
                 Duration.ofMillis(9500),
-                false));
+                ridingThrough));
     }
 }
