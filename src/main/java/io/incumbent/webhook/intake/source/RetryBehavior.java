@@ -10,5 +10,11 @@ import java.util.Optional;
  * @param bodyMayDiffer whether a retry can have a different body than the first attempt. Only then is a request with a
  *     known event ID and a different body a duplicate.
  * @param bodyWindow how long an identical body without an ID counts as a duplicate, or empty for the default
+ * @param resends the schedule of a provider that resends a failed request too briefly to count as retrying
  */
-public record RetryBehavior(boolean retries, boolean bodyMayDiffer, Optional<Duration> bodyWindow) {}
+public record RetryBehavior(
+        boolean retries, boolean bodyMayDiffer, Optional<Duration> bodyWindow, Optional<Resends> resends) {
+
+    /** After a server error, the provider resends the request up to {@code count} times at a fixed interval. */
+    public record Resends(int count, Duration interval) {}
+}

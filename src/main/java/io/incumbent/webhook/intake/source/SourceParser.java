@@ -96,7 +96,11 @@ final class SourceParser {
         if (window.isPresent() && (window.get().isNegative() || window.get().compareTo(MAX_BODY_WINDOW) > 0)) {
             throw settings.invalid("body-window", "must be from 0 to 3650d, for example 5m.");
         }
-        return new RetryBehavior(settings.flag("retries").orElse(true), bodyMayDiffer, window);
+        var resends = settings.text("resends")
+                .map(count -> new RetryBehavior.Resends(
+                        Integer.parseInt(count),
+                        settings.duration("resend-interval").orElseThrow()));
+        return new RetryBehavior(settings.flag("retries").orElse(true), bodyMayDiffer, window, resends);
     }
 
     private boolean parseAcceptsAnyBody(Optional<AuthMethod> authentication) {

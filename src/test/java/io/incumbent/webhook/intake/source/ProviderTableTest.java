@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the rules that {@code senders.properties} states for its entries. */
 class ProviderTableTest {
 
-    private static final Set<String> INTERNAL_SETTINGS = Set.of("secret-format", "signed-id");
+    private static final Set<String> INTERNAL_SETTINGS =
+            Set.of("secret-format", "signed-id", "resends", "resend-interval");
 
     static Stream<Provider> providers() {
         return ProviderTable.load().values().stream().filter(provider -> provider.status() != Provider.Status.GENERIC);
