@@ -1530,9 +1530,9 @@ components:
         tracestate: {type: [string, "null"], examples: [congo=t61rcWkgMzE],
           description: The webhook's `tracestate` header. Null if none was sent.}
         receivedAt: {type: string, $ref: "#/components/schemas/Instant",
-          description: When the signal was stored (database clock).}
+          description: When the signal was received (database clock).}
         ageSeconds: {type: number, format: double, examples: [0.012],
-          description: The number of seconds since the signal was stored.}
+          description: The number of seconds since the signal was received.}
         headers: {type: object, additionalProperties: {type: string}, examples: [{X-GitHub-Event: push}],
           description: The webhook headers that were retained. Present only for configured sources.}
         bodyBase64: {type: string, examples: [YT1iJmM9ZA==],
@@ -2305,7 +2305,7 @@ components:
         status: {type: string, examples: [COMPLETED],
           description: "One of `QUEUED` (waiting), `PROCESSING` (claimed), `COMPLETED`, `FAILED` (will be retried),
             `DEAD` (dead-lettered) or `DELETED`. More values may be added."}
-        receivedAt: {type: string, $ref: "#/components/schemas/Instant", description: When the signal was stored.}
+        receivedAt: {type: string, $ref: "#/components/schemas/Instant", description: When the signal was received.}
         receivedBy: {type: string, examples: [web-0-1c9e04ab],
           description: The ID of the instance that stored the signal.}
         receivedTerm: {type: [integer, "null"], format: int64, examples: [7],

@@ -242,6 +242,7 @@ class ServiceLifecycle {
                 program.get().stop();
             }
             handover.leaveElection();
+            intake.stop();
             coordinator.close();
             schedules.stop();
             sampler.stop();

@@ -176,6 +176,7 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric(
                     "incumbent.signals.body.mismatches",
                     "Webhooks with the key of a stored signal but a different body, by outcome"),
+            metric("incumbent.signals.buffered", "Webhooks that are kept in memory until PostgreSQL is available"),
             metric("incumbent.signals.group", "Number of signals stored per transaction")
                     .withBuckets(1, 2, 5, 10, 20, 50, 100, 200),
             metric(

@@ -6,11 +6,13 @@ import io.incumbent.election.FenceTimeout;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.loop.Loops;
+import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.source.Source;
 import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.signal.LocalWakeup;
 import io.incumbent.webhook.signal.SignalIds;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Wires up the intake pipeline of one instance as in production, and provides helpers that send requests to it. */
 final class IntakeFixture {
@@ -25,10 +28,16 @@ final class IntakeFixture {
     final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     final AtomicInteger wakeups = new AtomicInteger();
     final IntakePipeline intake;
+    final BufferFlusher flusher;
+    private final AtomicLong skippedNanos = new AtomicLong();
     private final IntakeMeters intakeMeters = new IntakeMeters(meters);
     private final SignalWriter writer;
 
-    private IntakeFixture(FencedTestLeadership leadership, Map<String, String> settings, SignalParser parser) {
+    private IntakeFixture(
+            FencedTestLeadership leadership,
+            Map<String, String> settings,
+            SignalParser parser,
+            Map<String, Source> sources) {
         var config = config(settings);
         var wakeup = new LocalWakeup();
         wakeup.onSignalsDue(wakeups::incrementAndGet);
@@ -43,12 +52,16 @@ final class IntakeFixture {
                 System::nanoTime,
                 config,
                 fence);
+        Ticker ticker = () -> System.nanoTime() + skippedNanos.get();
+        var loops = new Loops(System::nanoTime, meters);
+        flusher = new BufferFlusher(writer, new RejectedSignals(meters, ticker), intakeMeters, config, ticker, loops);
+        var buffered = new BufferedIntake(flusher, config, sources, ticker);
         intake = new IntakePipeline(
-                parser, leadership, new SignalIds(), intakeMeters, writer, config, new Loops(System::nanoTime, meters));
+                parser, leadership, new SignalIds(), intakeMeters, writer, buffered, flusher, config, loops);
     }
 
     static IntakeFixture of(FencedTestLeadership leadership, Map<String, String> settings) {
-        return new IntakeFixture(leadership, settings, SignalRequests.parser(settings));
+        return new IntakeFixture(leadership, settings, SignalRequests.parser(settings), Map.of());
     }
 
     /**
@@ -69,7 +82,10 @@ final class IntakeFixture {
         sources.forEach((key, value) -> values.put("incumbent.sources." + key, value));
         var configuredSources = Source.all(TestConfig.of(SourcesConfig.class, values));
         return new IntakeFixture(
-                leadership, settings, new SignalParser(config(settings), configuredSources, false, clock));
+                leadership,
+                settings,
+                new SignalParser(config(settings), configuredSources, false, clock),
+                configuredSources);
     }
 
     static IdempotentInsert newInsert(FencedTestLeadership leadership, Map<String, String> settings) {
@@ -95,15 +111,22 @@ final class IntakeFixture {
         var admission = new AdmissionLimit(signals.size(), Long.MAX_VALUE, intakeMeters);
         var ids = new SignalIds();
         var batch = signals.stream()
-                .map(signal -> new PendingSignal(new SignalRow(ids.next(), signal), admission.admit(0)))
+                .map(signal -> new PendingSignal(new SignalRow(ids.next(), signal), admission.admit(0, 0, false)))
                 .toList();
         writer.write(batch);
-        return batch.stream().map(pending -> pending.ticket().response.join()).toList();
+        return batch.stream()
+                .map(pending -> ((AdmissionLimit.Ticket) pending.completion()).response.join())
+                .toList();
     }
 
     /** Returns the number of requests in flight, which {@link #stop} waits for. */
     double pendingRequests() {
         return meters.get("incumbent.signals.waiting").gauge().value();
+    }
+
+    /** Advances the clock of the outage buffer. */
+    void advance(Duration duration) {
+        skippedNanos.addAndGet(duration.toNanos());
     }
 
     double outcomeCount(String outcome) {

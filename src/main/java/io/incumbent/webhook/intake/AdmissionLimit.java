@@ -21,6 +21,8 @@ final class AdmissionLimit {
 
     private static final long TIMEOUT_CHECK_INTERVAL_MILLIS = 100;
 
+    private static final int RESERVE_DIVISOR = 4;
+
     private final int maxRequests;
     private final long maxBytes;
     private final IntakeMeters meters;
@@ -40,21 +42,33 @@ final class AdmissionLimit {
      * Tracks one request. The request counts against the limit until all work on it has finished, even if the sender
      * has already received a timeout response.
      */
-    final class Ticket {
+    final class Ticket implements PendingSignal.Completion {
         final CompletableFuture<IntakeResult> response = new CompletableFuture<>();
-        private final Deadline deadline = Deadline.after(RESPONSE_TIMEOUT, System.nanoTime());
+        private final long startNanos = System.nanoTime();
+        private final Deadline deadline = Deadline.after(RESPONSE_TIMEOUT, startNanos);
         private final int bytes;
 
         private Ticket(int bytes) {
             this.bytes = bytes;
         }
 
-        void complete(IntakeResult result) {
+        long elapsedNanos() {
+            return System.nanoTime() - startNanos;
+        }
+
+        @Override
+        public boolean isDone() {
+            return response.isDone();
+        }
+
+        @Override
+        public void complete(IntakeResult result) {
             respond(result);
             release(this);
         }
 
-        void fail(Throwable failure) {
+        @Override
+        public void fail(Throwable failure) {
             if (response.completeExceptionally(failure)) {
                 meters.recordOutcome(null);
             }
@@ -72,10 +86,16 @@ final class AdmissionLimit {
     /**
      * Admits a request, or returns an already completed ticket if the limit has been reached. If no other request is in
      * progress, the request is admitted regardless of its size.
+     *
+     * @param bufferedBytes the size of the outage buffer's contents, which share the memory for request bodies
+     * @param useReserve whether the request may exceed the limits by a quarter. This lets it reach the outage buffer
+     *     while the blocked writes of other sources have exhausted the limits.
      */
-    synchronized Ticket admit(int bytes) {
+    synchronized Ticket admit(int bytes, long bufferedBytes, boolean useReserve) {
+        int requestLimit = maxRequests + (useReserve ? Math.ceilDiv(maxRequests, RESERVE_DIVISOR) : 0);
+        long byteLimit = maxBytes - bufferedBytes + (useReserve ? maxBytes / RESERVE_DIVISOR : 0);
         var ticket = new Ticket(bytes);
-        if (admitted.size() == maxRequests || (!admitted.isEmpty() && bytesInUse + bytes > maxBytes)) {
+        if (admitted.size() >= requestLimit || (!admitted.isEmpty() && bytesInUse + bytes > byteLimit)) {
             ticket.respond(new IntakeResult.Overloaded());
             return ticket;
         }

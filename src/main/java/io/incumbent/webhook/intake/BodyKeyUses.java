@@ -76,6 +76,7 @@ class BodyKeyUses {
                 .with("group_name", identity.group())
                 .with("sources", SignalColumns.sources(rows))
                 .with("keys", SignalColumns.keys(rows))
+                .with("ages_ms", SignalColumns.agesInMillis(rows))
                 .with("window_seconds", windows)
                 .query(connection, readUse);
         return uses.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));

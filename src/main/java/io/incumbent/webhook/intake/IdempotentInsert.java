@@ -112,7 +112,7 @@ class IdempotentInsert {
         var variants = rows.stream()
                 .filter(row -> row.signal().key().onBodyMismatch() == OnBodyMismatch.STORE
                         && outcomes.get(row.id()) instanceof Stored.DifferentBody)
-                .map(row -> new SignalRow(row.id(), row.signal().withKey(newKey.apply(row.signal()))))
+                .map(row -> row.withKey(newKey.apply(row.signal())))
                 .toList();
         if (variants.isEmpty()) {
             return;
@@ -155,7 +155,7 @@ class IdempotentInsert {
      * Returns a statement that inserts the new signals of a batch and returns their IDs. The caller must pass any rows
      * that were not inserted to {@link #store}.
      *
-     * @param batch signals whose keys are not derived from their bodies
+     * @param batch rows that {@linkplain SignalRow#allowsPlainInsert allow a plain insert}
      */
     FencedStatement<UUID> insertNewStatement(List<SignalRow> batch) {
         return buildInsert(batch, Map.of(), true);
@@ -180,6 +180,7 @@ class IdempotentInsert {
                 .with("headers", SignalColumns.headers(rows))
                 .with("json_flags", SignalColumns.jsonFlags(rows))
                 .with("ordering_keys", SignalColumns.orderingKeys(rows))
+                .with("ages_ms", SignalColumns.agesInMillis(rows))
                 .with("last_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)
                         .last()))
                 .with("key_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)

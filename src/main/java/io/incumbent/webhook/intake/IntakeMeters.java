@@ -7,6 +7,7 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.OutageLog;
+import io.incumbent.webhook.intake.buffer.OutageBuffer;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -71,6 +72,10 @@ class IntakeMeters {
 
     void registerGauge(AdmissionLimit admission) {
         registry.gauge("incumbent.signals.waiting", admission, AdmissionLimit::requestsInProgress);
+    }
+
+    void registerGauge(OutageBuffer<?> buffer) {
+        registry.gauge("incumbent.signals.buffered", buffer, OutageBuffer::retainedCount);
     }
 
     /** Registers the counter for the skipped runs of a schedule. */

@@ -8,6 +8,7 @@ import io.incumbent.webhook.intake.IntakeResult.RejectReason;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
 import io.incumbent.webhook.signal.SignalIds;
 import jakarta.inject.Singleton;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -42,10 +43,15 @@ public class IntakePipeline implements Intake {
      */
     private static final int MAX_PENDING_VERIFICATIONS = 512;
 
+    /** How long a shutdown waits for the outage buffer. This fits in the margin of the Helm chart's grace period. */
+    private static final Duration FINAL_FLUSH_TIMEOUT = Duration.ofSeconds(3);
+
     private final SignalParser parser;
     private final Leadership leadership;
     private final SignalIds ids;
     private final IntakeMeters meters;
+    private final BufferedIntake buffered;
+    private final BufferFlusher flusher;
     private final boolean standbyAsksForRetry;
     private final AdmissionLimit admission;
     private final BatchQueue<PendingSignal> writeQueue;
@@ -59,12 +65,16 @@ public class IntakePipeline implements Intake {
             SignalIds ids,
             IntakeMeters meters,
             SignalWriter writer,
+            BufferedIntake buffered,
+            BufferFlusher flusher,
             SignalsConfig config,
             Loops loops) {
         this.parser = parser;
         this.leadership = leadership;
         this.ids = ids;
         this.meters = meters;
+        this.buffered = buffered;
+        this.flusher = flusher;
         this.standbyAsksForRetry = config.standbyPolicy() == StandbyPolicy.RETRY;
         this.admission =
                 new AdmissionLimit(config.maxWaiting(), Runtime.getRuntime().maxMemory() / BODY_HEAP_DIVISOR, meters);
@@ -118,7 +128,7 @@ public class IntakePipeline implements Intake {
     public CompletionStage<IntakeResult> submit(IntakeRequest request) {
         int bytes = request.body().bytes().length;
         meters.recordBodySize(bytes);
-        var ticket = admission.admit(bytes);
+        var ticket = admission.admit(bytes, flusher.retainedBytes(), buffered.covers(request.head()));
         if (ticket.response.isDone()) {
             ticket.complete(new IntakeResult.Overloaded());
         } else if (parser.isExpensiveToVerify(request.head())) {
@@ -159,7 +169,9 @@ public class IntakePipeline implements Intake {
                 return;
             }
             var signal = parser.parse(request);
-            if (signal.standbyMayStore() || storesAllSignals()) {
+            if (buffered.covers(request.head())) {
+                buffered.add(ids.next(), signal, ticket);
+            } else if (signal.standbyMayStore() || storesAllSignals()) {
                 writeQueue.add(new PendingSignal(new SignalRow(ids.next(), signal), ticket));
             } else {
                 ticket.complete(new IntakeResult.Rejected(RejectReason.NOT_LEADER));
@@ -174,5 +186,10 @@ public class IntakePipeline implements Intake {
     /** Blocks until every request in progress has a response. */
     public void drain() {
         admission.whenAllResponded().join();
+    }
+
+    /** Makes a final, time-limited attempt to store the signals in the outage buffer, and drops the rest. */
+    public void stop() throws InterruptedException {
+        flusher.stop(FINAL_FLUSH_TIMEOUT);
     }
 }

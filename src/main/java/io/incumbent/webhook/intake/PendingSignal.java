@@ -1,7 +1,19 @@
 package io.incumbent.webhook.intake;
 
-/** A signal that is waiting to be stored, with the ticket of the request that submitted it. */
-record PendingSignal(SignalRow row, AdmissionLimit.Ticket ticket) {
+/** A signal that is waiting to be stored, with the recipient of the result. */
+record PendingSignal(SignalRow row, Completion completion) {
+
+    /** Receives the result of a write. Only the first result counts. */
+    interface Completion {
+
+        void complete(IntakeResult result);
+
+        void fail(Throwable failure);
+
+        /** Returns whether there is already a result, for example because the request has timed out. */
+        boolean isDone();
+    }
+
     int bodySize() {
         return row.signal().body().bytes().length;
     }

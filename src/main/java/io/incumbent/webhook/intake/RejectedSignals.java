@@ -6,6 +6,7 @@ import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
+import io.incumbent.webhook.intake.buffer.BufferEntry;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
@@ -16,7 +17,8 @@ import org.jboss.logging.Logger.Level;
 
 /**
  * Counts and logs webhooks that were not stored and that their senders are unlikely to retry, because the response
- * reported a client error or a duplicate. At most one line per minute is logged for each reason.
+ * reported a client error or a duplicate. At most one line per minute is logged for each reason. This class also
+ * reports the webhooks that the outage buffer drops.
  */
 @Singleton
 public class RejectedSignals {
@@ -31,7 +33,10 @@ public class RejectedSignals {
         ENCODED,
         CONFLICT,
         EQUAL_BODY,
-        REJECTED;
+        REJECTED,
+        BUFFER_FULL,
+        BUFFER_EXPIRED,
+        BUFFER_SHUTDOWN;
 
         private String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -94,12 +99,14 @@ public class RejectedSignals {
      */
     public record Sender(List<String> sourceNames, String address, Optional<String> forwardedFor) {}
 
+    private static final Log LOG = Log.of(RejectedSignals.class);
+
     private final RateLimitedLog log;
     private final MeterRegistry registry;
 
     RejectedSignals(MeterRegistry registry, Ticker ticker) {
         this.registry = registry;
-        this.log = new RateLimitedLog(Log.of(RejectedSignals.class), ticker::nanos);
+        this.log = new RateLimitedLog(LOG, ticker::nanos);
         for (var reason : Reason.values()) {
             counter(reason); // Register the counter now, so that the first rejection counts as an increase.
         }
@@ -115,6 +122,24 @@ public class RejectedSignals {
         // A standby with the reject policy is expected to reject every webhook, so log that at INFO level.
         var level = reason == Reason.REJECTED ? Level.INFO : Level.WARN;
         log.log(level, reason.label(), describe(rejection, sender), null);
+    }
+
+    /** Records a webhook that the outage buffer has dropped. Its key is logged, so that it can be requested again. */
+    void recordDropped(Rejection rejection, BufferEntry<?> entry) {
+        var reason = rejection.reason();
+        counter(reason).increment();
+        var message = LogMessage.of("signal not taken")
+                .with("reason", reason.label())
+                .withQuoted("source", entry.source())
+                .with("signal", entry.id())
+                .withQuoted("key", sanitize(entry.key()))
+                .with("ageMs", entry.age().get().toMillis())
+                .withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
+        if (reason == Reason.BUFFER_FULL) { // For all other reasons, the buffer's capacity limits the number of lines.
+            log.log(Level.WARN, reason.label(), message, null);
+        } else {
+            LOG.warn(message);
+        }
     }
 
     private static LogMessage describe(Rejection rejection, Sender sender) {

@@ -65,6 +65,12 @@ final class SignalColumns {
         return textColumn(rows, signal -> signal.orderingKey().orElse(null));
     }
 
+    static Object agesInMillis(List<SignalRow> rows) {
+        return Sql.column(rows, Long[]::new, row -> row.age()
+                .map(age -> age.get().toMillis())
+                .orElse(null));
+    }
+
     private static Object textColumn(List<SignalRow> rows, Sql.ColumnExtractor<NewSignal> cell) {
         return Sql.column(rows, String[]::new, row -> cell.extract(row.signal()));
     }

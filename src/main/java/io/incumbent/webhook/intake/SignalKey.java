@@ -15,6 +15,8 @@ import java.util.UUID;
  */
 record SignalKey(String text, OnBodyMismatch onBodyMismatch, Optional<Duration> window) {
 
+    private static final String GENERATED_PREFIX = "request:";
+
     /** How to handle a request that has the key of a stored signal but a different body. */
     enum OnBodyMismatch {
         /** Apply {@code incumbent.signals.key-conflict}, which rejects the request by default. */
@@ -52,7 +54,7 @@ record SignalKey(String text, OnBodyMismatch onBodyMismatch, Optional<Duration> 
 
     /** Returns a key that matches no other request. */
     static SignalKey unique() {
-        return explicit("request:" + UUID.randomUUID());
+        return explicit(GENERATED_PREFIX + UUID.randomUUID());
     }
 
     /**
@@ -65,6 +67,11 @@ record SignalKey(String text, OnBodyMismatch onBodyMismatch, Optional<Duration> 
 
     private static String format(byte[] digest) {
         return "sha256:" + HexFormat.of().formatHex(digest);
+    }
+
+    /** Returns whether this key was created by {@link #unique}. */
+    boolean isGenerated() {
+        return text.startsWith(GENERATED_PREFIX);
     }
 
     boolean isDerivedFromBody() {

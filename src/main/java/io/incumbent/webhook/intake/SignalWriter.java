@@ -78,9 +78,8 @@ class SignalWriter {
             for (var pending : batch) {
                 // Skip requests that have timed out, because their senders will retry. Signals that any instance may
                 // store are kept, since their senders may never retry.
-                if (pending.ticket().response.isDone()
-                        && !pending.row().signal().standbyMayStore()) {
-                    pending.ticket().complete(new IntakeResult.Unavailable());
+                if (pending.completion().isDone() && !pending.row().signal().standbyMayStore()) {
+                    pending.completion().complete(new IntakeResult.Unavailable());
                 } else {
                     toStore.add(pending);
                 }
@@ -89,27 +88,29 @@ class SignalWriter {
                 store(toStore);
             }
         } catch (RuntimeException | Error e) {
-            batch.forEach(pending -> pending.ticket().fail(e));
+            batch.forEach(pending -> pending.completion().fail(e));
         }
     }
 
     /**
      * Stores a batch. It first tries a plain insert, which takes one round trip and succeeds for new signals, and then
      * deduplicates the rest.
+     *
+     * @return false if the database was unavailable
      */
-    private void store(List<PendingSignal> batch) {
+    private boolean store(List<PendingSignal> batch) {
         var remaining = batch;
         try {
             if (leadership.term().isPresent()
-                    && batch.stream()
-                            .noneMatch(pending -> pending.row().signal().key().isDerivedFromBody())) {
+                    && batch.stream().allMatch(pending -> pending.row().allowsPlainInsert())) {
                 remaining = insertNew(batch);
             }
             if (!remaining.isEmpty()) {
                 storeWithDeduplication(remaining);
             }
+            return true;
         } catch (FenceException | PoolExhaustedException | SQLException e) {
-            handleFailure(remaining, e);
+            return handleFailure(remaining, e);
         }
     }
 
@@ -162,7 +163,7 @@ class SignalWriter {
                         if (storesAll || pending.row().signal().standbyMayStore()) {
                             storable.add(pending);
                         } else {
-                            pending.ticket().complete(new IntakeResult.Rejected(RejectReason.LOST_LEADERSHIP));
+                            pending.completion().complete(new IntakeResult.Rejected(RejectReason.LOST_LEADERSHIP));
                         }
                     }
                     var rows = rows(storable);
@@ -198,35 +199,42 @@ class SignalWriter {
     }
 
     /** Handles a failed write. Usually nothing was stored, but the outcome of a commit can be unknown. */
-    private void handleFailure(List<PendingSignal> batch, Exception error) {
+    private boolean handleFailure(List<PendingSignal> batch, Exception error) {
         var cause = error instanceof FenceException ? error.getCause() : error;
         if (cause instanceof SQLException sqlException
                 && SqlStates.isDataError(sqlException)
                 && !(error instanceof FenceException.OutcomeUnknown)) {
-            bisect(batch, sqlException.getSQLState());
-        } else {
-            meters.recordStoreFailure(error);
-            completeAll(batch, new IntakeResult.Unavailable());
+            return bisect(batch, sqlException);
         }
+        meters.recordStoreFailure(error);
+        completeAll(batch, new IntakeResult.Unavailable());
+        return false;
     }
 
     /** Stores each half of a rejected batch separately, to isolate the invalid signal and store all the others. */
-    private void bisect(List<PendingSignal> batch, String sqlState) {
+    private boolean bisect(List<PendingSignal> batch, SQLException error) {
         int size = batch.size();
         if (size == 1) {
+            // If the ID is taken, an earlier attempt to store this signal has committed.
             completeAll(
                     batch,
-                    new InvalidRequest.Malformed(
-                            "The database rejected a value in this signal (SQLSTATE " + sqlState + ")."));
-            return;
+                    SqlStates.isUniqueViolation(error, "signals_pk")
+                            ? new IntakeResult.Accepted(batch.getFirst().row().id(), Optional.empty())
+                            : new InvalidRequest.Malformed("The database rejected a value in this signal (SQLSTATE "
+                                    + error.getSQLState() + ")."));
+            return true;
         }
-        store(batch.subList(0, size / 2));
-        store(batch.subList(size / 2, size));
+        var secondHalf = batch.subList(size / 2, size);
+        if (store(batch.subList(0, size / 2))) {
+            return store(secondHalf);
+        }
+        completeAll(secondHalf, new IntakeResult.Unavailable()); // These signals must not overtake the first half.
+        return false;
     }
 
     private void complete(PendingSignal pending, Stored stored, Optional<Term> term) {
         log(pending.row().signal(), stored, term);
-        pending.ticket().complete(resolve(pending.row().signal(), stored, term));
+        pending.completion().complete(resolve(pending.row().signal(), stored, term));
     }
 
     private void recordSuccess(boolean anyInserted) {
@@ -282,6 +290,6 @@ class SignalWriter {
     }
 
     private static void completeAll(List<PendingSignal> batch, IntakeResult result) {
-        batch.forEach(pending -> pending.ticket().complete(result));
+        batch.forEach(pending -> pending.completion().complete(result));
     }
 }

@@ -75,6 +75,13 @@ public interface SignalsConfig {
     StandbyPolicy standbyPolicy();
 
     /**
+     * How long an instance keeps a webhook in memory if PostgreSQL is unavailable and the provider does not retry, such
+     * as {@code 5m}. The sender still receives HTTP 503, and the webhook is stored when PostgreSQL returns. A longer
+     * time covers longer outages, but allows later deliveries. If unset, such a webhook is lost.
+     */
+    Optional<Duration> outageBuffer();
+
+    /**
      * The maximum size of a webhook body (the payload size limit), such as {@code 1MB}. The limit cannot exceed 1/16 of
      * the maximum heap size. If unset, the limit is 1/16 of the maximum heap size or 25 MB, whichever is smaller.
      */

@@ -62,6 +62,22 @@ class SignalsSettings {
         checkRetention("incumbent.signals.retention", config.retention(), 7);
         config.deadRetention()
                 .ifPresent(retention -> checkRetention("incumbent.signals.dead-retention", retention, 90));
+        config.outageBuffer().ifPresent(duration -> checkOutageBuffer(duration, config.standbyPolicy()));
+    }
+
+    private static void checkOutageBuffer(Duration duration, SignalsConfig.StandbyPolicy policy) {
+        // With a shorter time, a webhook could expire while its sender is still waiting for the response.
+        ConfigRules.requireBetween(
+                "incumbent.signals.outage-buffer",
+                duration,
+                Duration.ofSeconds(5),
+                Duration.ofDays(1),
+                Duration.ofMinutes(5));
+        if (policy == SignalsConfig.StandbyPolicy.REJECT) {
+            throw new ConfigurationException("incumbent.signals.outage-buffer cannot be combined with"
+                    + " incumbent.signals.standby-policy=reject, because an instance must be able to store its"
+                    + " buffered webhooks as a standby. Remove one of the settings.");
+        }
     }
 
     private static void checkBodyFitsHeap(long bodyBytes, long heapBytes) {

@@ -95,6 +95,8 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.webhook.intake.ScheduledSignals",
                         "io.incumbent.webhook.intake.ScheduledSignalsLoop",
                         "io.incumbent.webhook.intake.schedule.ScheduleTable",
+                        "io.incumbent.webhook.intake.BufferedIntake",
+                        "io.incumbent.webhook.intake.BufferFlusher",
                         "io.incumbent.webhook.intake.IntakePipeline",
                         "io.incumbent.webhook.intake.SignalsSettings",
                         "io.incumbent.webhook.intake.SignalWriter"),

@@ -21,6 +21,14 @@ class SignalsSettingsTest {
                 .doesNotThrowAnyException();
     }
 
+    @Test
+    void rejectsOutageBufferIfStandbysMayNotStore() {
+        var config = IntakeFixture.config(Map.of("outage-buffer", "5m", "standby-policy", "reject"));
+
+        assertThatThrownBy(() -> SignalsSettings.validate(config, 20, HEAP_BYTES))
+                .hasMessageContainingAll("incumbent.signals.outage-buffer", "standby-policy=reject");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "batch-size, 0, from 1 to 10000",
@@ -40,6 +48,8 @@ class SignalsSettingsTest {
         "tolerance, -1s, 1ms or more",
         "body-window, 999ms, or from 1s",
         "body-window, -5m, or from 1s",
+        "outage-buffer, 0s, from 5s",
+        "outage-buffer, 25h, from 5s",
         "retention, 0s, from 1s",
         "retention, -7d, from 1s",
         "dead-retention, 0s, from 1s",

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.postgresql.util.PSQLException;
 
 /**
  * Classifies PostgreSQL error codes (SQLSTATE). The constant names follow the appendix "PostgreSQL Error Codes" in the
@@ -96,6 +97,12 @@ public final class SqlStates {
      */
     public static boolean isDataError(SQLException e) {
         return hasPrefix(e, CLASS_DATA_EXCEPTION, CLASS_INTEGRITY_CONSTRAINT_VIOLATION, CLASS_PROGRAM_LIMIT_EXCEEDED);
+    }
+
+    /** Returns whether the statement violated the unique constraint with the given name. */
+    public static boolean isUniqueViolation(SQLException e, String constraint) {
+        var message = e instanceof PSQLException error ? error.getServerErrorMessage() : null;
+        return isAnyOf(e, UNIQUE_VIOLATION) && message != null && constraint.equals(message.getConstraint());
     }
 
     /** Returns whether the statement failed with a unique violation or a deadlock. */

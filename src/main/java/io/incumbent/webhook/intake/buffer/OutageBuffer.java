@@ -1,0 +1,157 @@
+package io.incumbent.webhook.intake.buffer;
+
+import io.incumbent.platform.loop.BatchQueue;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * A bounded queue of signals in order of arrival, for a single consumer. An entry stays in the queue while it is being
+ * written, so a failed write does not change the order.
+ *
+ * <p>An entry is <em>retained</em> once its sender has received an error response. Only retained entries count against
+ * the capacity, because the admission limit covers the others.
+ */
+public final class OutageBuffer<T> {
+
+    /** There is no exponential backoff, because buffered signals are urgent and only one write runs at a time. */
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+
+    private final long capacityBytes;
+    private final Ticker ticker;
+    private final Map<UUID, BufferEntry<T>> entries = new LinkedHashMap<>();
+    private final Set<UUID> retained = new HashSet<>();
+
+    /** The time of the next attempt for each source whose last write failed. */
+    private final Map<String, Deadline> retryTimes = new HashMap<>();
+
+    private long retainedBytes;
+    private boolean closed;
+
+    public OutageBuffer(long capacityBytes, Ticker ticker) {
+        this.capacityBytes = capacityBytes;
+        this.ticker = ticker;
+    }
+
+    /** Appends an entry, or returns false if the buffer is full or closed. An empty buffer accepts any size. */
+    public synchronized boolean offer(BufferEntry<T> entry) {
+        if (closed || (!retained.isEmpty() && retainedBytes + entry.bytes() > capacityBytes)) {
+            return false;
+        }
+        entries.put(entry.id(), entry);
+        notifyAll();
+        return true;
+    }
+
+    /** Marks an entry as retained, unless it has been removed. */
+    public synchronized void retain(BufferEntry<T> entry) {
+        if (entries.containsKey(entry.id()) && retained.add(entry.id())) {
+            retainedBytes += entry.bytes();
+        }
+    }
+
+    /** Removes an entry, and returns false if it has already been removed. */
+    public synchronized boolean remove(BufferEntry<T> entry) {
+        if (retained.remove(entry.id())) {
+            retainedBytes -= entry.bytes();
+        }
+        notifyAll();
+        return entries.remove(entry.id()) != null;
+    }
+
+    /** Removes and returns the entries that have reached the given age. */
+    public synchronized List<BufferEntry<T>> removeExpired(Duration maxAge) {
+        return removeIf(entry -> entry.age().get().compareTo(maxAge) >= 0);
+    }
+
+    private List<BufferEntry<T>> removeIf(Predicate<BufferEntry<T>> condition) {
+        var matching = entries.values().stream().filter(condition).toList();
+        matching.forEach(this::remove);
+        return matching;
+    }
+
+    /**
+     * Returns the oldest entries of one source without removing them. If all sources are waiting to retry, this method
+     * blocks for up to the retry interval and returns no entries. A source that keeps failing does not stop the others.
+     */
+    public synchronized List<BufferEntry<T>> nextBatch(int maxSize) throws InterruptedException {
+        long now = ticker.nanos();
+        for (var entry : entries.values()) {
+            var retryTime = retryTimes.get(entry.source());
+            if (retryTime == null || retryTime.hasPassed(now)) {
+                // Retry with a single entry, in case the batch was too large for the transaction timeout.
+                return oldestOf(entry.source(), retryTime == null ? maxSize : 1);
+            }
+        }
+        if (!entries.isEmpty()) {
+            TimeUnit.NANOSECONDS.timedWait(this, RETRY_INTERVAL.toNanos());
+        }
+        return List.of();
+    }
+
+    private List<BufferEntry<T>> oldestOf(String source, int maxSize) {
+        var batch = new ArrayList<BufferEntry<T>>();
+        var keys = new HashSet<String>();
+        long bytes = 0;
+        for (var entry : entries.values()) {
+            if (entry.source().equals(source)) {
+                // Identical bodies in one batch would be duplicates, no matter how far apart they arrived.
+                if (batch.size() == maxSize || bytes >= BatchQueue.MAX_BATCH_BYTES || !keys.add(entry.key())) {
+                    break;
+                }
+                batch.add(entry);
+                bytes += entry.bytes();
+            }
+        }
+        return batch;
+    }
+
+    public synchronized void recordSuccess(String source) {
+        retryTimes.remove(source);
+    }
+
+    /** Delays the next write for a source, and returns its entries that are not retained yet. */
+    public synchronized List<BufferEntry<T>> recordFailure(String source) {
+        retryTimes.put(source, Deadline.after(RETRY_INTERVAL, ticker.nanos()));
+        return entries.values().stream()
+                .filter(entry -> entry.source().equals(source) && !retained.contains(entry.id()))
+                .toList();
+    }
+
+    /** Waits until the buffer is empty or the timeout has elapsed, closes it, and returns the remaining entries. */
+    public synchronized List<BufferEntry<T>> close(Duration timeout) throws InterruptedException {
+        var deadline = Deadline.after(timeout, ticker.nanos());
+        while (!entries.isEmpty() && !deadline.hasPassed(ticker.nanos())) {
+            TimeUnit.NANOSECONDS.timedWait(
+                    this, deadline.remaining(ticker.nanos()).toNanos());
+        }
+        closed = true;
+        return removeIf(_ -> true);
+    }
+
+    public synchronized boolean isClosed() {
+        return closed;
+    }
+
+    public synchronized boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    public synchronized int retainedCount() {
+        return retained.size();
+    }
+
+    public synchronized long retainedBytes() {
+        return retainedBytes;
+    }
+}

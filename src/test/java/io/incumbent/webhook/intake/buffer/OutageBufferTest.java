@@ -1,0 +1,38 @@
+package io.incumbent.webhook.intake.buffer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class OutageBufferTest {
+
+    private final OutageBuffer<String> buffer = new OutageBuffer<>(100, () -> 0);
+
+    @Test
+    void fullBufferKeepsOldestEntriesUntilTheyAreRemoved() throws InterruptedException {
+        var oldest = entry(60);
+        buffer.offer(oldest);
+        buffer.retain(oldest);
+
+        assertThat(buffer.offer(entry(41))).isFalse();
+        assertThat(buffer.nextBatch(10)).containsExactly(oldest);
+
+        buffer.remove(oldest);
+        buffer.retain(oldest); // The response can race with the removal.
+        assertThat(buffer.retainedBytes()).isZero();
+        assertThat(buffer.offer(entry(41))).isTrue();
+    }
+
+    @Test
+    void capacityDoesNotLimitRequestsInProgress() {
+        assertThat(buffer.offer(entry(101))).isTrue();
+        assertThat(buffer.offer(entry(101))).isTrue();
+    }
+
+    private static BufferEntry<String> entry(int bytes) {
+        var id = UUID.randomUUID();
+        return new BufferEntry<>(id, "source", id.toString(), bytes, () -> Duration.ZERO, "");
+    }
+}
