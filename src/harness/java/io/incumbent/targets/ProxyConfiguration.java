@@ -149,6 +149,27 @@ final class ProxyConfiguration {
                         text, n -> "server 127.0.0.1:%d %s".formatted(instances.get(n), options), instances.size()));
     }
 
+    static String haproxyForBufferingInstances(int port, List<Integer> instances) throws IOException {
+        var baseConfig = Files.readString(COMPOSE_CONFIG);
+        return baseConfig.substring(0, baseConfig.indexOf("resolvers engine"))
+                + "frontend clients\n bind 127.0.0.1:%d\n default_backend buffered\n".formatted(port)
+                + documentedBlock("backend buffered", instances).replace(" resolvers engine init-addr none", "");
+    }
+
+    static String nginxForBufferingInstances(int port, List<Integer> instances) throws IOException {
+        return NGINX_TEMPLATE.formatted("access_log off;\n"
+                + documentedBlock("upstream buffered", instances).replace("listen 8080", "listen 127.0.0.1:" + port));
+    }
+
+    /** Returns the code block that starts with the given text, pointed at two instances. */
+    private static String documentedBlock(String start, List<Integer> instances) throws IOException {
+        var page = Files.readString(DOCUMENTATION_PAGE);
+        int index = page.indexOf("\n" + start);
+        return page.substring(index, page.indexOf("```", index))
+                .replace("instance-1:8080", "127.0.0.1:" + instances.get(0))
+                .replace("instance-2:8080", "127.0.0.1:" + instances.get(1));
+    }
+
     private static String withServers(String text, IntFunction<String> server, int count) {
         var servers = IntStream.range(0, count).mapToObj(server).collect(joining("\n")) + "\n";
         var withPlaceholder = SERVER_LINE.matcher(text).replaceFirst("SERVERS\n");

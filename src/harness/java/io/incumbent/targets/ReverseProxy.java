@@ -88,6 +88,17 @@ public final class ReverseProxy implements AutoCloseable {
                 Kind.HAPROXY, ProxyConfiguration.haproxyForStoringInstances(port, Ports.free(), instances), port);
     }
 
+    /** Starts a proxy with the documented route to the outage buffers of two instances. */
+    public static ReverseProxy forBufferingInstances(Kind kind, List<Integer> instances) throws IOException {
+        int port = Ports.free();
+        var configuration =
+                switch (kind) {
+                    case HAPROXY -> ProxyConfiguration.haproxyForBufferingInstances(port, instances);
+                    case NGINX -> ProxyConfiguration.nginxForBufferingInstances(port, instances);
+                };
+        return new ReverseProxy(kind, configuration, port);
+    }
+
     /** Starts HAProxy with the documented configuration that routes to the leader's application. */
     public static ReverseProxy forApplication(List<Replica> replicas) throws IOException {
         int port = Ports.free();

@@ -82,6 +82,8 @@ class BoundedMemoryTest {
                 "none",
                 "INCUMBENT_SIGNALS_ORDERING_POINTER",
                 "/values",
+                "INCUMBENT_SIGNALS_OUTAGE_BUFFER",
+                "10m",
                 "INCUMBENT_SOURCES_TWILIO_PUBLIC_URL",
                 "https://example.com/signals/twilio",
                 "JAVA_TOOL_OPTIONS",
@@ -146,6 +148,28 @@ class BoundedMemoryTest {
             }
         }
         assertThat(awaitSuccess(read).length()).isGreaterThan(WEBHOOK_BYTES);
+    }
+
+    @Test
+    void parsesLargestWebhooksWhileOutageBufferIsFull() {
+        var database = cluster.setting("INCUMBENT_DATABASE_URL");
+        PostgresServer.execute(database, "ALTER TABLE signals RENAME TO unavailable");
+        var webhook = request("POST", "/signals/tradingview", webhook("1e39", WEBHOOK_VALUES));
+        var unbuffered = request("POST", "/signals", webhook("1e39", WEBHOOK_VALUES));
+
+        try {
+            // Concurrent bodies of this size can all exceed the memory for incoming bodies, so send one at a time.
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                assertThat(sendConcurrently(1, List.of(webhook))).containsOnly(503);
+                assertThat(cluster.metric(leader, "incumbent_signals_refused_total", "buffer_full"))
+                        .as(cluster::logs)
+                        .isPositive();
+            });
+            assertThat(sendConcurrently(1, List.of(webhook, unbuffered))).containsOnly(503);
+        } finally {
+            PostgresServer.execute(database, "ALTER TABLE unavailable RENAME TO signals");
+        }
+        await().atMost(TIMEOUT).until(() -> cluster.metric(leader, "incumbent_signals_buffered", "") == 0);
     }
 
     /** The requests stop before the end of their headers, or before their bodies. No response is read. */
