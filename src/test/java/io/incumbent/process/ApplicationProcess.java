@@ -34,6 +34,10 @@ record ApplicationProcess(Process process, Path log) {
     }
 
     List<Event> events() {
+        return eventsIn(log);
+    }
+
+    static List<Event> eventsIn(Path log) {
         try {
             return EVENT.matcher(Files.readString(log, StandardCharsets.ISO_8859_1))
                     .results()

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summarizingLong;
 
 import io.incumbent.process.ApplicationProcess.Event;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,13 +20,17 @@ final class WorkAudit {
 
     /** Returns the spans of all applications, ordered by their start. */
     static List<Span> spans(Collection<ApplicationProcess> applications) {
+        return spansIn(applications.stream().map(ApplicationProcess::log).toList());
+    }
+
+    static List<Span> spansIn(List<Path> logs) {
         var spans = new ArrayList<Span>();
-        for (var application : applications) {
-            application.events().stream()
+        for (var log : logs) {
+            ApplicationProcess.eventsIn(log).stream()
                     .filter(event -> event.name().equals("step") || event.name().equals("in-time"))
                     .collect(groupingBy(Event::term, summarizingLong(Event::micros)))
-                    .forEach((term, times) -> spans.add(new Span(
-                            String.valueOf(application.log().getFileName()), term, times.getMin(), times.getMax())));
+                    .forEach((term, times) -> spans.add(
+                            new Span(String.valueOf(log.getFileName()), term, times.getMin(), times.getMax())));
         }
         spans.sort(Comparator.comparingLong(Span::from));
         return spans;
