@@ -42,7 +42,11 @@ final class CronChaos implements AutoCloseable {
     static final List<String> JOBS = SHORT_RUN ? List.of("backup") : List.of("backup", "report");
 
     /** A JVM needs much more CPU time to start than the native binary. All other times are relative to this one. */
-    private static final Duration PERIOD = Duration.ofMillis(InstanceCluster.ON_JVM ? 12_000 : 2400);
+    private static final Duration PERIOD =
+            Duration.ofMillis(InstanceCluster.ON_JVM ? 12_000 : RideThrough.ENABLED ? 3600 : 2400);
+
+    /** The renew interval and the call timeout, in periods. Riding through needs time for the consent after both. */
+    private static final double CALL_PERIODS = RideThrough.ENABLED ? 0.125 : 0.2;
 
     private static final Duration WINDOW = PERIOD.dividedBy(2);
 
@@ -67,7 +71,12 @@ final class CronChaos implements AutoCloseable {
         POSTGRES_CRASH,
         POSTGRES_FREEZE,
         /** Kills Redis, which loses its data. */
-        REDIS_CRASH
+        REDIS_CRASH;
+
+        /** Returns whether both the fault and the jobs of its tick must outlast the TTL. */
+        boolean testsRideThrough() {
+            return RideThrough.ENABLED && (this == POSTGRES_CRASH || this == POSTGRES_FREEZE);
+        }
     }
 
     private record Host(String name, Path runtimeDirectory, TcpProxy postgres, TcpProxy redis) {
@@ -118,10 +127,13 @@ final class CronChaos implements AutoCloseable {
                     .filter(invocation -> invocation.tick() == tick - MAX_OVERLAPPING_TICKS)
                     .forEach(CronInvocation::awaitResult);
         }
+        boolean required = !firstRound.isEmpty();
+        boolean faulty = required || random.nextDouble() < FAULTS_PER_TICK;
+        var fault = required ? firstRound.remove() : Fault.values()[random.nextInt(Fault.values().length)];
         var started = new ArrayList<CronInvocation>();
         for (var job : JOBS) {
             // A few runs last into the next tick, and a few hang until their timeout.
-            int kind = random.nextInt(40);
+            int kind = faulty && fault.testsRideThrough() ? 1 : random.nextInt(40);
             var duration = periods(kind == 0 ? 10 : kind == 1 ? 1.2 : random.nextDouble(0.05, 0.4));
             int firstHost = random.nextInt(HOSTS);
             for (int i = 0; i < HOSTS; i++) {
@@ -130,9 +142,7 @@ final class CronChaos implements AutoCloseable {
                 started.add(invocation);
             }
         }
-        boolean required = !firstRound.isEmpty();
-        if (required || random.nextDouble() < FAULTS_PER_TICK) {
-            var fault = required ? firstRound.remove() : Fault.values()[random.nextInt(Fault.values().length)];
+        if (faulty) {
             var faultRandom = random.split();
             injections.add(injector.submit(() -> {
                 if (inject(fault, started, faultRandom)) {
@@ -155,9 +165,9 @@ final class CronChaos implements AutoCloseable {
     private CronInvocation invoke(int tick, String job, Host host, Duration duration) throws IOException {
         var environment = new HashMap<>(Map.of(
                 "INCUMBENT_ELECTION_TTL", text(periods(0.8)),
-                "INCUMBENT_ELECTION_RENEW_INTERVAL", text(periods(0.2)),
+                "INCUMBENT_ELECTION_RENEW_INTERVAL", text(periods(CALL_PERIODS)),
                 "INCUMBENT_ELECTION_MARGIN", text(periods(0.15)),
-                "INCUMBENT_ELECTION_CALL_TIMEOUT", text(periods(0.2)),
+                "INCUMBENT_ELECTION_CALL_TIMEOUT", text(periods(CALL_PERIODS)),
                 "INCUMBENT_ELECTION_DRAIN_TIMEOUT", text(periods(0.4)),
                 "INCUMBENT_INSTANCE_RUNTIME_DIRECTORY", host.runtimeDirectory().toString(),
                 "QUARKUS_LOG_CONSOLE_LEVEL", "ERROR",
@@ -179,13 +189,14 @@ final class CronChaos implements AutoCloseable {
                 "-c",
                 CronInvocation.JOB);
         var record = processes.directory().resolve(job + "-" + tick + "-" + host.name());
-        return new CronInvocation(processes, tick, host.name(), record, environment, arguments);
+        return new CronInvocation(
+                processes, tick, host.name(), record, RideThrough.addIfEnabled(environment), arguments);
     }
 
     /** Returns false if the fault found no victim, or if another outage was in progress. */
     private boolean inject(Fault fault, List<CronInvocation> tick, SplittableRandom random)
             throws IOException, InterruptedException {
-        var duration = periods(random.nextDouble(0.2, 1.8));
+        var duration = periods(random.nextDouble(fault.testsRideThrough() ? 0.9 : 0.2, 1.8));
         var host = hosts.get(random.nextInt(HOSTS));
         var victim =
                 switch (fault) {
@@ -198,7 +209,7 @@ final class CronChaos implements AutoCloseable {
                                 random.nextBoolean() ? CronInvocation::hasBegun : CronInvocation::isRunningJob,
                                 random);
                 };
-        Thread.sleep(periods(random.nextDouble(0.08)));
+        Thread.sleep(periods(random.nextDouble(fault.testsRideThrough() ? 0.4 : 0.08)));
         if (victim.isEmpty() || !victim.get().process().isAlive()) {
             return false;
         }

@@ -21,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,31 +35,6 @@ import org.awaitility.core.ConditionTimeoutException;
  * records when it ran, so that overlapping runs can be detected.
  */
 final class RunChaos implements AutoCloseable {
-
-    /** A fault to inject into the instance whose program is running. */
-    enum Fault {
-        /** Sends SIGKILL to the instance and restarts it. */
-        KILL,
-        /** Sends SIGTERM to the instance and restarts it. */
-        STOP,
-        /** Sends SIGKILL to the supervisor. The instance then exits and is restarted. */
-        KILL_SUPERVISOR,
-        /** Sends SIGKILL to the program. The instance then exits and is restarted. */
-        KILL_PROGRAM,
-        /** Freezes the instance with SIGSTOP until another instance becomes the leader. */
-        PAUSE,
-        /** Like {@link #PAUSE}, but also freezes the supervisor. */
-        PAUSE_BOTH,
-        /**
-         * Prevents the instance and its supervisor from starting processes or threads. The instance is then
-         * partitioned, killed and restarted.
-         */
-        PROCESS_LIMIT,
-        /** Partitions the instance from both stores until another instance becomes the leader. */
-        PARTITION,
-        /** Like {@link #PARTITION}, but with all CPUs saturated. */
-        PARTITION_UNDER_LOAD
-    }
 
     private static final int INSTANCES = 3;
     private static final int BUSY_PROCESSES = 6;
@@ -77,8 +54,11 @@ final class RunChaos implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    /** Riding through needs time for the consent after a failed renewal. */
+    private static final Duration TTL = Duration.ofSeconds(RideThrough.ENABLED ? 3 : 2);
+
     private static final Map<String, String> TIMING = Map.of(
-            "INCUMBENT_ELECTION_TTL", "2s",
+            "INCUMBENT_ELECTION_TTL", TTL.toString(),
             "INCUMBENT_ELECTION_RENEW_INTERVAL", "500ms",
             "INCUMBENT_ELECTION_MARGIN", "400ms",
             "INCUMBENT_ELECTION_CALL_TIMEOUT", "500ms",
@@ -103,33 +83,6 @@ final class RunChaos implements AutoCloseable {
             done
             """;
 
-    /** One run of the program. The start and end times are in seconds of system uptime. */
-    private record Run(long term, int slot, double from, double to) {
-
-        static Optional<Run> of(Path file) {
-            try {
-                var lines = Files.readAllLines(file);
-                return lines.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(new Run(
-                                termOf(file),
-                                Integer.parseInt(nameParts(file)[1]),
-                                Double.parseDouble(lines.getFirst()),
-                                Double.parseDouble(lines.getLast())));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-    }
-
-    private static long termOf(Path file) {
-        return Long.parseLong(nameParts(file)[0]);
-    }
-
-    private static String[] nameParts(Path file) {
-        return file.getFileName().toString().split("\\.", -1);
-    }
-
     private record Proxies(TcpProxy postgres, TcpProxy redis) {
 
         void setPartitioned(boolean partitioned) {
@@ -147,9 +100,10 @@ final class RunChaos implements AutoCloseable {
     private final List<Proxies> proxies;
     private final List<Map<String, String>> settings;
     private final List<InstanceProcess> instances = new ArrayList<>();
-    private final Map<Fault, Integer> faultCounts = new EnumMap<>(Fault.class);
+    private final Map<RunFault, Integer> faultCounts = new EnumMap<>(RunFault.class);
     private int starts;
-    private Run latestRun = new Run(0, 0, 0, 0);
+    private int survivedOutages;
+    private ProgramRun latestRun = new ProgramRun(0, 0, 0, 0);
 
     RunChaos(PostgresServer postgres, RedisServer redis, Path records) throws IOException {
         this.records = makeWorldWritable(
@@ -158,7 +112,8 @@ final class RunChaos implements AutoCloseable {
         this.program = Files.writeString(records.resolve("program"), PROGRAM);
         var database = postgres.newDatabase();
         this.cluster = InstanceCluster.of(
-                InstanceCluster.withOverrides(InstanceCluster.storeEnvironment(postgres, database, redis), TIMING),
+                InstanceCluster.withOverrides(
+                        InstanceCluster.storeEnvironment(postgres, database, redis), RideThrough.addIfEnabled(TIMING)),
                 DROP_PRIVILEGES_PREFIX);
         this.proxies = IntStream.range(0, INSTANCES)
                 .mapToObj(_ -> new Proxies(new TcpProxy(postgres.port()), new TcpProxy(redis.port())))
@@ -221,10 +176,11 @@ final class RunChaos implements AutoCloseable {
         }
     }
 
-    /** Injects a fault and waits until the program runs under a later term. */
-    void inject(Fault fault) throws IOException, InterruptedException {
+    /** Injects a fault and waits until the program runs again. Only an outage lets it keep its term. */
+    void inject(RunFault fault) throws IOException, InterruptedException {
         int slot = latestRun.slot();
         var instance = instances.get(slot);
+        double began = ProgramRun.now();
         switch (fault) {
             case KILL -> {
                 instance.kill();
@@ -251,7 +207,7 @@ final class RunChaos implements AutoCloseable {
             }
             case PAUSE, PAUSE_BOTH -> {
                 instance.pause();
-                if (fault == Fault.PAUSE_BOTH) {
+                if (fault == RunFault.PAUSE_BOTH) {
                     runForInstanceAndSupervisor(instance, "kill -s STOP");
                 }
                 try {
@@ -259,6 +215,23 @@ final class RunChaos implements AutoCloseable {
                 } finally {
                     instance.resume();
                 }
+            }
+            case POSTGRES_OUTAGE, REDIS_OUTAGE -> {
+                beginOutage(fault == RunFault.REDIS_OUTAGE ? Proxies::redis : Proxies::postgres);
+                proxies.forEach(slotProxies -> slotProxies.setPartitioned(false));
+                double recovered = ProgramRun.now() + TTL.toSeconds();
+                awaitRun(run -> run.to() > recovered);
+                if (fault == RunFault.POSTGRES_OUTAGE && latestRun.from() < began) {
+                    survivedOutages++;
+                }
+            }
+            case PARTIAL_RECOVERY, PARTITION_AFTER_OUTAGE -> {
+                beginOutage(Proxies::postgres);
+                proxies.get(slot).redis().setBlackhole(fault == RunFault.PARTITION_AFTER_OUTAGE);
+                IntStream.range(0, INSTANCES)
+                        .forEach(other -> proxies.get(other).postgres().setBlackhole(other == slot));
+                awaitNextRun();
+                proxies.get(slot).setPartitioned(false);
             }
             case PARTITION -> partitionUntilReplaced(slot);
             case PARTITION_UNDER_LOAD -> {
@@ -335,14 +308,26 @@ final class RunChaos implements AutoCloseable {
         }
     }
 
+    /** Partitions all instances from a store, and returns when its record of the leader has expired. */
+    private void beginOutage(Function<Proxies, TcpProxy> store) throws InterruptedException {
+        // A leader cannot ride through before it has polled the other instances.
+        awaitRun(run -> run.to() - run.from() > 1);
+        proxies.stream().map(store).forEach(proxy -> proxy.setBlackhole(true));
+        Thread.sleep(TTL.multipliedBy(3).dividedBy(2));
+    }
+
     private void awaitNextRun() {
+        awaitRun(run -> run.term() > latestRun.term());
+    }
+
+    private void awaitRun(Predicate<ProgramRun> condition) {
         try {
             latestRun = Awaitility.await("the program runs again")
                     .atMost(TIMEOUT)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(20))
                     .pollInSameThread()
-                    .until(this::newestRun, run -> run.term() > latestRun.term());
+                    .until(this::newestRun, condition);
         } catch (ConditionTimeoutException e) {
             var logTails =
                     instances.stream().map(process -> process.logTail(30)).collect(Collectors.joining("\n--\n"));
@@ -350,11 +335,11 @@ final class RunChaos implements AutoCloseable {
         }
     }
 
-    private Run newestRun() {
+    private ProgramRun newestRun() {
         return runFiles().stream()
-                .filter(file -> termOf(file) > latestRun.term())
-                .flatMap(file -> Run.of(file).stream())
-                .max(Comparator.comparingLong(Run::term))
+                .filter(file -> ProgramRun.termOf(file) >= latestRun.term())
+                .flatMap(file -> ProgramRun.of(file).stream())
+                .max(Comparator.comparingLong(ProgramRun::term).thenComparingDouble(ProgramRun::from))
                 .orElse(latestRun);
     }
 
@@ -369,8 +354,8 @@ final class RunChaos implements AutoCloseable {
     /** Returns a description of each pair of runs that overlapped. */
     List<String> overlappingRuns() {
         var runs = runFiles().stream()
-                .flatMap(file -> Run.of(file).stream())
-                .sorted(Comparator.comparingDouble(Run::from))
+                .flatMap(file -> ProgramRun.of(file).stream())
+                .sorted(Comparator.comparingDouble(ProgramRun::from))
                 .toList();
         var overlaps = new ArrayList<>(observedOverlaps);
         for (int i = 1; i < runs.size(); i++) {
@@ -383,8 +368,13 @@ final class RunChaos implements AutoCloseable {
         return overlaps;
     }
 
+    /** Returns the number of {@link RunFault#POSTGRES_OUTAGE} faults that did not end the program. */
+    int survivedOutages() {
+        return survivedOutages;
+    }
+
     String summary() {
-        return "runs=" + runFiles().size() + " " + faultCounts;
+        return "runs=" + runFiles().size() + " survivedOutages=" + survivedOutages + " " + faultCounts;
     }
 
     @Override

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
 import io.incumbent.Slice;
-import io.incumbent.process.RunChaos.Fault;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Collections;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -34,7 +33,7 @@ class RunChaosTest {
     @Test
     void programNeverRunsConcurrently(@TempDir Path records) throws Exception {
         var random = new SplittableRandom(Long.getLong("incumbent.chaos.seed", 1));
-        var allFaults = List.of(Fault.values());
+        var allFaults = RunFault.enabled();
         var faults = ROUNDS == 0
                 ? Slice.of(allFaults, 4)
                 : Stream.generate(() -> allFaults.get(random.nextInt(allFaults.size())))
@@ -50,6 +49,10 @@ class RunChaosTest {
                     System.out.println("chaos round=" + (round + 1) + " " + chaos.summary());
                 }
             }
+            // An outage soon after another fault may stop the program, because an instance cannot consent.
+            assertThat(chaos.survivedOutages())
+                    .as("PostgreSQL outages that the program survived")
+                    .isGreaterThanOrEqualTo(Collections.frequency(faults, RunFault.POSTGRES_OUTAGE) / 4);
         }
     }
 }

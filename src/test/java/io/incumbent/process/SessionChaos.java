@@ -41,7 +41,8 @@ final class SessionChaos implements AutoCloseable {
         REDIS_CRASH
     }
 
-    private static final Duration TTL = Duration.ofSeconds(2);
+    /** Riding through needs time for the consent after a failed renewal. */
+    private static final Duration TTL = Duration.ofSeconds(RideThrough.ENABLED ? 3 : 2);
 
     /** The trigger runs during the commit and locks one row, so it sees the writes in the order of their commits. */
     private static final String SCHEMA = """
@@ -79,7 +80,7 @@ final class SessionChaos implements AutoCloseable {
         this.random = new SplittableRandom(seed);
         this.database = InstanceCluster.migratedDatabase(postgres);
         this.cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.storeEnvironment(postgres, database, redis),
+                RideThrough.addIfEnabled(InstanceCluster.storeEnvironment(postgres, database, redis)),
                 Map.of(
                         "INCUMBENT_ELECTION_TTL", TTL.toString(),
                         "INCUMBENT_ELECTION_RENEW_INTERVAL", "500ms",
