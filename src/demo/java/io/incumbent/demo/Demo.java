@@ -38,6 +38,7 @@ public final class Demo {
     private final DemoLoop loop;
     private final HttpReceiver target;
     private final SignalTraffic traffic;
+    private final DatabaseOutage outage;
 
     private Demo(DemoOptions options, DemoProcesses processes, TerminalOutput output) throws IOException {
         this.options = options;
@@ -46,6 +47,7 @@ public final class Demo {
         this.loop = new DemoLoop(processes, new LeadershipPoller(client), output);
         this.target = startTarget(options.ports().target());
         this.traffic = new SignalTraffic(processes, output, target);
+        this.outage = new DatabaseOutage(processes, loop.tracker(), output, options.outageDuration());
     }
 
     /** Starts a mock delivery target that deduplicates by idempotency key and records the requests it receives. */
@@ -123,8 +125,10 @@ public final class Demo {
                 .print(loop.tracker().leader());
         loop.enableKillHints();
         traffic.start();
+        outage.start();
         monitorElection(options.duration().map(length -> Deadline.after(length, System.nanoTime())));
         traffic.close();
+        outage.close();
         boolean allDelivered = awaitDeliveries(options.ttl().plus(CLAIM_LEASE).plus(FINAL_DELIVERY_TIMEOUT));
         return loop.tracker().sawTwoLeaders() || !allDelivered ? DemoException.FAILED : 0;
     }
@@ -189,6 +193,7 @@ public final class Demo {
         output.mute();
         output.printFinal("");
         traffic.close();
+        outage.close();
         if (!exitRequested) {
             awaitDeliveries(FINAL_DELIVERY_TIMEOUT);
         }

@@ -23,6 +23,10 @@ record DemoOptions(int instances, Duration ttl, Optional<Duration> duration, Dem
     private static final int MAX_SECONDS = 86_400;
     private static final Duration MIN_TTL = Duration.ofSeconds(1);
     private static final Duration MAX_TTL = Duration.ofMinutes(1);
+    private static final Duration DEFAULT_TTL = Duration.ofSeconds(9);
+    /** A shorter TTL leaves too little time for the standbys to consent. */
+    private static final Duration MIN_RIDE_THROUGH_TTL = Duration.ofSeconds(3);
+
     private static final Pattern NUMBER = Pattern.compile("\\d{1,6}");
     private static final Pattern DURATION = Pattern.compile("(\\d{1,6})(ms|s|m)");
 
@@ -36,18 +40,38 @@ record DemoOptions(int instances, Duration ttl, Optional<Duration> duration, Dem
                         .orElse(DemoPorts.DEFAULT));
     }
 
-    /** Returns the election settings, scaled to the TTL in the same proportions as the defaults. */
-    Map<String, String> timingEnvironment() {
-        var renewInterval = ttl.dividedBy(3);
+    boolean ridesThroughDatabaseOutage() {
+        return ttl.compareTo(MIN_RIDE_THROUGH_TTL) >= 0;
+    }
+
+    /** Returns how long the demo stops PostgreSQL, which is long enough for the term to expire. */
+    Duration outageDuration() {
+        return Duration.ofSeconds(ttl.toSeconds() + 6);
+    }
+
+    /** Returns the election settings, with timings that are scaled to the TTL. */
+    Map<String, String> electionEnvironment() {
+        // Below the default TTL, earlier renewals leave time for two call timeouts and the consent.
+        var renewInterval = ttl.dividedBy(ridesThroughDatabaseOutage() && ttl.compareTo(DEFAULT_TTL) < 0 ? 6 : 3);
         var callTimeout = min(renewInterval, Duration.ofSeconds(1));
         var drainTimeout = min(ttl.dividedBy(2), Duration.ofSeconds(2)).toString();
         return Map.of(
-                "INCUMBENT_ELECTION_TTL", ttl.toString(),
-                "INCUMBENT_ELECTION_RENEW_INTERVAL", renewInterval.toString(),
-                "INCUMBENT_ELECTION_MARGIN", ttl.dividedBy(9).toString(),
-                "INCUMBENT_ELECTION_CALL_TIMEOUT", callTimeout.toString(),
-                "INCUMBENT_ELECTION_DRAIN_TIMEOUT", drainTimeout,
-                "INCUMBENT_FENCE_LIMIT", drainTimeout);
+                "INCUMBENT_ELECTION_REDIS_OUTAGE",
+                "ride-through",
+                "INCUMBENT_ELECTION_DATABASE_OUTAGE",
+                ridesThroughDatabaseOutage() ? "ride-through" : "step-down",
+                "INCUMBENT_ELECTION_TTL",
+                ttl.toString(),
+                "INCUMBENT_ELECTION_RENEW_INTERVAL",
+                renewInterval.toString(),
+                "INCUMBENT_ELECTION_MARGIN",
+                ttl.dividedBy(9).toString(),
+                "INCUMBENT_ELECTION_CALL_TIMEOUT",
+                callTimeout.toString(),
+                "INCUMBENT_ELECTION_DRAIN_TIMEOUT",
+                drainTimeout,
+                "INCUMBENT_FENCE_LIMIT",
+                drainTimeout);
     }
 
     private static Duration min(Duration a, Duration b) {
@@ -76,7 +100,7 @@ record DemoOptions(int instances, Duration ttl, Optional<Duration> duration, Dem
     }
 
     private static Duration parseTtl(Map<String, String> environment) throws DemoException {
-        var value = variable(environment, "TTL").orElse("9s");
+        var value = variable(environment, "TTL").orElse(DEFAULT_TTL.toSeconds() + "s");
         var matcher = DURATION.matcher(value);
         if (matcher.matches()) {
             long amount = Long.parseLong(matcher.group(1));

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -33,13 +34,14 @@ final class DemoProcesses {
     private final DemoLogs logs;
     private final Map<String, String> environment = new HashMap<>();
     private final Map<Integer, InstanceProcess> instances = new TreeMap<>();
+    private Optional<PostgresServer> postgresServer = Optional.empty();
 
     DemoProcesses(DemoOptions options, Path jar, ProcessGroup processes, DemoLogs logs) {
         this.options = options;
         this.jar = jar;
         this.processes = processes;
         this.logs = logs;
-        environment.putAll(options.timingEnvironment());
+        environment.putAll(options.electionEnvironment());
         environment.putAll(Map.of(
                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                 "INCUMBENT_DISPATCH_AUTHENTICATION", "none",
@@ -54,10 +56,20 @@ final class DemoProcesses {
 
     void startPostgres() throws IOException {
         var postgres = PostgresServer.start(processes, options.ports().postgres(), DATABASE);
+        postgresServer = Optional.of(postgres);
         environment.putAll(Map.of(
                 "INCUMBENT_DATABASE_URL", postgres.url(DATABASE),
                 "INCUMBENT_DATABASE_USERNAME", postgres.user(),
                 "INCUMBENT_DATABASE_PASSWORD", postgres.password()));
+    }
+
+    PostgresServer postgres() {
+        return postgresServer.orElseThrow();
+    }
+
+    /** Returns the file that the user creates to request a {@link DatabaseOutage}. */
+    Path outageTrigger() {
+        return directory().resolve("stop-postgresql");
     }
 
     /** Creates the temporary directory for this run and deletes the logs of the previous run. */

@@ -109,6 +109,14 @@ final class Instructions {
                         ? "Freeze it until its lease expires. There is no leader in the meantime:"
                         : "Freeze it until its lease expires. A standby takes over, and the former leader resumes"
                                 + " as a standby:");
+        printCommand(
+                "touch " + shellQuote(processes.outageTrigger().toString()),
+                "Stop PostgreSQL for %d s. %s:"
+                        .formatted(
+                                options.outageDuration().toSeconds(),
+                                options.ridesThroughDatabaseOutage()
+                                        ? "The leader rides through the outage and keeps its term"
+                                        : "This TTL is too short to ride through, so there is no leader"));
     }
 
     private void printApiCommands(InstanceProcess leader) {

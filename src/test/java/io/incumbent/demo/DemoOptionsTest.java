@@ -68,6 +68,29 @@ class DemoOptionsTest {
         assertThat(error.getMessage()).doesNotContain("\n").contains("for example " + name + "=");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"3s", "5s", "6s", "8999ms", "9s", "60s"})
+    void ridesThroughBothOutagesWithTimeForConsent(String ttl) throws DemoException {
+        var options = DemoOptions.from(Map.of("TTL", ttl));
+        var settings = options.electionEnvironment();
+
+        assertThat(settings)
+                .containsEntry("INCUMBENT_ELECTION_REDIS_OUTAGE", "ride-through")
+                .containsEntry("INCUMBENT_ELECTION_DATABASE_OUTAGE", "ride-through");
+        var validity = options.ttl().minus(Duration.parse(settings.get("INCUMBENT_ELECTION_MARGIN")));
+        var requested = Duration.parse(settings.get("INCUMBENT_ELECTION_CALL_TIMEOUT"))
+                .multipliedBy(2)
+                .plus(Duration.parse(settings.get("INCUMBENT_ELECTION_RENEW_INTERVAL")));
+        assertThat(requested.plusMillis(400))
+                .isLessThan(validity.multipliedBy(3).dividedBy(4));
+    }
+
+    @Test
+    void stepsDownWithoutPostgresIfTtlIsTooShort() throws DemoException {
+        assertThat(DemoOptions.from(Map.of("TTL", "2999ms")).electionEnvironment())
+                .containsEntry("INCUMBENT_ELECTION_DATABASE_OUTAGE", "step-down");
+    }
+
     @Test
     void explainsPortConflictAndSuggestsFix() throws Exception {
         try (var occupiedSocket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -85,7 +108,7 @@ class DemoOptionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"1s", "1500ms", "3s", "9s", "10s", "60s", "1m"})
     void derivesValidTimingFromAnyTtl(String ttl) throws DemoException {
-        var timing = DemoOptions.from(Map.of("TTL", ttl)).timingEnvironment();
+        var timing = DemoOptions.from(Map.of("TTL", ttl)).electionEnvironment();
 
         var validated = new Timing(
                 Duration.parse(timing.get("INCUMBENT_ELECTION_TTL")),

@@ -47,6 +47,16 @@ class DemoTest {
             awaitLine(reader, "instance " + leader + " .*signal demo-\\d+.*term (\\d+).*term \\1");
             assertThat(directory).isDirectory();
 
+            var stopPostgres = awaitLine(reader, "^ +(touch .*)$").group(1);
+            assertThat(new ProcessBuilder("sh", "-c", stopPostgres).start().waitFor())
+                    .isZero();
+
+            var term = awaitLine(reader, "(?i)degraded in term (\\d+):.*riding through")
+                    .group(1);
+            awaitLine(reader, "PostgreSQL .*running again");
+            awaitLine(reader, "instance " + leader + " .*healthy in term " + term + ":");
+            assertThat(lines).noneMatch(line -> line.contains("unverified"));
+
             ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
 
             awaitLine(reader, "instance " + leader + " .*SIGKILL.*PID " + pid);

@@ -1,0 +1,107 @@
+package io.incumbent.demo;
+
+import io.incumbent.demo.TerminalOutput.Tone;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.process.LeadershipClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Stops PostgreSQL for longer than the TTL whenever the user creates a trigger file, and reports the group's status.
+ * The demo restarts the server itself, so an interrupted command cannot leave it stopped.
+ */
+final class DatabaseOutage implements AutoCloseable {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    private final DemoProcesses processes;
+    private final LeadershipTracker tracker;
+    private final TerminalOutput output;
+    private final Duration duration;
+    /** A status request can wait for a query to time out. */
+    private final LeadershipClient client = new LeadershipClient(Duration.ofSeconds(5));
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread = Thread.ofVirtual().name("database-outage").unstarted(this::run);
+    private String lastMessage = "";
+    private boolean recovered = true;
+
+    DatabaseOutage(DemoProcesses processes, LeadershipTracker tracker, TerminalOutput output, Duration duration) {
+        this.processes = processes;
+        this.tracker = tracker;
+        this.output = output;
+        this.duration = duration;
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            while (staysOpenFor(POLL_INTERVAL)) {
+                if (Files.deleteIfExists(processes.outageTrigger())) {
+                    interruptPostgres();
+                } else if (!recovered) {
+                    reportStatus();
+                }
+            }
+        } catch (IOException | IllegalStateException e) {
+            output.event(Tone.BAD, "Cannot restart PostgreSQL: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void interruptPostgres() throws InterruptedException {
+        processes.postgres().stop();
+        output.event(
+                Tone.WARN,
+                "PostgreSQL  is stopped for %d s; the sender retries its signals until then"
+                        .formatted(duration.toSeconds()));
+        var end = Deadline.after(duration, System.nanoTime());
+        while (!end.hasPassed(System.nanoTime()) && staysOpenFor(POLL_INTERVAL)) {
+            reportStatus();
+        }
+        processes.postgres().startAgain();
+        output.event(Tone.GOOD, "PostgreSQL  is running again");
+    }
+
+    /** Prints the status if it has changed. */
+    private void reportStatus() {
+        int number = tracker.leader().orElse(1);
+        client.getJson(processes.instance(number).httpPort(), "/status").ifPresent(status -> {
+            var state = status.path("state").asText();
+            var term = status.at("/leader/term");
+            var message = "reports %s%s: %s"
+                    .formatted(
+                            state,
+                            term.isNumber() ? " in term " + term : "",
+                            status.path("title").asText());
+            recovered = state.equals("healthy") || state.equals("no_standby");
+            if (!message.equals(lastMessage)) {
+                lastMessage = message;
+                output.event(recovered ? Tone.GOOD : Tone.WARN, number, message);
+            }
+        });
+    }
+
+    private boolean staysOpenFor(Duration time) throws InterruptedException {
+        return !closed.await(time.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Ends an outage early, so that the remaining signals can be delivered and the history can be read. */
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        client.close();
+    }
+}
