@@ -41,6 +41,9 @@
 {{- if hasKey .Values.incumbent.election "lease-store" -}}
 {{- fail "incumbent.election.lease-store must not be set, because the lease store also determines which resources the chart creates. Set leaseStore instead." -}}
 {{- end -}}
+{{- if and (eq (toString (get .Values.incumbent.election "database-outage")) "ride-through") (not (include "incumbent.usesRedis" .)) -}}
+{{- fail "incumbent.election.database-outage=ride-through requires leaseStore=redis, because the standbys consent through Redis. Set it to step-down, and complete that rollout before you switch the lease store." -}}
+{{- end -}}
 {{- if .Values.bundled.enabled -}}
 {{- if .Values.stores.existingSecret -}}
 {{- fail "bundled.enabled and stores.existingSecret are both set. Use either the bundled stores or your own." -}}

@@ -60,7 +60,7 @@
 {{- range $own -}}{{- $ownNames = append $ownNames .name -}}{{- end -}}
 {{- $settings := "" -}}
 {{- range $block, $keys := dict "schema" (omit .Values.incumbent.schema "mode")
-    "election" (omit .Values.incumbent.election "group" "redis-outage") -}}
+    "election" (omit .Values.incumbent.election "group" "redis-outage" "database-outage" "database-outage-limit") -}}
 {{- range $key, $value := $keys -}}
 {{- $settings = print $settings (include "incumbent.keyVariable" (list (printf "incumbent.%s.%s" $block $key) $value)) -}}
 {{- end -}}

@@ -2,6 +2,7 @@ package io.incumbent.chart;
 
 import static io.incumbent.chart.Manifests.environment;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.stores.NeedsServers;
@@ -54,6 +55,23 @@ class ChartLeaseStoreTest {
         assertThat(environment(manifests.instance().container())).containsEntry(VARIABLE, "postgresql");
         assertThat(manifests.objects())
                 .allSatisfy(object -> assertThat(object.toString()).doesNotContainIgnoringCase("redis"));
+    }
+
+    @Test
+    void passesOutageSettingsOnlyToInstances() throws Exception {
+        var manifests = render("stores.existingSecret=stores,migrate.enabled=true,migrate.existingSecret=a,"
+                + "incumbent.election.database-outage=ride-through,incumbent.election.database-outage-limit=10m");
+
+        assertThat(environment(manifests.instance().container()))
+                .containsEntry("INCUMBENT_ELECTION_DATABASE_OUTAGE", "ride-through")
+                .containsEntry("INCUMBENT_ELECTION_DATABASE_OUTAGE_LIMIT", "10m");
+        assertThat(manifests.findOne("Job", "-migrate").toString()).doesNotContain("OUTAGE");
+    }
+
+    @Test
+    void rejectsDatabaseRideThroughWithPostgresql() {
+        assertThatThrownBy(() -> render(SWITCHING + ",incumbent.election.database-outage=ride-through"))
+                .hasMessageContaining("database-outage=ride-through requires leaseStore=redis");
     }
 
     @Test
