@@ -14,7 +14,6 @@ import io.incumbent.platform.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Decides how an instance replies to a leader that cannot renew its term, and how long it must then refrain from
@@ -43,6 +42,7 @@ record ConsentMachine(Timing timing) {
     Result next(ConsentState before, Event event, Context context) {
         long now = context.now();
         var state = reply(observe(before, event, context), context);
+        state = state.withPromise(state.promisedUntil().filter(until -> !until.hasPassed(now)));
         var calls = new ArrayList<Call>();
         // If the lease is suddenly free, a release may have ended the promise, and the election is waiting for that.
         boolean mayBeReleased = state.promisedUntil().isPresent()
@@ -60,16 +60,13 @@ record ConsentMachine(Timing timing) {
             var timeout = timing.renewInterval().plus(timing.callTimeout());
             state = state.withCommits(state.commits().withNextTestAt(Deadline.after(timeout, now)));
         }
-        var wakeAt = Stream.of(nextRead(state, context), nextTest(state, context), state.promisedUntil())
-                .flatMap(Optional::stream)
-                .reduce(Deadline::earlier);
+        var wakeAt = earliest(state.promisedUntil(), earliest(nextRead(state, context), nextTest(state, context)));
         return new Result(state, List.copyOf(calls), wakeAt);
     }
 
     private ConsentState observe(ConsentState before, Event event, Context context) {
         long now = context.now();
-        var state = before.withReads(before.reads().after(event, now))
-                .withPromise(before.promisedUntil().filter(until -> !until.hasPassed(now)));
+        var state = before.withReads(before.reads().after(event, now));
         return switch (event) {
             case Event.RequestRead(var mailbox) when mailbox.isPresent() -> onMailbox(state, mailbox.get(), context);
             case Event.CommitTested(long sentAt, boolean succeeded) -> onCommitTested(state, sentAt, succeeded, now);
@@ -163,5 +160,11 @@ record ConsentMachine(Timing timing) {
 
     private static boolean isDue(Optional<Deadline> deadline, long now) {
         return deadline.filter(at -> at.hasPassed(now)).isPresent();
+    }
+
+    private static Optional<Deadline> earliest(Optional<Deadline> first, Optional<Deadline> second) {
+        return first.isEmpty()
+                ? second
+                : Optional.of(second.map(first.get()::earlier).orElse(first.get()));
     }
 }

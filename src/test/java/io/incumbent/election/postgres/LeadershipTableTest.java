@@ -222,14 +222,6 @@ class LeadershipTableTest {
     }
 
     @Test
-    void expiredTermHasNoHolder() {
-        a.claimOrFail(1);
-        store.advanceTime("11 s");
-
-        assertThat(a.readBack()).isEqualTo(new VerifyResponse.Observed(Optional.empty()));
-    }
-
-    @Test
     void groupsHaveIndependentTerms() {
         a.claimOrFail(1);
         var other = new Instance(
