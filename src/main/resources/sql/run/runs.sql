@@ -10,13 +10,15 @@ SELECT clock_timestamp() AS at FROM (SELECT) route FOR KEY SHARE OF route;
 --
 -- An earlier release records no run. Its term ends as 'exited' if it ran the job, and the start of that term stands
 -- for the time of the invocation. Later releases register a priority, and such a term of theirs belongs to a daemon.
+--
+-- The row of a leader that is riding through a PostgreSQL outage has expired, but its job is still running.
 SELECT h.term, h.instance, h.hostname, h.run_command_digest,
        coalesce(lower(h.run_invoked), h.gained_at) AS invoked_earliest,
        coalesce(upper(h.run_invoked), h.gained_at) AS invoked_latest,
        coalesce(h.run_started_at, h.gained_at) AS started_at,
        CASE WHEN h.run_outcome = 'interrupted' THEN 'INTERRUPTED'
             WHEN h.run_outcome IS NOT NULL OR h.run_started_at IS NULL THEN 'FINISHED'
-            WHEN h.lost_at IS NULL AND l.expires_at > clock_timestamp() THEN 'RUNNING'
+            WHEN h.lost_at IS NULL AND (l.expires_at > clock_timestamp() OR h.term = :riding_term) THEN 'RUNNING'
             ELSE 'UNKNOWN' END AS status
   FROM (SELECT) route, leadership_history h
   LEFT JOIN leadership l ON l.group_name = h.group_name AND l.term = h.term

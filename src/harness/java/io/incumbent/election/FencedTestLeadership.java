@@ -37,6 +37,7 @@ public final class FencedTestLeadership implements Leadership, AutoCloseable {
     private final Optional<OwnedPool> ownedPool;
     private final Fence fence;
     private volatile Optional<FenceHold> hold = Optional.empty();
+    private volatile Optional<LeaderRecord> ridingLeader = Optional.empty();
     private volatile Optional<LeaderRecord> leaderRecord = Optional.empty();
     private volatile boolean handingOver;
     private long lastBid;
@@ -119,7 +120,7 @@ public final class FencedTestLeadership implements Leadership, AutoCloseable {
                 record.isPresent() ? PublicRole.LEADER : PublicRole.FOLLOWER,
                 record.map(LeaderRecord::term),
                 record.isPresent() ? LeadershipStoreFixture.TTL : Duration.ZERO,
-                record,
+                record.or(() -> ridingLeader),
                 1,
                 Optional.empty(),
                 new LeadershipState.Stores(Optional.empty(), Optional.empty()),
@@ -128,7 +129,12 @@ public final class FencedTestLeadership implements Leadership, AutoCloseable {
                 true,
                 Optional.empty(),
                 LeadershipStoreFixture.TTL,
-                false);
+                ridingLeader.isPresent());
+    }
+
+    /** Makes this standby report that the given leader is riding through a PostgreSQL outage. */
+    public void observeRideThrough(FencedTestLeadership leader) {
+        ridingLeader = leader.leaderRecord;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.incumbent.run;
 
+import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
 import io.incumbent.platform.auth.Sha256;
@@ -171,8 +172,11 @@ final class RunLog {
     }
 
     private RunDecision decide(Connection connection, InvocationTime invoked) throws SQLException {
+        var state = leadership.state();
+        var ridingTerm = state.leader().filter(_ -> state.ridingThrough()).map(LeaderRecord::term);
         var runs = RECENT.with("group_name", identity.group())
                 .with("since", invoked.earliest().minus(window))
+                .with("riding_term", ridingTerm.orElse(Term.NONE).number())
                 .query(connection, RunLog::run);
         return RunDecision.of(identity.instance(), invoked, window, commandDigest, runs);
     }

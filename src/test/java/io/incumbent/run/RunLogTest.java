@@ -169,6 +169,19 @@ class RunLogTest {
         }
     }
 
+    /** Otherwise, the next invocation would wait for leadership, and its veto would abort a healthy job. */
+    @Test
+    void jobThatRidesThroughIsStillRunning() {
+        first.acquireLeadership();
+        invocation(first, 5, "backup").recordRun();
+        first.execute("UPDATE leadership SET expires_at = now() - interval '1 minute'");
+        var next = invocation(second, 0, "backup");
+        assertThat(decision(next.readRuns())).isInstanceOf(RunDecision.Vacant.class);
+
+        second.observeRideThrough(first);
+        assertThat(((RunDecision.Skip) decision(next.readRuns())).reason()).isEqualTo(SkipReason.STILL_RUNNING);
+    }
+
     @Test
     void formerLeaderRecordsNothing() {
         first.acquireLeadership();
