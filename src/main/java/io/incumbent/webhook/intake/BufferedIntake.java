@@ -109,6 +109,9 @@ class BufferedIntake {
             }
         });
 
+        resend.ifPresent(match -> LOG.info(LogMessage.of("treating an identical webhook as a resend of a buffered one")
+                .with("source", signal.source())
+                .with("resend", match.number())));
         // A match by body would be reported as a possibly lost event.
         resend.ifPresent(match -> ticket.complete(match.original()
                 .getNow(Optional.empty())
