@@ -1,5 +1,6 @@
 package io.incumbent.election.consent;
 
+import io.incumbent.election.Term;
 import io.incumbent.election.consent.ConsentState.Received;
 import io.incumbent.election.protocol.ConsentMailbox;
 import io.incumbent.election.protocol.ConsentReply;
@@ -8,7 +9,6 @@ import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.Role;
-import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.time.Deadline;
 import java.util.ArrayList;
@@ -66,15 +66,17 @@ record ConsentMachine(Timing timing) {
 
     private ConsentState observe(ConsentState before, Event event, Context context) {
         long now = context.now();
-        var state = before.withReads(before.reads().after(event, now));
+        // An unverified term had no leader, and PostgreSQL may lose it while the leader of a lower term continues.
+        var ownTerm =
+                context.role() instanceof Role.Leader leader ? leader.record().term() : Term.NONE;
+        var state = before.withReads(before.reads().after(event, now)).withHighestTerm(ownTerm);
         return switch (event) {
             case Event.RequestRead(var mailbox) when mailbox.isPresent() -> onMailbox(state, mailbox.get(), context);
             case Event.CommitTested(long sentAt, boolean succeeded) -> onCommitTested(state, sentAt, succeeded, now);
             case Event.TermRead(var _, var response)
             when response == ReadResponse.FAILED ->
                 state.withCommits(state.commits().broken());
-            case Event.TermResponded(var _, var _, TermResponse.Granted(var record)) ->
-                state.withHighestTerm(record.term());
+
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
                 state.withHighestTerm(rejected.highestTerm());
             case Event _ -> state;

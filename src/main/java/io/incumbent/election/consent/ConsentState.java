@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The state of the {@link ConsentMachine}.
  *
- * @param highestTerm the highest term that this instance has held or heard of
+ * @param highestTerm the highest term that this instance has led or has read from Redis
  * @param received the latest request, unless its bid has been released
  * @param reply the latest reply of this instance
  * @param promisedUntil when this instance may bid again, or empty if it may bid now

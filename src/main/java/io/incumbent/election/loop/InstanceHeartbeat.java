@@ -33,6 +33,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
     private volatile Deadline lastAttemptAt;
     private volatile long attemptedVersion = -1;
     private volatile long writtenVersion = -1;
+    private volatile boolean failed;
     private Optional<Deadline> delayedUntil = Optional.empty();
 
     public InstanceHeartbeat(
@@ -51,7 +52,8 @@ public final class InstanceHeartbeat implements PeriodicTask {
 
     private Duration nextDelay(long version) {
         if (writtenVersion == version) {
-            return interval;
+            // Until a write succeeds, the status keeps reporting that PostgreSQL is unreachable.
+            return failed && timing.renewInterval().compareTo(interval) < 0 ? timing.renewInterval() : interval;
         }
         return attemptedVersion == version ? timing.renewInterval() : MIN_INTERVAL;
     }
@@ -69,6 +71,11 @@ public final class InstanceHeartbeat implements PeriodicTask {
         delayedUntil = Optional.empty();
         lastAttemptAt = new Deadline(now);
         attemptedVersion = version;
-        stores.execute(CallKind.TERM, stores.terms()::writeHeartbeat, () -> writtenVersion = version);
+        stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, written -> {
+            failed = !written;
+            if (written) {
+                writtenVersion = version;
+            }
+        });
     }
 }

@@ -6,18 +6,21 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The instances whose consent a leader needs. No instance can send a heartbeat during an outage, so silence counts only
  * while the leader's own polls and renewals succeed.
  *
  * @param sightings also includes instances that are gone, so that an old heartbeat does not make them known again
+ * @param departed the instances that have announced their departure, which Redis may forget
  * @param lastPollAt when the latest poll was sent, or empty if a renewal has failed since then
  */
-public record KnownInstances(Map<String, Sighting> sightings, Optional<Long> lastPollAt) {
+public record KnownInstances(Map<String, Sighting> sightings, Set<String> departed, Optional<Long> lastPollAt) {
 
-    static final KnownInstances NONE = new KnownInstances(Map.of(), Optional.empty());
+    static final KnownInstances NONE = new KnownInstances(Map.of(), Set.of(), Optional.empty());
 
     /** The latest heartbeat of an instance, and when the instance counts as gone unless it sends another. */
     record Sighting(Member member, Deadline goneAt, boolean gone) {
@@ -31,11 +34,20 @@ public record KnownInstances(Map<String, Sighting> sightings, Optional<Long> las
         return sightings.values().stream()
                 .filter(it -> !it.gone())
                 .map(it -> it.member().instance())
+                .filter(instance -> !departed.contains(instance))
                 .toList();
     }
 
     KnownInstances interrupted() {
-        return new KnownInstances(sightings, Optional.empty());
+        return new KnownInstances(sightings, departed, Optional.empty());
+    }
+
+    KnownInstances withDepartures(List<ConsentReply> replies) {
+        var all = sightings.keySet().stream()
+                .filter(instance ->
+                        departed.contains(instance) || replies.contains(new ConsentReply.Departure(instance)))
+                .collect(Collectors.toUnmodifiableSet());
+        return new KnownInstances(sightings, all, lastPollAt);
     }
 
     /** Applies a poll. An instance whose row is missing is merely silent, because a failover may have lost the row. */
@@ -65,6 +77,6 @@ public record KnownInstances(Map<String, Sighting> sightings, Optional<Long> las
                 next.put(member.instance(), Sighting.of(member, now));
             }
         }
-        return new KnownInstances(Collections.unmodifiableMap(next), Optional.of(sentAt));
+        return new KnownInstances(Collections.unmodifiableMap(next), departed, Optional.of(sentAt));
     }
 }

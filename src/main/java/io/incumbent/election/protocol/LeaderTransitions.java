@@ -78,7 +78,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
      * therefore sends only reads to an unresponsive store, and resumes renewing when it gets a response. Otherwise, on
      * a one-way or very slow link, its renewals would block other instances even though it cannot act.
      *
-     * <p>For the same reasons, the leader does not renew the lease while a request for consent is open, and sends only
+     * <p>For the same reasons, the leader does not renew the lease while it lacks consent, and sends only
      * reads to an unresponsive PostgreSQL after a veto.
      *
      * <p>Calls made after the validity period has expired use the full call timeout.
@@ -174,9 +174,18 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             case TermResponse.Rejected _ -> onContradicted(role, now);
             // These are late responses to the original claim.
             case TermResponse.Reserved _, TermResponse.Cordoned _ -> Step.to(role);
-            case TermResponse.Failed() ->
-                Step.to(scheduleRetry(role.withUnresponsive(role.unresponsive().withPostgresql(true)), now));
+            case TermResponse.Failed() -> Step.to(onTermRenewalFailed(role, now));
         };
+    }
+
+    /** If a read precedes the next renewal, the retry consists of two requests and needs a longer delay. */
+    private Leader onTermRenewalFailed(Leader role, long now) {
+        var retrying = scheduleRetry(role.withUnresponsive(role.unresponsive().withPostgresql(true)), now);
+        boolean readsFirst =
+                role.trustedUntil().hasPassed(now) || role.rideThrough().isVetoed();
+        return readsFirst
+                ? retrying.withRenewAt(retrying.renewAt().later(deadlines.earliestClaimRetry(now)))
+                : retrying;
     }
 
     /**

@@ -42,7 +42,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                     && request.number() == role.rideThrough().lastNumber()
                     && role.rideThrough().phase() instanceof AwaitingConsent awaiting ->
                 mailbox.request().isPresent()
-                        ? onReplies(role, awaiting, mailbox.replies(), now)
+                        ? onReplies(withDepartures(role, mailbox), awaiting, mailbox.replies(), now)
                         : onLeaseLost(role, now);
             case Event _ -> role;
         };
@@ -83,6 +83,11 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                 : role;
     }
 
+    private static Leader withDepartures(Leader role, ConsentMailbox mailbox) {
+        var state = role.rideThrough();
+        return role.withRideThrough(state.withKnown(state.known().map(it -> it.withDepartures(mailbox.replies()))));
+    }
+
     private Leader onReplies(Leader role, AwaitingConsent awaiting, List<ConsentReply> replies, long now) {
         var known = role.rideThrough().known().orElseThrow().instances();
         var missing = known.stream()
@@ -108,8 +113,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
 
     private static boolean hasConsented(String instance, Leader role, List<ConsentReply> replies) {
         return replies.contains(new ConsentReply.Consent(
-                        instance, role.bid(), role.rideThrough().lastNumber()))
-                || replies.contains(new ConsentReply.Departure(instance));
+                instance, role.bid(), role.rideThrough().lastNumber()));
     }
 
     /** Sends the next request if it is due. */
@@ -118,7 +122,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         if (state.known().isEmpty()
                 || role.trustedUntil().hasPassed(now)
                 || !limit(role).isAfter(role.termTrust())) {
-            return Step.to(withPhase(role, new Inactive()));
+            return Step.to(withPhase(role, state.isVetoed() ? new RideThrough.Vetoed() : new Inactive()));
         }
         return switch (state.phase()) {
             case AwaitingLease(var first, var used, var _)
@@ -131,7 +135,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
             case AwaitingConsent(var first, var offered, var repeatAt, var missing, var vetoedBy)
             when repeatAt.hasPassed(now) ->
                 request(role, new AwaitingConsent(first, offered, nextPoll(now), missing, vetoedBy), now);
-            case Inactive _, AwaitingLease _, AwaitingConsent _ -> Step.to(role);
+            case Inactive _, RideThrough.Vetoed _, AwaitingLease _, AwaitingConsent _ -> Step.to(role);
         };
     }
 

@@ -152,8 +152,8 @@ record Summarizer(
                         .flatMap(LeadershipState::leader)
                         .map(holder -> "%s was last seen holding the lease for term %s. "
                                 .formatted(InstanceNames.of(holder.instance()), holder.term())));
-        var reason =
-                "%s %sIf no other instance can reach PostgreSQL, there is no leader.".formatted(cause, hint.orElse(""));
+        var reason = "%s %sIf no other instance can reach PostgreSQL, no leader can be elected."
+                .formatted(cause, hint.orElse(""));
         return new Summary(State.UNKNOWN, "Leader unknown", reason)
                 .withAction("Restore access to PostgreSQL. If it is running, check the status on another instance.")
                 .withRunbook(notReady.isPresent() ? "IncumbentDatabaseNotReady" : "IncumbentNoLeader");

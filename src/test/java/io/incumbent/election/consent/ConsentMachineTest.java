@@ -17,6 +17,7 @@ import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.SampleRoles;
+import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,6 +66,15 @@ class ConsentMachineTest {
 
         assertThat(state.reply()).isEmpty();
         assertThat(state.promisedUntil()).isEmpty();
+    }
+
+    @Test
+    void consentsAfterItsUnverifiedTermWasLost() {
+        var record = new LeaderRecord(STANDBY.bid(), new Term(8), "host", Instant.EPOCH);
+        apply(new Event.TermResponded(STANDBY.bid(), NOW, new TermResponse.Granted(record)), STANDBY, 0);
+        apply(request(), STANDBY, 1);
+
+        assertThat(state.reply()).containsInstanceOf(ConsentReply.Consent.class);
     }
 
     @Test

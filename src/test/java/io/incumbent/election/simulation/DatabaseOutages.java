@@ -2,6 +2,7 @@ package io.incumbent.election.simulation;
 
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -11,6 +12,7 @@ final class DatabaseOutages {
 
     private final Simulation simulation;
     private final RandomGenerator random;
+    private final List<SimulatedInstance> stalledInstances = new ArrayList<>();
     private Optional<Zone> zone = Optional.empty();
     private int stalls;
     private boolean nextIsReleasedVersion;
@@ -80,8 +82,13 @@ final class DatabaseOutages {
         return zone.filter(it -> it.instances().contains(instance)).map(Zone::oldPrimary);
     }
 
-    boolean commitsStall() {
-        return stalls > 0;
+    /** Leaves an instance connected to a former primary, which waits forever for its synchronous replica. */
+    void stallCommitsOf(SimulatedInstance instance) {
+        stalledInstances.add(instance);
+    }
+
+    boolean commitsStall(SimulatedInstance instance) {
+        return stalls > 0 || stalledInstances.contains(instance);
     }
 
     /** Starts an instance that never consents, and that takes the notification of a request for a release. */

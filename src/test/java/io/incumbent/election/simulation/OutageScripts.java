@@ -61,12 +61,14 @@ final class OutageScripts {
         }
     }
 
-    /** A standby shuts down just before or during the outage. */
+    /** A standby shuts down just before or during an outage. Redis has forgotten that by the next one. */
     void shutDownStandby() {
         var standby = standbysOf(settle()).getFirst();
         simulation.scheduler().after(random.nextLong(2 * ttl.toNanos()), () -> standby.handOver(Duration.ZERO));
         simulation.runFor(ttl.dividedBy(2));
         rideThrough(ttl.multipliedBy(3));
+        simulation.stores().lease(Store.REDIS).deleteTermKey();
+        rideThrough(ttl);
     }
 
     /** The standbys find the request without notifications, and every instance reports the ride-through. */
@@ -126,13 +128,13 @@ final class OutageScripts {
         recovery.requireLeaderRecord("after the outage");
     }
 
-    /** Only the leader loses PostgreSQL, or only its responses. */
+    /** Only the leader loses PostgreSQL, its responses, or its durable commits. */
     void cutOffLeader() {
         var leader = settle();
-        if (random.nextBoolean()) {
-            leader.setPartitioned(Store.POSTGRESQL, true);
-        } else {
-            leader.dropResponsesFrom(Store.POSTGRESQL);
+        switch (random.nextInt(3)) {
+            case 0 -> leader.setPartitioned(Store.POSTGRESQL, true);
+            case 1 -> leader.dropResponsesFrom(Store.POSTGRESQL);
+            default -> outages.stallCommitsOf(leader);
         }
         simulation.runFor(ttl.multipliedBy(3));
         require(recovery.leader() != leader, Invariant.P11_RIDE_THROUGH_ENDS, leader + " was not replaced");

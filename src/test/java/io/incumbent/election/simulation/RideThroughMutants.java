@@ -75,6 +75,12 @@ final class RideThroughMutants {
                     "false",
                     Invariant.P11_RIDE_THROUGH_ENDS),
             new CoreMutant(
+                    "renews the lease again after a veto",
+                    "protocol/RideThroughTransitions",
+                    "state.isVetoed() ?",
+                    "false ?",
+                    Invariant.P6_LEADER_AVAILABLE),
+            new CoreMutant(
                     "rides through without a limit",
                     "protocol/RideThroughTransitions",
                     "deadlines.timing().databaseOutageLimit().orElseThrow()",
@@ -82,7 +88,7 @@ final class RideThroughMutants {
                     Invariant.P11_RIDE_THROUGH_ENDS),
             new CoreMutant(
                     "needs the consent of an instance that has shut down",
-                    "protocol/RideThroughTransitions",
+                    "protocol/KnownInstances",
                     "|| replies.contains(new ConsentReply.Departure(instance))",
                     "",
                     Invariant.P11_WORK_CONTINUES),

@@ -242,6 +242,9 @@ final class SimulatedInstance {
 
     /** Receives the text of a notification. */
     void onMessage(String text) {
+        if (!identity.isRegistered()) {
+            return; // It has not subscribed yet, and its ID may belong to another instance.
+        }
         requestRate.onNotification();
         boolean understood = supportsConsent || !text.equals(Notification.CONSENT_REQUESTED_TEXT);
         ((SimulatedSubscription) election.subscription()).dispatcher().onMessage(understood ? text : "unknown");

@@ -160,7 +160,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     }
 
     private void requireDurableCommits() {
-        if (simulation.outages().commitsStall()) {
+        if (simulation.outages().commitsStall(self)) {
             throw new SimulatedStoreCalls.CallFailed();
         }
     }
