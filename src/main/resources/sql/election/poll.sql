@@ -50,8 +50,7 @@ failures AS (
 -- a priority belongs to a release that sends heartbeats less often.
 members AS (
     SELECT coalesce(array_agg(m.instance), '{}') AS member_instances,
-           coalesce(array_agg(hashtextextended(extract(epoch FROM m.last_heartbeat_at)::text, 0)), '{}')
-               AS member_heartbeats,
+           coalesce(array_agg(extract(epoch FROM m.last_heartbeat_at)::text), '{}') AS member_heartbeats,
            coalesce(array_agg((1000 * extract(epoch FROM silence.length))::bigint), '{}') AS member_silence_millis,
            coalesce(array_agg(m.candidacy = 'draining'), '{}') AS members_stopped
       FROM leadership l

@@ -11,14 +11,16 @@ import java.util.Optional;
  * What determines when a standby reads the mailbox. In a healthy group, it never does.
  *
  * @param leaseExpiry when the lease of the last known leader expires. Without a leader, there can be no request.
+ * @param retryingBids whether the latest bid failed or won the lease. The requests that follow use up the rate limit.
  * @param databaseFailing whether this instance's latest read of the term failed
  * @param notified whether a notification has arrived since the latest read
  * @param lastReadAt the time from which the delay before the next read counts
  */
-record ReadSchedule(Deadline leaseExpiry, boolean databaseFailing, boolean notified, long lastReadAt) {
+record ReadSchedule(
+        Deadline leaseExpiry, boolean retryingBids, boolean databaseFailing, boolean notified, long lastReadAt) {
 
     static ReadSchedule initial(long now) {
-        return new ReadSchedule(new Deadline(now), false, false, now - Timing.CONSENT_POLL_INTERVAL.toNanos());
+        return new ReadSchedule(new Deadline(now), false, false, false, now - Timing.CONSENT_POLL_INTERVAL.toNanos());
     }
 
     /**
@@ -31,20 +33,18 @@ record ReadSchedule(Deadline leaseExpiry, boolean databaseFailing, boolean notif
             return Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL.dividedBy(2), lastReadAt));
         }
         boolean mayMissRequest = (databaseFailing || missesNotifications) && !leaseExpiry.hasPassed(now);
-        return hasRequest || mayMissRequest
+        return (hasRequest || mayMissRequest) && !retryingBids
                 ? Optional.of(Deadline.after(Timing.CONSENT_POLL_INTERVAL, lastReadAt))
                 : Optional.empty();
     }
 
     ReadSchedule after(Event event, long now) {
         return switch (event) {
-            case Event.ConsentRequested() -> new ReadSchedule(leaseExpiry, databaseFailing, true, lastReadAt);
+            case Event.ConsentRequested() ->
+                new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, true, lastReadAt);
             case Event.TermRead(var _, var response) ->
-                new ReadSchedule(leaseExpiry, response == ReadResponse.FAILED, notified, lastReadAt);
-            case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)
-            when rejected.holder().record().isPresent() -> withLeaseExpiry(Deadline.after(rejected.remaining(), now));
-            case Event.LeaseResponded(var _, var _, var response)
-            when !(response instanceof LeaseResponse.Failed) -> withLeaseExpiry(new Deadline(now));
+                new ReadSchedule(leaseExpiry, retryingBids, response == ReadResponse.FAILED, notified, lastReadAt);
+            case Event.LeaseResponded responded -> afterBid(responded.response(), now);
             case Event _ -> this;
         };
     }
@@ -52,10 +52,20 @@ record ReadSchedule(Deadline leaseExpiry, boolean databaseFailing, boolean notif
     /** A new reply is sent without a delay, so it takes the place of the next read. This limits the request rate. */
     ReadSchedule afterRead(boolean hasNewReply, long now) {
         long countedAt = hasNewReply ? now + Timing.CONSENT_POLL_INTERVAL.toNanos() : now;
-        return new ReadSchedule(leaseExpiry, databaseFailing, false, countedAt);
+        return new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, false, countedAt);
     }
 
-    private ReadSchedule withLeaseExpiry(Deadline expiry) {
-        return new ReadSchedule(expiry, databaseFailing, notified, lastReadAt);
+    private ReadSchedule afterBid(LeaseResponse response, long now) {
+        return switch (response) {
+            case LeaseResponse.Rejected rejected
+            when rejected.holder().record().isPresent() -> withLease(Deadline.after(rejected.remaining(), now), false);
+            case LeaseResponse.Rejected _, LeaseResponse.Reserved _ -> withLease(new Deadline(now), false);
+            case LeaseResponse.Granted _ -> withLease(new Deadline(now), true);
+            case LeaseResponse.Failed _ -> withLease(leaseExpiry, true);
+        };
+    }
+
+    private ReadSchedule withLease(Deadline expiry, boolean retrying) {
+        return new ReadSchedule(expiry, retrying, databaseFailing, notified, lastReadAt);
     }
 }

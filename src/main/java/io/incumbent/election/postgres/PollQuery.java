@@ -96,7 +96,7 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers) {
 
     private static List<Member> readMembers(ResultSet row) throws SQLException {
         var instances = (String[]) row.getArray("member_instances").getArray();
-        var heartbeats = (Long[]) row.getArray("member_heartbeats").getArray();
+        var heartbeats = (String[]) row.getArray("member_heartbeats").getArray();
         var silenceMillis = (Long[]) row.getArray("member_silence_millis").getArray();
         var stopped = (Boolean[]) row.getArray("members_stopped").getArray();
         return IntStream.range(0, instances.length)

@@ -9,4 +9,4 @@ import java.time.Duration;
  * @param silenceLimit how long the instance must send no heartbeat before it counts as gone
  * @param stopped whether its shutdown, or its release after a crash, has been recorded
  */
-public record Member(String instance, long heartbeat, Duration silenceLimit, boolean stopped) {}
+public record Member(String instance, String heartbeat, Duration silenceLimit, boolean stopped) {}

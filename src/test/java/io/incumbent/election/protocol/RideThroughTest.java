@@ -69,7 +69,7 @@ class RideThroughTest {
     }
 
     private void poll() {
-        apply(new Event.MembersPolled(OUR_BID, NOW, List.of(new Member("standby", 1, duration("20s"), false))), "0s");
+        apply(new Event.MembersPolled(OUR_BID, NOW, List.of(new Member("standby", "1", duration("20s"), false))), "0s");
     }
 
     private void failRenewal() {

@@ -172,7 +172,7 @@ final class FakePeers {
                     && !silentAt.hasPassed(store.previousTermRenewedAt())
                     && bug != PlantedBug.ONLY_RECENT_HEARTBEATS_KNOWN;
             if (!instance.equals(leader) && (ranEarlier || !silentAt.hasPassed(clock.nanos()))) {
-                members.add(new Member(instance, row.heartbeatAt(), limit, stopped));
+                members.add(new Member(instance, Long.toString(row.heartbeatAt()), limit, stopped));
             }
         });
         return members;
