@@ -8,6 +8,7 @@ import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulatedNetwork.Fate;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -142,6 +143,12 @@ final class OutageScripts {
 
     /** PostgreSQL returns for one standby, while the leader and the others keep the old Redis primary. */
     void partitionDuringOutage() {
+        // A promise is most likely to end too early if the leader has the longest TTL and the standby has the shortest.
+        var byTtl = simulation.instances().stream()
+                .sorted(Comparator.comparing(it -> it.timing().ttl()))
+                .toList();
+        standbysOf(byTtl.getLast()).forEach(SimulatedInstance::pause);
+        simulation.runFor(ttl.dividedBy(2));
         var leader = settle();
         outages.takeDown(ttl.multipliedBy(2));
         simulation.runFor(ttl);
@@ -150,7 +157,7 @@ final class OutageScripts {
                 () -> leader.role() instanceof Role.Leader role
                         && role.rideThrough().phase() instanceof RideThrough.AwaitingConsent);
         simulation.runFor(Duration.ofMillis(200));
-        var outsider = standbysOf(leader).getFirst();
+        var outsider = byTtl.stream().filter(it -> it != leader).findFirst().orElseThrow();
         outages.isolate(
                 simulation.instances().stream().filter(it -> it != outsider).toList(), ttl.multipliedBy(4));
         simulation.network().setDown(Store.POSTGRESQL, false);
