@@ -5,8 +5,8 @@ import io.incumbent.election.protocol.Timing;
 /**
  * The Lua scripts that operate on the lease. The first argument of every script is the ID of the caller's database.
  *
- * <p>Except for those of the mailbox, each script also works with a subset of its keys, which is needed while Redis
- * Cluster migrates a slot. Omitted keys are treated as missing and are not written.
+ * <p>The lease scripts also work with a subset of their keys, which is needed while Redis Cluster migrates a slot.
+ * Omitted keys are treated as missing and are not written. The mailbox scripts require both of their keys.
  */
 final class LeaseScripts {
 
