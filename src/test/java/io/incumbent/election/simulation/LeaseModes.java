@@ -2,6 +2,7 @@ package io.incumbent.election.simulation;
 
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -100,6 +101,12 @@ final class LeaseModes {
         simulation.scheduler().after(random.nextLong(ttlNanos / 20), () -> simulation
                 .network()
                 .setDown(Store.POSTGRESQL, false));
+    }
+
+    /** Kills the instances, and replaces them with ones that keep their lease in the given store. */
+    void restartWith(Store store, List<SimulatedInstance> instances) {
+        target = store;
+        instances.forEach(simulation::replace);
     }
 
     /** Restarts one instance with the other lease store. Reverses the rollout when it is complete, or at random. */

@@ -200,8 +200,9 @@ final class OperatorSimulator {
         var others = recovery.runningInstances().stream()
                 .filter(instance -> instance != leader)
                 .toList();
+        var deadStandby = recovery.deadStandby();
         if (others.size() > 1 && random.nextBoolean()) {
-            others.getFirst().crash();
+            deadStandby.crash(others.getFirst());
         }
         var before = recovery.requireLeaderRecord("after settling");
         // Only a shutdown proceeds without a confirmed standby.
@@ -212,6 +213,7 @@ final class OperatorSimulator {
         }
         recovery.runFor(renewInterval.multipliedBy(2).plus(GRACE_PERIOD.multipliedBy(2)));
         recovery.awaitSlowHandover(before);
+        deadStandby.awaitLeaseExpiry();
         var after = recovery.requireLeaderRecord("although the leader stepped down gracefully during a pause");
         if (!recovery.hasHandedOver(before, after)) {
             throw new InvariantViolation(Invariant.P6_LEADER_AVAILABLE, leader + " did not step down");

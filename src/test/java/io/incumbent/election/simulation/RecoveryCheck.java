@@ -7,10 +7,8 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
-import io.incumbent.election.store.StoreCalls;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Checks liveness after all faults are healed: a leader is elected, remains the leader, and is replaced in time when it
@@ -18,11 +16,10 @@ import java.util.Optional;
  */
 final class RecoveryCheck {
 
-    private static final long GRACE_PERIOD_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long RECOVERY_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long HANDOVER_NANOS = Duration.ofMillis(100).toNanos();
+    static final long RECOVERY_NANOS = Duration.ofSeconds(1).toNanos();
+    static final long HANDOVER_NANOS = Duration.ofMillis(100).toNanos();
 
-    private static final long IN_FLIGHT_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long GRACE_PERIOD_NANOS = Duration.ofMillis(500).toNanos();
     private static final long RESTART_NANOS = Duration.ofMillis(300).toNanos();
 
     private final Simulation simulation;
@@ -66,8 +63,8 @@ final class RecoveryCheck {
             case 2 -> checkPartition();
             case 3 -> checkSlowLink();
             case 4 -> checkNonExpiringRecord();
-            case 5 -> checkHandover();
-            case 6 -> checkDeadSuccessor();
+            case 5 -> deadStandby().checkHandover();
+            case 6 -> deadStandby().checkDeadSuccessor();
             default -> {
                 // Instances that share neither Redis nor a database are simply separate groups.
                 if (modes.mode() == LeaseModes.Mode.REDIS) {
@@ -163,12 +160,20 @@ final class RecoveryCheck {
         var leader = leader();
         leader.crash();
         simulation.log(leader.toString(), "crashes after healing");
-        double ttl = leader.timing().ttl().toNanos() / simulation.stores().slowestClockRate();
+        runFor(failoverTime(leader));
+    }
+
+    /** Returns how long the group may be without a leader after the holder of a lease has crashed. */
+    Duration failoverTime(SimulatedInstance holder) {
+        double ttl = holder.timing().ttl().toNanos() / simulation.stores().slowestClockRate();
         double driftAllowance = 2
                 * parameters.drift()
                 * parameters.longestTiming().renewInterval().toNanos();
-        runFor((long) (ttl + driftAllowance) + GRACE_PERIOD_NANOS);
-        runFor(modes.mixedGroupDelay());
+        return modes.mixedGroupDelay().plusNanos((long) (ttl + driftAllowance) + GRACE_PERIOD_NANOS);
+    }
+
+    DeadStandbyCheck deadStandby() {
+        return new DeadStandbyCheck(simulation, this);
     }
 
     void checkUnhealthyApplications() {
@@ -257,76 +262,6 @@ final class RecoveryCheck {
         }
         long limit = simulation.scheduler().now() + timeout.toNanos();
         simulation.runUntil(limit, () -> simulation.stores().leaseReleasedAt(store) != previousReleaseTime);
-    }
-
-    /** Checks that a handover completes quickly even if one of the standbys has just crashed. */
-    void checkHandover() {
-        if (runningInstances().size() < 3) {
-            return;
-        }
-        var leader = leader();
-        var deadStandby = anyStandby();
-        deadStandby.crash();
-        simulation.log(deadStandby.toString(), "crashes after healing");
-        var previousReleaseTime = simulation.stores().leaseReleasedAt(leader.leaseStore());
-        leader.handOver(parameters.longestTiming().ttl());
-        runUntilReleasedAfter(leader.leaseStore(), previousReleaseTime);
-        runFor(modes.notificationDelay().plusNanos(HANDOVER_NANOS));
-        requireLeaderRecord("100 ms after a handover");
-        simulation.recordCoverage(CoverageScenario.TAKEOVER_BY_SUCCESSOR_MEASURED);
-    }
-
-    /** Checks that the reservation for a crashed successor expires, even if a store's clock steps back. */
-    void checkDeadSuccessor() {
-        if (runningInstances().size() < 3) {
-            return;
-        }
-        var leader = leader();
-        var deadStandby = anyStandby();
-        deadStandby.crash();
-        simulation.log(deadStandby.toString(), "crashes after healing");
-        runFor(IN_FLIGHT_NANOS); // Let the crashed standby's last bid arrive before the release.
-        var previousReleaseTime = simulation.stores().leaseReleasedAt(leader.leaseStore());
-        leader.handle(new Event.StopRequested(Optional.of(deadStandby.toString())));
-        runUntilReleasedAfter(leader.leaseStore(), previousReleaseTime);
-        switch (simulation.random().nextInt(4)) {
-            case 0 -> simulation.stores().moveClockBack(Store.REDIS, Duration.ofHours(1));
-            case 1 -> {
-                simulation.stores().moveClockBack(Store.POSTGRESQL, Duration.ofHours(1));
-                if (modes.isMixed()) {
-                    // This can revive a lease in PostgreSQL that expired long ago. It is then capped to one TTL.
-                    runFor(parameters.longestTtl().plus(modes.notificationDelay()));
-                }
-            }
-            case 2 -> simulation.stores().lease(leader.leaseStore()).deleteReservation();
-            default -> checkStandbysBackOff();
-        }
-        runFor(parameters
-                        .realDurationOnSlowestClock(leader.timing().reservation())
-                        .toNanos()
-                + RECOVERY_NANOS);
-        runFor(modes.notificationDelay());
-        requireLeaderRecord("although the chosen successor is dead");
-        simulation.recordCoverage(CoverageScenario.TAKEOVER_AFTER_DEAD_SUCCESSOR_MEASURED);
-    }
-
-    /** Checks that standbys wait for the reservation to expire instead of polling Redis. */
-    private void checkStandbysBackOff() {
-        runFor(RECOVERY_NANOS);
-        for (var instance : simulation.instances()) {
-            if (instance.isRunning() && instance.requestRate().countInLastSecond(StoreCalls.Target.LEASE) > 5) {
-                throw new InvariantViolation(
-                        Invariant.P6_NO_BUSY_LOOP, instance + " keeps polling Redis for a reserved lease");
-            }
-        }
-    }
-
-    private SimulatedInstance anyStandby() {
-        return simulation.instances().stream()
-                .filter(instance ->
-                        instance.isRunning() && instance.verifiedRecord().isEmpty())
-                .findFirst()
-                .orElseThrow();
     }
 
     /** Advances to just before a standby's next bid, so that the release notification races with that bid. */
@@ -440,7 +375,7 @@ final class RecoveryCheck {
         runFor(time.toNanos());
     }
 
-    private void runFor(long nanos) {
+    void runFor(long nanos) {
         simulation.runUntil(simulation.scheduler().now() + nanos);
     }
 }

@@ -51,6 +51,8 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static final Predicate<SimulationParameters> PLAIN =
             REDIS.and(it -> it.feature() == Feature.NONE && !it.mixedTimings() && !it.reusedIds());
     private static final Predicate<SimulationParameters> UNIQUE_IDS = REDIS.and(it -> !it.reusedIds());
+    private static final Predicate<SimulationParameters> SWITCHING =
+            uses(Feature.NONE).and(it -> it.mode() == Mode.SWITCHING && it.instanceCount() >= 3 && !it.restarts());
     private static final Predicate<SimulationParameters> LOSSY_REDIS = REDIS.and(it -> it.hasUnreliableRedis());
     private static final Predicate<SimulationParameters> LOSSY_POSTGRESQL =
             PLAIN.and(it -> it.hasUnreliablePostgresql());
@@ -99,8 +101,12 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             recovery("outage", 5, PLAIN, RecoveryCheck::checkStoreOutage),
             recovery("partition", 20, PLAIN, RecoveryCheck::checkPartition),
             recovery("slow-link", 20, PLAIN, RecoveryCheck::checkSlowLink),
-            recovery("dead-standby", 20, PLAIN, RecoveryCheck::checkHandover),
-            recovery("dead-successor", 40, PLAIN, RecoveryCheck::checkDeadSuccessor),
+            recovery("dead-standby", 20, PLAIN, it -> it.deadStandby().checkHandover()),
+            recovery("dead-successor", 40, PLAIN, it -> it.deadStandby().checkDeadSuccessor()),
+            new Scenario(
+                    "dead-bidder", 12, List.of(Workload.NONE), new Drawn(SWITCHING, false), it -> new RecoveryCheck(it)
+                            .deadStandby()
+                            .checkDuringSwitch()),
             recovery("endless-record", 60, SLOW_POLLS, RecoveryCheck::checkNonExpiringRecord),
             recovery("copied-database", 40, SMALL, RecoveryCheck::checkCopiedDatabase),
             recovery("unhealthy", 20, uses(Feature.HEALTH_CHECKS), RecoveryCheck::checkUnhealthyApplications),
