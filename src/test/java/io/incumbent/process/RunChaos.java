@@ -221,7 +221,7 @@ final class RunChaos implements AutoCloseable {
                 proxies.forEach(slotProxies -> slotProxies.setPartitioned(false));
                 double recovered = ProgramRun.now() + TTL.toSeconds();
                 awaitRun(run -> run.to() > recovered);
-                if (fault == RunFault.POSTGRES_OUTAGE && latestRun.from() < began) {
+                if (fault == RunFault.POSTGRES_OUTAGE && latestRun.from() <= began) {
                     survivedOutages++;
                 }
             }
