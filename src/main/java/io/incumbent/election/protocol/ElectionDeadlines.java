@@ -96,6 +96,14 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
         return Deadline.after(withJitter(timing.retryInterval()), now);
     }
 
+    /**
+     * Returns when a leader retries a failed read. The minimum delay leaves room within the rate limit for the requests
+     * that follow if it has been replaced: a rejected renewal, a release, and a query for the new leader.
+     */
+    Deadline nextReadRetry(long now) {
+        return nextRetry(now).later(Deadline.after(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2), now));
+    }
+
     /** Returns whether a lease was granted so recently that its holder may still be claiming a term. */
     boolean wasJustGranted(Duration remaining) {
         return remaining.compareTo(timing.ttl().minus(timing.retryInterval())) > 0;

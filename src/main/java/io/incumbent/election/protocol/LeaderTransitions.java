@@ -112,7 +112,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     /** Renews immediately once both stores respond again. A duplicate response has no effect. */
     private Step onReadResponse(Leader role, ReadResponse response, UnresponsiveStores stillUnresponsive, long now) {
         if (response == ReadResponse.FAILED) {
-            return Step.to(scheduleRetry(role, now));
+            return Step.to(role.withRenewAt(role.renewAt().earlier(deadlines.nextReadRetry(now))));
         }
         if (stillUnresponsive.equals(role.unresponsive())) {
             return Step.to(role);
