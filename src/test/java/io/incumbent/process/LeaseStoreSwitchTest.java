@@ -33,6 +33,11 @@ class LeaseStoreSwitchTest {
 
                 for (var leaseStore : List.of("postgresql", "redis")) {
                     var successor = start(cluster, audit, leaseStore);
+                    if (leaseStore.equals("redis")) {
+                        // Redis grants every bid of this standby, which must confirm its availability all the same.
+                        cluster.awaitStandbys(1);
+                        cluster.execute(Map.of(), 0, "transfer", cluster.id(successor));
+                    }
                     stop(cluster, leader);
                     leader = cluster.awaitLeader();
                     assertThat(leader).isSameAs(successor);

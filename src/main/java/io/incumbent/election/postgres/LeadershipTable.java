@@ -64,7 +64,7 @@ record LeadershipTable(
                 .with("timeout", claimTimeout.toMillis() + "ms")
                 .with("group_name", group)
                 .then(instanceTable.heartbeat())
-                .then(CAP_EXPIRY.with("group_name", group))
+                .then(capExpiryAndRead(group))
                 .then(CLAIM.with("group_name", group)
                         .with("highest_term", highestTerm.number())
                         .with("bid", bid.toString())
@@ -139,12 +139,17 @@ record LeadershipTable(
     }
 
     ReadResponse read(Connection connection) throws SQLException {
-        return CAP_EXPIRY
-                .with("group_name", identity.group())
-                .then(READ.with("group_name", identity.group())
-                        .with("instance", identity.instance())
-                        .with("candidacy", instanceTable.advertisement().candidacy()))
+        return capExpiryAndRead(identity.group())
                 .queryOne(connection, row -> row.getBoolean("held") ? ReadResponse.HELD : ReadResponse.FREE);
+    }
+
+    /** Returns the statements that follow every bid. They also confirm this standby to a leader that steps down. */
+    private SqlStatement capExpiryAndRead(String group) {
+        return CAP_EXPIRY
+                .with("group_name", group)
+                .then(READ.with("group_name", group)
+                        .with("instance", identity.instance())
+                        .with("candidacy", instanceTable.advertisement().candidacy()));
     }
 
     VerifyResponse readBack(Connection connection) throws SQLException {

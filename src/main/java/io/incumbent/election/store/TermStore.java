@@ -44,6 +44,9 @@ public interface TermStore {
      * Claims a term greater than {@code highestTerm} for this bid. A bid that already holds a term is granted the same
      * term again. An existing term that would last longer than its holder's TTL is capped to that TTL. A cordoned
      * instance is never granted a term.
+     *
+     * <p>Like {@link #read}, a rejected claim confirms that this instance is available as a standby. If the leader
+     * keeps its lease in another store, every bid may be granted, so the standby only sends claims.
      */
     TermResponse claim(Bid bid, Term highestTerm);
 

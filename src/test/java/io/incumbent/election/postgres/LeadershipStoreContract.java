@@ -320,6 +320,19 @@ public interface LeadershipStoreContract {
     }
 
     @Test
+    default void rejectedClaimDuringStepDownMarksStandbyAsAvailable() {
+        var store = store();
+        var term = claimExpectingGrant(store, OUR_BID, 0).term();
+        store.claim(new Bid("early", 1), Term.NONE);
+        store.markShuttingDown(OUR_BID.instance());
+        assertThat(store.standbys(OUR_BID.instance(), term).confirmed()).isEmpty();
+
+        assertThat(store.claim(THEIR_BID, Term.NONE)).isInstanceOf(TermResponse.Rejected.class);
+
+        assertThat(store.standbys(OUR_BID.instance(), term).confirmed()).containsExactly(THEIR_BID.instance());
+    }
+
+    @Test
     default void excludesTerminatingInstanceFromStandbys() {
         var store = store();
         var term = claimExpectingGrant(store, OUR_BID, 0).term();

@@ -188,6 +188,12 @@ final class FakeLeadershipStore {
         if (bug != PlantedBug.NOT_CAPPED_ON_READ) {
             capExpiry(ttl, clock.nanos(), realTime);
         }
+        confirmStandby(reader, eligible, ttl);
+        return activeRow().isPresent() ? ReadResponse.HELD : ReadResponse.FREE;
+    }
+
+    /** Records that the reader is available, if the leader is about to step down. Every read and claim does this. */
+    void confirmStandby(String reader, boolean eligible, Duration ttl) {
         candidacies.putIfAbsent(reader, Eligibility.STANDING);
         activeRow()
                 .filter(current -> !isStandby(current.record.instance()))
@@ -196,7 +202,6 @@ final class FakeLeadershipStore {
                     confirmations.remove(reader);
                     confirmations.put(reader, new Confirmation(current.record.term(), clock.nanos(), ttl));
                 });
-        return activeRow().isPresent() ? ReadResponse.HELD : ReadResponse.FREE;
     }
 
     void heartbeat(String instance, String candidacy) {

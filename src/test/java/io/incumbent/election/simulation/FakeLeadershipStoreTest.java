@@ -25,6 +25,7 @@ class FakeLeadershipStoreTest implements LeadershipStoreContract {
         return new LeadershipStoreUnderTest() {
             @Override
             public TermResponse claim(Bid bid, Term highest) {
+                store.confirmStandby(bid.instance(), true, TTL);
                 return store.claim(bid, highest, TTL, ticker.nanos());
             }
 

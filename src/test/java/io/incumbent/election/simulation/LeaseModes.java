@@ -159,19 +159,17 @@ final class LeaseModes {
     }
 
     /**
-     * Returns whether some standby can confirm that it is available to succeed the leader. A standby confirms after a
-     * rejected bid, and Redis does not reject bids on behalf of a leader whose lease is in PostgreSQL. Without a
-     * notification, the standby must also bid before the leader ends its search, which takes one renew interval.
+     * Returns whether some standby can confirm that it is available to succeed the leader. A standby confirms when it
+     * bids. Without a notification, it must bid before the leader ends its search, which takes one renew interval.
      */
     boolean hasConfirmingStandby(SimulatedInstance leader) {
         return simulation.instances().stream()
                 .filter(instance -> instance != leader && instance.isRunning() && !instance.isInBackoff())
-                .filter(standby -> !missesNotifications()
+                .anyMatch(standby -> !missesNotifications()
                         || standby.timing()
                                         .renewInterval()
                                         .compareTo(leader.timing().renewInterval())
-                                <= 0)
-                .anyMatch(standby -> leader.leaseStore() == Store.REDIS || standby.leaseStore() == Store.POSTGRESQL);
+                                <= 0);
     }
 
     /**

@@ -51,7 +51,11 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
                     .leadershipStore()
                     .capTermExpiry(Duration.ZERO, simulation.scheduler().now());
         }
-        return self.database().claim(bid, highest, self.timing().ttl());
+        var ttl = self.timing().ttl();
+        var response = self.database().claim(bid, highest, ttl);
+        boolean eligible = self.eligibility().forSuccession().isEmpty();
+        self.database().leadershipStore().confirmStandby(self.toString(), eligible, ttl);
+        return response;
     }
 
     private boolean isTermHeldInOtherMode() {
