@@ -53,11 +53,14 @@ public final class InstanceProcess {
 
     private final Launch launch;
     private final Process process;
+    private final CompletableFuture<Process> exited;
     private volatile boolean paused;
 
     private InstanceProcess(Launch launch, Process process) {
         this.launch = launch;
         this.process = process;
+        // Each call of onExit waits for the PID, which may later belong to another process.
+        this.exited = process.onExit();
     }
 
     public static InstanceProcess start(ProcessGroup processes, Launch launch) throws IOException {
@@ -112,7 +115,7 @@ public final class InstanceProcess {
 
     /** Returns a future that completes with the exit code, which is 128 + n if signal n killed the process. */
     public CompletableFuture<Integer> exit() {
-        return process.onExit().thenApply(Process::exitValue);
+        return exited.thenApply(Process::exitValue);
     }
 
     /** Waits until the process has exited, and returns its exit code. */
