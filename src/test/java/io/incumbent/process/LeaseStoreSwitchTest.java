@@ -34,7 +34,7 @@ class LeaseStoreSwitchTest {
                 for (var leaseStore : List.of("postgresql", "redis")) {
                     var successor = start(cluster, audit, leaseStore);
                     if (leaseStore.equals("redis")) {
-                        // Redis grants every bid of this standby, which must confirm its availability all the same.
+                        // The standby must confirm its availability even though Redis never rejects its bids.
                         cluster.awaitStandbys(1);
                         cluster.execute(Map.of(), 0, "transfer", cluster.id(successor));
                     }
