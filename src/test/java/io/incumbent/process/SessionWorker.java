@@ -86,7 +86,7 @@ final class SessionWorker {
     /** The transaction is slow, so that a pause usually begins after the term was checked and before the fence. */
     private static void write(Term term, DataSource source) {
         try {
-            term.fenced(source, "public", connection -> {
+            term.fenced(source, connection -> {
                 try (var insert = connection.prepareStatement("INSERT INTO writes SELECT ? FROM pg_sleep(0.1)")) {
                     insert.setLong(1, term.number());
                     return insert.executeUpdate();

@@ -1,7 +1,10 @@
 package io.incumbent.election.session;
 
 import io.incumbent.election.Term;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 
 /** A line that the instance sends. Durations are rounded down to milliseconds. */
 sealed interface Response {
@@ -10,7 +13,7 @@ sealed interface Response {
     String FEATURES = "failures";
 
     /** @param period the configured leadership validity period */
-    record Attached(Duration period, String group) implements Response {}
+    record Attached(Duration period, String group, Duration stopTimeout) implements Response {}
 
     /** The session may work under the term. */
     record Run(Term term, Duration validFor) implements Response {}
@@ -27,10 +30,18 @@ sealed interface Response {
     /** The instance closes the connection after this line. */
     record Rejected(String reason) implements Response {}
 
+    /** The schema is part of RUN, because a session can attach before the instance has reached its database. */
+    default String line(Optional<String> schema) {
+        return this instanceof Run && schema.isPresent()
+                ? line().concat(" schema=").concat(URLEncoder.encode(schema.get(), StandardCharsets.UTF_8))
+                : line();
+    }
+
     default String line() {
         return switch (this) {
-            case Attached(var period, var group) ->
-                "ATTACHED " + Request.VERSION + " " + period.toMillis() + " " + group + " " + FEATURES;
+            case Attached(var period, var group, var stopTimeout) ->
+                "ATTACHED " + Request.VERSION + " " + period.toMillis() + " " + group + " " + FEATURES
+                        + " stop-timeout=" + stopTimeout.toMillis();
             case Run(var term, var validFor) -> "RUN " + term + " " + validFor.toMillis();
             case Stop(var term, var validFor) -> "STOP " + term + " " + validFor.toMillis();
             case Wait _ -> "WAIT";

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Executes the commands of the {@link SessionMachine}, and owns the clients' connections. This class is not
@@ -24,6 +25,7 @@ final class SessionExecutor {
 
     private static final Log LOG = Log.of(Sessions.class);
 
+    private final Supplier<Optional<String>> schema;
     private final Threads threads;
     private final Eligibility eligibility;
     private final RuntimeDirectory directory;
@@ -34,11 +36,13 @@ final class SessionExecutor {
 
     /** @param drop is called for a connection to which a response could not be sent */
     SessionExecutor(
+            Supplier<Optional<String>> schema,
             Threads threads,
             Eligibility eligibility,
             RuntimeDirectory directory,
             BiConsumer<Term, EndReason> endTerm,
             LongConsumer drop) {
+        this.schema = schema;
         this.threads = threads;
         this.eligibility = eligibility;
         this.directory = directory;
@@ -95,7 +99,7 @@ final class SessionExecutor {
 
     private void send(long id, Response response) {
         var connection = connections.get(id);
-        if (connection != null && !(saveDeadline(response) && connection.send(response.line()))) {
+        if (connection != null && !(saveDeadline(response) && connection.send(response.line(schema.get())))) {
             drop.accept(id);
         }
     }

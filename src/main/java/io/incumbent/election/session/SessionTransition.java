@@ -98,7 +98,11 @@ final class SessionTransition {
                         "protocol version " + version + " is not supported; this instance supports version "
                                 + Request.VERSION);
             case Request.Attach _
-            when !attached -> respond(id, Optional.empty(), new Response.Attached(machine.period(), machine.group()));
+            when !attached ->
+                respond(
+                        id,
+                        Optional.empty(),
+                        new Response.Attached(machine.period(), machine.group(), machine.stopTimeout()));
             case Request.Idle _ when attached -> onIdle(id);
             case Request.Working(var term, boolean stopping) when attached -> onWorking(id, term, stopping);
             case Request.Failing(var term) when attached -> onFailing(id, term);

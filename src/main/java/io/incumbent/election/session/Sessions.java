@@ -76,7 +76,8 @@ public final class Sessions implements TermWork, TransitionListener {
         this.threads = threads;
         this.currentRole = currentRole;
         this.eligibility = eligibility;
-        this.sessionExecutor = new SessionExecutor(threads, eligibility, directory, endTerm, this::drop);
+        this.sessionExecutor =
+                new SessionExecutor(settings.schema(), threads, eligibility, directory, endTerm, this::drop);
         eligibility.work().reportState(WorkState.STOPPED);
         eligibility.reportQuietly(Eligibility.Source.SESSION, Optional.of(new Ineligibility.Detached()));
     }

@@ -90,7 +90,8 @@ public final class ElectionFactory {
         var sessions = environment
                 .host()
                 .sessionStopTimeout()
-                .map(stopTimeout -> new SessionSettings(identity.group(), timing.trust(), stopTimeout))
+                .map(stopTimeout ->
+                        new SessionSettings(identity.group(), timing.trust(), stopTimeout, backend.database()::schema))
                 .map(it -> new Sessions(
                         it, ticker, threads, currentRole, eligibility, directory, handover::onSessionEnded));
         var handoverWindow = new HandoverWindow();

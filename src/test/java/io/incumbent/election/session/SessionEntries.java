@@ -75,7 +75,7 @@ public final class SessionEntries {
         for (var command : step.commands()) {
             if (command instanceof SessionCommand.Send send) {
                 // Each prefix is an entry, because a line may gain fields at its end. The text of an error may change.
-                var fields = List.of(send.response().line().split(" ", -1));
+                var fields = List.of(send.response().line(Optional.of("public")).split(" ", -1));
                 int stableFields = send.response() instanceof Response.Rejected ? 1 : fields.size();
                 for (int count = 1; count <= stableFields; count++) {
                     entries.add(cause + " -> " + String.join(" ", fields.subList(0, count)));

@@ -59,7 +59,8 @@ class SessionMachineTest {
     }
 
     private void attach(long session) {
-        assertThat(send(session, "ATTACH 1")).containsExactly(session + " ATTACHED 1 8000 orders failures");
+        assertThat(send(session, "ATTACH 1"))
+                .containsExactly(session + " ATTACHED 1 8000 orders failures stop-timeout=10000");
         assertThat(send(session, "IDLE")).containsExactly(session + " WAIT");
     }
 

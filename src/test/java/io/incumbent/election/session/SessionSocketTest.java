@@ -51,7 +51,7 @@ class SessionSocketTest {
     private final CurrentRole role = new CurrentRole(ticker);
     private final BlockingQueue<Term> endedTerms = new LinkedBlockingQueue<>();
     private final Sessions sessions = new Sessions(
-            new SessionSettings("orders", Duration.ofHours(1), Duration.ofSeconds(10)),
+            new SessionSettings("orders", Duration.ofHours(1), Duration.ofSeconds(10), () -> Optional.of("My café")),
             ticker,
             Threads.VIRTUAL,
             role,
@@ -111,7 +111,7 @@ class SessionSocketTest {
                 until,
                 new Role.UnresponsiveStores(false, false),
                 Optional.empty()));
-        assertThat(client.request("IDLE\n")).isEqualTo("RUN 7 3600000");
+        assertThat(client.request("IDLE\n")).isEqualTo("RUN 7 3600000 schema=My+caf%C3%A9");
         return client;
     }
 
@@ -120,7 +120,7 @@ class SessionSocketTest {
         try (var client = new Client()) {
             client.write("ATT");
 
-            assertThat(client.request("ACH 1\r\n")).isEqualTo("ATTACHED 1 3600000 orders failures");
+            assertThat(client.request("ACH 1\r\n")).isEqualTo("ATTACHED 1 3600000 orders failures stop-timeout=10000");
             assertThat(Files.getPosixFilePermissions(path)).isEqualTo(PosixFilePermissions.fromString("rw-rw----"));
         }
     }
@@ -225,7 +225,7 @@ class SessionSocketTest {
                     await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(Client::new, _ -> true)) {
                 assertThat(next.request("ATTACH 1\n")).startsWith("ATTACHED");
             }
-            assertThat(active.request("WORKING 7\n")).isEqualTo("RUN 7 3600000");
+            assertThat(active.request("WORKING 7\n")).isEqualTo("RUN 7 3600000 schema=My+caf%C3%A9");
         }
     }
 }

@@ -65,6 +65,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
     private final SetupStatus status = new SetupStatus();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+    private volatile Optional<String> schema = Optional.empty();
 
     /**
      * Creates the setup without starting it.
@@ -98,6 +99,11 @@ public final class DatabaseSetup implements DatabaseReadiness {
     @Override
     public DatabaseStatus status() {
         return status.status();
+    }
+
+    @Override
+    public Optional<String> schema() {
+        return schema;
     }
 
     /** Waits for the setup to finish and returns whether the database is ready. */
@@ -255,9 +261,11 @@ public final class DatabaseSetup implements DatabaseReadiness {
             return problem;
         }
         boolean isInstance = runMode != RunMode.MIGRATE;
+        var location = SchemaLocation.read(connection, config);
+        schema = Optional.of(location.schema());
         // Installations that predate these settings may reuse a group name with separate Redis servers.
         if (isInstance && (config.name().isPresent() || config.allowMultiple())) {
-            SchemaLocation.read(connection, config).requireGroupNotElsewhere(connection, identity.group());
+            location.requireGroupNotElsewhere(connection, identity.group());
         }
         SchemaCheck.warnUnlessDurable(connection);
         Grants.warnAboutUnrelatedRoles(connection, isInstance);
