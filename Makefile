@@ -66,7 +66,7 @@ test-smoke: $(BUILT) ## Run the smoke test on archives, binaries and images. ART
 	@scripts/test smoke
 test-programs: $(BUILT) ## Test with poolers, HAProxy, nginx, Prometheus and the examples; skips what is not installed
 	@scripts/test programs
-test-clients: ## Build and test the Java client, its Quarkus and Spring Boot modules, and the Quarkus example
+test-clients: $(BUILT) ## Build and test the Java client, its Quarkus and Spring Boot modules, and the Quarkus example
 	@scripts/test clients
 test-browser: $(BUILT) ## Test the web UI in Chromium. CHROMIUM=path SHOTS=directory
 	@scripts/test browser

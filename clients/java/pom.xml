@@ -20,6 +20,7 @@
     <module>client</module>
     <module>quarkus</module>
     <module>spring-boot</module>
+    <module>spring-boot-4</module>
     <module>../../examples/quarkus</module>
   </modules>
 
@@ -30,6 +31,7 @@
     <quarkus.version>3.33.2</quarkus.version>
     <netty.version>4.1.141.Final</netty.version>
     <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
 
     <compiler-plugin.version>3.14.0</compiler-plugin.version>
     <surefire.version>3.5.4</surefire.version>
@@ -60,6 +62,12 @@
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <version>3.27.6</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>4.3.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -144,7 +152,7 @@
         <version>${build-helper.version}</version>
         <executions>
           <execution>
-            <!-- The tests of all modules share the scripted instance. -->
+            <!-- The tests of all modules share the scripted and the real instance. -->
             <id>fixtures</id>
             <goals>
               <goal>add-test-source</goal>
@@ -161,7 +169,10 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <excludedEnvironmentVariables>INCUMBENT_APPLICATION_SOCKET</excludedEnvironmentVariables>
+          <excludedEnvironmentVariables>
+            <variable>INCUMBENT_APPLICATION_SOCKET</variable>
+            <variable>INCUMBENT_APPLICATION_ALWAYS_ACTIVE</variable>
+          </excludedEnvironmentVariables>
         </configuration>
       </plugin>
     </plugins>

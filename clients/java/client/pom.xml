@@ -11,6 +11,7 @@
   </parent>
 
   <artifactId>incumbent-client</artifactId>
+  <name>Incumbent client</name>
   <description>Application sessions for Java, without dependencies.</description>
 
   <dependencies>
@@ -19,6 +20,13 @@
       <artifactId>junit-jupiter</artifactId>
       <version>6.0.3</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Only SessionMetrics uses it. -->
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>1.15.12</version>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 </project>

@@ -22,7 +22,7 @@ class Job {
     }
 
     @LeaderOnly
-    @Scheduled(every = "${job.interval}", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    @Scheduled(every = "${job.interval}")
     void run() throws InterruptedException {
         print("started");
         try {

@@ -4,138 +4,80 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The private thread that owns the connection. It reconnects, and never closes a connection while work may run.
- *
- * <p>Closing the session and starting the work are both part of the failover time, and usually run only once per
- * process. They avoid lambdas and string concatenation, which can take milliseconds to link on first use.
- */
-final class Connector implements Conversation.Owner {
+/** Gets terms from the instance. It reconnects, and never closes a connection while work may run. */
+final class Connector extends SessionThread {
 
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
 
-    /** Follows a failure that could not be reported. It lets another replica take over, and limits the restart rate. */
-    private static final Duration FAILED_START_DELAY = Duration.ofSeconds(1);
-
-    private enum Status {
-        CONNECTING,
-        ATTACHED,
-        OUTAGE
-    }
+    /** All connectors of this process whose thread is running. */
+    private static final Set<Connector> OPEN = ConcurrentHashMap.newKeySet();
 
     private final Path socket;
-    private final Work.Callbacks callbacks;
-    private final Runnable onWorkChange = this::wakeUp;
-    private final Thread thread = new Thread(this::run, "incumbent-session");
 
-    /** Ensures that no work starts after the session has begun to close. */
-    private final Object startLock = new Object();
+    /** The causes of the current outage, without numbers, which could differ on every attempt. */
+    private final Set<String> loggedCauses = new HashSet<>();
 
-    private volatile boolean closing;
-    private volatile Optional<Work> work = Optional.empty();
     private volatile Optional<LineChannel> channel = Optional.empty();
-    private Status status = Status.CONNECTING;
+    private volatile boolean attached;
 
     Connector(Path socket, Work.Callbacks callbacks) {
+        super(callbacks);
         this.socket = socket;
-        this.callbacks = callbacks;
-    }
-
-    void startThread() {
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    Optional<Term> currentTerm() {
-        return work.flatMap(Work::activeTerm);
-    }
-
-    void beginClose() {
-        synchronized (startLock) {
-            closing = true;
-        }
-        if (work.isPresent() && JvmShutdown.isSelfInitiated()) {
-            work.get().term().signalFailure();
-        }
-        signalStop();
-        wakeUp();
-    }
-
-    /**
-     * Waits until the connection is closed or the work is overdue. Without that limit, a callback that calls
-     * {@link System#exit} would deadlock with a shutdown hook that closes the session.
-     */
-    void awaitClose() {
-        var last = work; // No work starts once the session is closing.
-        if (last.isPresent() && last.get().isCallbackThread()) {
-            return;
-        }
-        boolean interrupted = false;
-        while (thread.isAlive() && (last.isEmpty() || !last.get().isOverdue())) {
-            try {
-                thread.join(Moment.waitMillis(RECONNECT_DELAY));
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override
-    public boolean isClosing() {
-        return closing;
+    void open() {
+        OPEN.add(this);
+        if (OPEN.stream().anyMatch(this::competesWith)) {
+            Log.log(
+                    Level.WARNING,
+                    "This process already has a session on " + socket + ", and only one of them will work at a time."
+                            + " Start all work from one session, or give independent work its own group and socket."
+                            + " In Spring Boot and Quarkus, inject the Session and observe TermStarted and"
+                            + " TermStopping.");
+        }
+        super.open();
     }
 
     @Override
-    public Optional<Work> start(Term term) {
-        synchronized (startLock) {
-            if (closing) {
-                return Optional.empty();
-            }
-            var next = new Work(term, callbacks, onWorkChange);
-            work = Optional.of(next);
-            next.start();
-            return work;
-        }
+    boolean isAttached() {
+        return attached;
     }
 
     @Override
-    public void onAttached(String group) {
-        if (status != Status.ATTACHED) {
-            status = Status.ATTACHED;
-            Log.log(Level.INFO, "Attached to Incumbent at " + socket + " in group " + group);
-        }
-    }
-
-    private void run() {
-        BooleanSupplier isClosing = this::isClosing;
+    void run() {
         warmUp();
-        while (!closing) {
+        while (!isClosing()) {
             var delay = RECONNECT_DELAY;
             try (var opened = new LineChannel()) {
                 channel = Optional.of(opened);
                 opened.connect(socket);
-                if (converse(new Conversation(opened, this))) {
-                    delay = FAILED_START_DELAY;
+                if (converse(new Conversation(opened, this, this::onAttached))) {
+                    delay = RESTART_DELAY; // This also lets another replica take over.
                 }
             } catch (IOException | RuntimeException | Error e) {
-                logOutage(e);
+                onOutage(e);
             }
-            pause(delay, isClosing);
+            if (attached) {
+                attached = false;
+                Log.log(Level.INFO, "Detached from Incumbent at " + socket);
+            }
+            pauseUnlessClosing(delay);
         }
+        OPEN.remove(this);
     }
 
-    /** Loads and links the code that starts and stops the work. This work is never started. */
-    private void warmUp() {
-        var expired = new Term(0, "", Duration.ZERO, Moment.now(), Duration.ZERO, Moment.CLOCK);
-        new Work(expired, callbacks, onWorkChange).term().awaitStop();
-        JvmShutdown.isSelfInitiated();
+    @Override
+    void wakeUp() {
+        if (channel.isPresent()) {
+            channel.get().wakeUp();
+        }
+        super.wakeUp();
     }
 
     /** Returns, or throws, only after the work has ended. The result is whether a failure is unreported. */
@@ -143,46 +85,38 @@ final class Connector implements Conversation.Owner {
         try {
             conversation.run();
         } catch (IOException | RuntimeException | Error e) {
-            signalStop();
-            logOutage(e);
+            signalStop(StopCause.DISCONNECTED);
+            onOutage(e);
         } finally {
-            while (!hasWorkEnded()) {
-                pause(RECONNECT_DELAY, this::hasWorkEnded);
-                conversation.logOverrun();
-            }
+            awaitWorkEnded();
         }
         conversation.sendLastRequest();
         return conversation.hasUnreportedFailure();
     }
 
-    private boolean hasWorkEnded() {
-        return work.isEmpty() || work.get().hasEnded();
-    }
-
-    private void signalStop() {
-        if (work.isPresent()) {
-            work.get().term().signalStop();
+    private boolean competesWith(Connector other) {
+        try {
+            return !other.equals(this)
+                    && !other.isClosing()
+                    && socket.toFile()
+                            .getCanonicalFile()
+                            .equals(other.socket.toFile().getCanonicalFile());
+        } catch (IOException e) {
+            return socket.equals(other.socket);
         }
     }
 
-    private void wakeUp() {
-        if (channel.isPresent()) {
-            channel.get().wakeUp();
-        }
-        LockSupport.unpark(thread);
-    }
-
-    private static void pause(Duration duration, BooleanSupplier isDone) {
-        long end = System.nanoTime() + duration.toNanos();
-        while (!isDone.getAsBoolean() && end - System.nanoTime() > 0) {
-            Thread.interrupted(); // Otherwise, parking would return immediately.
-            LockSupport.parkNanos(end - System.nanoTime());
+    private void onAttached(String group) {
+        if (!attached) {
+            attached = true;
+            loggedCauses.clear();
+            Log.log(Level.INFO, "Attached to Incumbent at " + socket + " in group " + group);
         }
     }
 
-    private void logOutage(Throwable cause) {
-        if (status != Status.OUTAGE) {
-            status = Status.OUTAGE;
+    private void onOutage(Throwable cause) {
+        attached = false;
+        if (loggedCauses.add(cause.toString().replaceAll("[0-9]+", ""))) {
             Log.log(
                     Level.WARNING,
                     "No session with Incumbent at " + socket + " (" + cause + "). This process stays inactive and"

@@ -4,21 +4,10 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The session protocol on one connection. Only the connection's private thread uses this class. */
 final class Conversation {
-
-    /** The part of a session that outlives its connections. */
-    interface Owner {
-
-        boolean isClosing();
-
-        /** Starts the work, or returns empty if the session is closing. */
-        Optional<Work> start(Term term);
-
-        /** Reports that the instance has accepted the session and responds to its requests. */
-        void onAttached(String group);
-    }
 
     private enum Request {
         ATTACH,
@@ -38,27 +27,31 @@ final class Conversation {
     private static final Duration DETACH_TIMEOUT = Duration.ofMillis(250);
 
     private final LineChannel channel;
-    private final Owner owner;
+    private final SessionThread owner;
+    private final Consumer<String> onAttached;
 
     /** The validity period, which is also the response timeout. The initial value applies only to ATTACH. */
     private Duration period = Duration.ofSeconds(10);
 
     private String group = "";
+    private Duration stopTimeout = Grant.DEFAULT_STOP_TIMEOUT;
     private Optional<Work> work = Optional.empty();
     private Request latestRequest = Request.ATTACH;
     private Moment requestedAt = Moment.now();
     private boolean awaitingResponse;
     private boolean woken;
-    private boolean overrunLogged;
+
     private boolean acceptsFailures;
     private long latestTerm;
 
     /** Whether the instance would take a closed connection for a crash. */
     private boolean mustAnnounceStop;
 
-    Conversation(LineChannel channel, Owner owner) {
+    /** @param onAttached receives the group whenever the instance responds to an idle session */
+    Conversation(LineChannel channel, SessionThread owner, Consumer<String> onAttached) {
         this.channel = channel;
         this.owner = owner;
+        this.onAttached = onAttached;
     }
 
     /**
@@ -75,7 +68,14 @@ final class Conversation {
             var untilDue =
                     (awaitingResponse ? period : period.dividedBy(REQUESTS_PER_PERIOD)).minus(requestedAt.elapsed());
             if (!awaitingResponse && (woken || hasChanged(next) || untilDue.isNegative())) {
+                boolean beginsToStop = latestRequest == Request.WORKING && next == Request.STOPPING;
                 send(next);
+                if (beginsToStop) {
+                    Log.log(
+                            Level.INFO,
+                            "Stopping the work under "
+                                    .concat(work.orElseThrow().term().toString()));
+                }
                 continue;
             }
             var line = channel.read(untilDue);
@@ -84,7 +84,7 @@ final class Conversation {
             } else if (awaitingResponse && untilDue.isNegative()) {
                 throw new IOException("the instance has not responded for " + period.toMillis() + " ms");
             }
-            logOverrun();
+            owner.logOverrun();
         }
     }
 
@@ -105,17 +105,6 @@ final class Conversation {
 
     boolean hasUnreportedFailure() {
         return work.isPresent() && work.get().term().hasFailed();
-    }
-
-    /** Logs once per term that the work is still in progress after its deadline. */
-    void logOverrun() {
-        if (!overrunLogged && work.filter(Work::isOverdue).isPresent()) {
-            overrunLogged = true;
-            Log.log(
-                    Level.WARNING,
-                    "The work under " + work.orElseThrow().term()
-                            + " has not stopped by its deadline. Another replica may be active now.");
-        }
     }
 
     private Request nextRequest() {
@@ -194,21 +183,27 @@ final class Conversation {
         period = message.duration(2);
         group = message.text(3);
         acceptsFailures = message.hasField(4, "failures");
+        stopTimeout = message.value(4, "stop-timeout")
+                .map(Long::parseLong)
+                .map(Duration::ofMillis)
+                .orElse(stopTimeout);
     }
 
     private void onIdleResponse(Message message) throws IOException {
+        if (!message.is("RUN") && !message.is("WAIT")) {
+            throw message.unexpected();
+        }
+        onAttached.accept(group);
         if (message.is("RUN")) {
             latestTerm = message.number(1);
             mustAnnounceStop = true;
-            var term = new Term(latestTerm, group, period, requestedAt, message.duration(2), Moment.CLOCK);
+            var schema = message.value(3, "schema").orElse(Grant.DEFAULT_SCHEMA);
+            var grant = new Grant(latestTerm, group, period, stopTimeout, schema, false);
+            var term = new Term(grant, requestedAt, message.duration(2), Moment.CLOCK);
             if (term.isActive()) {
                 work = owner.start(term);
-                overrunLogged = false;
             }
-        } else if (!message.is("WAIT")) {
-            throw message.unexpected();
         }
-        owner.onAttached(group);
     }
 
     private void onWorkResponse(Message message, Term term) throws IOException {
@@ -216,7 +211,7 @@ final class Conversation {
             throw message.unexpected();
         }
         if (message.is("STOP")) {
-            term.signalStop();
+            term.signalStop(StopCause.REQUESTED);
         }
         term.replaceDeadline(requestedAt, message.duration(2));
     }

@@ -29,7 +29,7 @@ final class JvmShutdown {
         return false;
     }
 
-    private static boolean isInProgress() {
+    static boolean isInProgress() {
         try {
             Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
             return false;

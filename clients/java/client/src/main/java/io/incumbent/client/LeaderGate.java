@@ -1,11 +1,17 @@
 package io.incumbent.client;
 
 import java.lang.System.Logger.Level;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.List;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Runs tasks on their callers' threads, but only while this process is active. A handover waits for the running tasks,
@@ -19,16 +25,46 @@ public final class LeaderGate implements AutoCloseable {
         T run() throws E;
     }
 
-    /** Tasks are interrupted when this fraction of the period is left, so that they can end before the deadline. */
-    private static final int INTERRUPT_MARGIN_DIVISOR = 16;
+    /** How long a task waits for the listeners of {@link TermStarted}, which might in turn be waiting for it. */
+    private static final Duration START_WAIT = Duration.ofSeconds(5);
 
-    private static final ThreadLocal<Term> TERM = new ThreadLocal<>();
+    /** Applies to the terms of sessions that a framework application creates itself, and to test terms. */
+    private static final AtomicReference<Transactions> LATEST_TRANSACTIONS =
+            new AtomicReference<>(Transactions.plainJdbc());
 
-    private final Object lock = new Object();
-    private final Set<Thread> running = new HashSet<>();
-    private final Set<Thread> interrupted = new HashSet<>();
-    private volatile Optional<Session> session = Optional.empty();
-    private boolean attached;
+    private final Session session = new Session();
+    private final SessionStatistics statistics = new SessionStatistics(session);
+    private final MethodStatistics unnamed = new MethodStatistics("a leader-only task");
+    private final Map<String, Task<?, ?>> electionTasks = new ConcurrentHashMap<>();
+    private final Optional<Transactions> transactions;
+    private final Consumer<Object> events;
+
+    /** The terms that have started and not yet stopped. A term of a closed session may still be among them. */
+    private final Map<Term, RunningTasks> terms = new HashMap<>();
+
+    public LeaderGate() {
+        this(Optional.empty(), event -> {});
+    }
+
+    /**
+     * Creates the gate of a framework module.
+     *
+     * @param events delivers {@link TermStarted} and {@link TermStopping} synchronously
+     */
+    public LeaderGate(Optional<Transactions> transactions, Consumer<Object> events) {
+        this.transactions = transactions;
+        this.events = events;
+        transactions.ifPresent(LATEST_TRANSACTIONS::set);
+    }
+
+    /** Returns the gate's session, which is inactive until the gate attaches. */
+    public Session session() {
+        return session;
+    }
+
+    public SessionStatistics statistics() {
+        return statistics;
+    }
 
     /**
      * Starts attaching in the background, unless the gate is already attached. A closed gate can attach again.
@@ -36,14 +72,21 @@ public final class LeaderGate implements AutoCloseable {
      * @param socket the instance's socket, or empty for {@code INCUMBENT_APPLICATION_SOCKET}
      */
     public void attach(Optional<Path> socket) {
-        synchronized (lock) {
-            if (!attached) {
-                attached = true;
-                var builder = Session.builder().onStop(this::drain);
-                socket.ifPresent(builder::socket);
-                session = Optional.of(builder.attach());
-            }
-        }
+        session.open(new SessionSettings(socket, Optional.empty()), new Work.Callbacks(this::start, this::stop));
+    }
+
+    /** Like {@link #attach}, with the {@code incumbent.application.*} properties of an application. */
+    public void attachWithProperties(Function<String, Optional<String>> properties) {
+        session.open(SessionSettings.fromProperties(properties), new Work.Callbacks(this::start, this::stop));
+    }
+
+    /**
+     * Calls a leader-only method on a new thread whenever this process becomes active.
+     *
+     * @param name identifies the call, and replaces an earlier one of that name
+     */
+    public void callOnElection(String name, Task<?, ?> call) {
+        electionTasks.put(name, call);
     }
 
     /**
@@ -53,83 +96,102 @@ public final class LeaderGate implements AutoCloseable {
      * @return the task's result, or empty if the task was skipped or returned null
      */
     public <T, E extends Throwable> Optional<T> run(Task<T, E> task) throws E {
-        if (termOfCurrentThread().isPresent()) {
-            return Optional.ofNullable(task.run());
-        }
-        if (!enter()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.ofNullable(task.run());
-        } finally {
-            exit();
-        }
+        return admit(unnamed, () -> Optional.ofNullable(task.run()));
     }
 
     /** Stops admitting tasks, waits for the running ones as {@link Session#close()} does, and then detaches. */
     @Override
     public void close() {
-        synchronized (lock) {
-            attached = false;
+        session.close();
+    }
+
+    static Transactions latestTransactions() {
+        return Objects.requireNonNull(LATEST_TRANSACTIONS.get());
+    }
+
+    Optional<Transactions> transactions() {
+        return transactions;
+    }
+
+    <T, E extends Throwable> Optional<T> admit(MethodStatistics method, Task<Optional<T>, E> task) throws E {
+        if (ThreadBinding.TERM.get().isPresent()) {
+            return task.run();
         }
-        // A task that shuts the application down cannot wait for itself.
-        session.ifPresent(termOfCurrentThread().isPresent() ? Session::beginClose : Session::close);
+        var tasks = session.currentTerm().flatMap(this::awaitStart);
+        if (tasks.isEmpty() || !tasks.get().enter(method)) {
+            method.add(MethodStatistics.Outcome.SKIPPED_INACTIVE);
+            return Optional.empty();
+        }
+        try {
+            return ThreadBinding.TERM.run(tasks.get().term(), task);
+        } finally {
+            tasks.get().exit();
+        }
     }
 
-    static Optional<Term> termOfCurrentThread() {
-        return Optional.ofNullable(TERM.get());
-    }
-
-    /** The term is inactive before a drain takes the lock, so a task is either rejected here or awaited there. */
-    private boolean enter() {
-        synchronized (lock) {
-            var term = session.flatMap(Session::currentTerm);
-            if (term.isPresent()) {
-                TERM.set(term.get());
-                running.add(Thread.currentThread());
+    private Optional<RunningTasks> awaitStart(Term term) {
+        var since = Moment.now();
+        synchronized (terms) {
+            try {
+                while (!terms.containsKey(term)
+                        && term.isActive()
+                        && since.elapsed().compareTo(START_WAIT) < 0) {
+                    terms.wait(Moment.waitMillis(START_WAIT));
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
-            return term.isPresent();
+            return Optional.ofNullable(terms.get(term));
         }
     }
 
-    /** Interrupts are sent under the same lock, so none can reach the thread's next task. */
-    private void exit() {
-        TERM.remove();
-        synchronized (lock) {
-            running.remove(Thread.currentThread());
-            if (interrupted.remove(Thread.currentThread())) {
-                Thread.interrupted();
-            }
-            lock.notifyAll();
+    private void start(Term term) {
+        transactions.ifPresent(term::useTransactions);
+        publish(term, new TermStarted(term));
+        var tasks = new RunningTasks(term);
+        startThread("incumbent-deadline", tasks::watch);
+        synchronized (terms) {
+            terms.put(term, tasks);
+            terms.notifyAll();
+        }
+        electionTasks.forEach((name, call) -> startThread("incumbent-election", () -> callAndLog(name, call)));
+    }
+
+    private void stop(Term term) throws InterruptedException {
+        publish(term, new TermStopping(term));
+        RunningTasks tasks;
+        synchronized (terms) {
+            tasks = terms.get(term);
+        }
+        if (tasks != null) {
+            tasks.awaitAll();
+        }
+        synchronized (terms) {
+            terms.remove(term);
         }
     }
 
-    private void drain(Term term) throws InterruptedException {
-        var overrunning = awaitOrInterrupt(term);
-        if (!overrunning.isEmpty()) {
-            Log.log(
-                    Level.WARNING,
-                    "Interrupted the leader-only work on the threads " + overrunning + ", because " + term
-                            + " is reaching its deadline. If this happens during handovers, shorten the work, make it"
-                            + " check Term.isActive(), or raise incumbent.application.stop-timeout.");
-        }
-        synchronized (lock) {
-            while (!running.isEmpty()) {
-                lock.wait();
-            }
+    private void publish(Term term, Object event) {
+        var unbind = ThreadBinding.TERM.bind(term);
+        try {
+            events.accept(event);
+        } finally {
+            unbind.run();
         }
     }
 
-    /** Returns the names of the threads that had to be interrupted. */
-    private List<String> awaitOrInterrupt(Term term) throws InterruptedException {
-        var margin = term.period().dividedBy(INTERRUPT_MARGIN_DIVISOR);
-        synchronized (lock) {
-            while (!running.isEmpty() && term.remaining().compareTo(margin) > 0) {
-                lock.wait(Moment.waitMillis(term.remaining().minus(margin)));
-            }
-            interrupted.addAll(running);
-            running.forEach(Thread::interrupt);
-            return running.stream().map(Thread::getName).toList();
+    private static void callAndLog(String name, Task<?, ?> call) {
+        try {
+            call.run();
+        } catch (Throwable e) {
+            var cause = e instanceof InvocationTargetException wrapper ? wrapper.getTargetException() : e;
+            Log.log(Level.ERROR, name + " failed in its run after the election", cause);
         }
+    }
+
+    private static void startThread(String name, Runnable body) {
+        var thread = new Thread(body, name);
+        thread.setDaemon(true);
+        thread.start();
     }
 }

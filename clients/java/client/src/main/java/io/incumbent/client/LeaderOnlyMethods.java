@@ -52,6 +52,25 @@ public final class LeaderOnlyMethods {
         }
     }
 
+    static void validate(Method method, GatedMethod.Options options, boolean hasTransactionManager) {
+        validate(method);
+        if (options.runOnElection() && method.getParameterCount() > 0) {
+            throw unsupported(method, "runOnElection has no arguments to pass to it. Remove its parameters.");
+        }
+        if (options.fenced() && !hasTransactionManager) {
+            throw unsupported(
+                    method,
+                    "fenced = true needs JDBC transactions. Add quarkus-agroal, or spring-jdbc with Spring Boot 3.2"
+                            + " or later.");
+        }
+    }
+
+    /** Returns whether a scheduler or a message broker calls the method. */
+    public static boolean isTriggered(Class<?> type, Method method) {
+        var triggers = MethodTriggers.of(type, method);
+        return triggers.isScheduled() || triggers.isMessageListener();
+    }
+
     /** Returns the result of a skipped call. Empty stands for null. */
     public static Optional<Object> skippedResult(Method method) {
         return method.getReturnType() == Optional.class ? Optional.of(Optional.empty()) : Optional.empty();

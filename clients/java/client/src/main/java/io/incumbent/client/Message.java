@@ -1,8 +1,11 @@
 package io.incumbent.client;
 
 import java.net.ProtocolException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** A line from the instance. Field 0 is its name, and fields that nobody reads are ignored. */
@@ -25,6 +28,18 @@ record Message(String line) {
     /** Returns whether any field from the index on has this value. */
     boolean hasField(int fromIndex, String value) {
         return Arrays.asList(line.split(" ", -1)).lastIndexOf(value) >= fromIndex;
+    }
+
+    /** Returns the decoded value of the first field from the index on that has the form {@code name=value}. */
+    Optional<String> value(int fromIndex, String name) {
+        var prefix = name.concat("=");
+        var fields = line.split(" ", -1);
+        for (int i = fromIndex; i < fields.length; i++) {
+            if (fields[i].startsWith(prefix)) {
+                return Optional.of(URLDecoder.decode(fields[i].substring(prefix.length()), StandardCharsets.UTF_8));
+            }
+        }
+        return Optional.empty();
     }
 
     long number(int index) throws ProtocolException {

@@ -1,6 +1,5 @@
 package io.incumbent.client;
 
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,14 +20,10 @@ import java.util.Optional;
  */
 public final class Session implements AutoCloseable {
 
-    private static final String SOCKET_VARIABLE = "INCUMBENT_APPLICATION_SOCKET";
+    /** Empty if no socket is configured, or if a framework has not opened its session yet. */
+    private volatile Optional<SessionThread> thread = Optional.empty();
 
-    /** Empty if no socket is configured. */
-    private final Optional<Connector> connector;
-
-    private Session(Optional<Connector> connector) {
-        this.connector = connector;
-    }
+    Session() {}
 
     public static Builder builder() {
         return new Builder();
@@ -39,7 +34,12 @@ public final class Session implements AutoCloseable {
      * also wait for any work that was started because of this result.
      */
     public Optional<Term> currentTerm() {
-        return connector.flatMap(Connector::currentTerm);
+        return thread.flatMap(SessionThread::currentTerm);
+    }
+
+    /** Returns whether the instance responds, which makes this process a candidate. It is no permission to work. */
+    public boolean isAttached() {
+        return thread.filter(SessionThread::isAttached).isPresent();
     }
 
     /**
@@ -53,15 +53,16 @@ public final class Session implements AutoCloseable {
      */
     @Override
     public void close() {
-        beginClose();
-        if (connector.isPresent()) {
-            connector.get().awaitClose();
+        if (thread.isPresent()) {
+            thread.get().close();
         }
     }
 
-    void beginClose() {
-        if (connector.isPresent()) {
-            connector.get().beginClose();
+    /** Does nothing if the session is open. A closed session can be opened again. */
+    synchronized void open(SessionSettings settings, Work.Callbacks callbacks) {
+        if (thread.isEmpty() || thread.get().isClosing()) {
+            thread = settings.newThread(callbacks);
+            thread.ifPresent(SessionThread::open);
         }
     }
 
@@ -69,6 +70,7 @@ public final class Session implements AutoCloseable {
     public static final class Builder {
 
         private Optional<Path> socket = Optional.empty();
+        private Optional<String> alwaysActive = Optional.empty();
         private TermCallback onStart = term -> {};
         private Optional<TermCallback> onStop = Optional.empty();
 
@@ -77,6 +79,16 @@ public final class Session implements AutoCloseable {
         /** Sets the instance's socket. The default is the environment variable {@code INCUMBENT_APPLICATION_SOCKET}. */
         public Builder socket(Path path) {
             socket = Optional.of(path);
+            return this;
+        }
+
+        /**
+         * Sets whether the session is active without an instance, for development. Its term is then 0, and its
+         * transactions are not fenced. The default is the environment variable
+         * {@code INCUMBENT_APPLICATION_ALWAYS_ACTIVE}, or false.
+         */
+        public Builder alwaysActive(boolean enabled) {
+            alwaysActive = Optional.of(Boolean.toString(enabled));
             return this;
         }
 
@@ -107,28 +119,16 @@ public final class Session implements AutoCloseable {
          * Starts attaching in the background, and returns immediately. The instance does not have to be running. If no
          * socket is configured, this logs a warning and returns a session that is never active.
          *
-         * @throws IllegalStateException if no stop callback was set
+         * @throws IllegalStateException if no stop callback was set, or if an always-active session has a socket
          */
         public Session attach() {
             var callbacks = new Work.Callbacks(
                     onStart,
                     onStop.orElseThrow(() -> new IllegalStateException("The session has no stop callback, so a handover"
                             + " could not wait for the work to end. Call onStop before attach.")));
-            var connector = socket.or(Builder::socketFromEnvironment).map(path -> new Connector(path, callbacks));
-            connector.ifPresentOrElse(
-                    Connector::startThread,
-                    () -> Log.log(
-                            Level.WARNING,
-                            "No Incumbent socket is configured, so this process will never be active and its"
-                                    + " leader-only work will not run. Set " + SOCKET_VARIABLE
-                                    + " to the instance's incumbent.application.socket."));
-            return new Session(connector);
-        }
-
-        private static Optional<Path> socketFromEnvironment() {
-            return Optional.ofNullable(System.getenv(SOCKET_VARIABLE))
-                    .filter(value -> !value.isBlank())
-                    .map(Path::of);
+            var session = new Session();
+            session.open(new SessionSettings(socket, alwaysActive), callbacks);
+            return session;
         }
     }
 }

@@ -3,6 +3,7 @@ package io.incumbent.client;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
@@ -14,9 +15,7 @@ import javax.sql.DataSource;
  */
 public final class Term {
 
-    private final long number;
-    private final String group;
-    private final Duration period;
+    private final Grant grant;
     private final Supplier<Moment> clock;
 
     /** Private, so that application code cannot delay the stop by holding it. */
@@ -24,37 +23,42 @@ public final class Term {
 
     private Moment requestedAt;
     private Duration validFor;
-    private boolean stopSignaled;
-    private boolean failed;
+    private Optional<StopCause> stopCause = Optional.empty();
+    private volatile Optional<Transactions> transactions = Optional.empty();
 
-    Term(long number, String group, Duration period, Moment requestedAt, Duration validFor, Supplier<Moment> clock) {
-        this.number = number;
-        this.group = group;
-        this.period = period;
+    Term(Grant grant, Moment requestedAt, Duration validFor, Supplier<Moment> clock) {
+        this.grant = grant;
         this.requestedAt = requestedAt;
         this.validFor = validFor;
         this.clock = clock;
     }
 
+    /** Returns a term that no instance has granted, and that stays active until it is told to stop. */
+    static Term simulated(long number) {
+        return new Term(Grant.simulated(number), Moment.now(), Duration.ofDays(365), Moment.CLOCK);
+    }
+
     /**
-     * Returns the term of the {@code @LeaderOnly} method that is running on this thread.
+     * Returns the term of the {@code @LeaderOnly} method, term event or {@link TestTerm} on this thread.
      *
-     * @throws IllegalStateException if no such method is running on this thread
+     * @throws IllegalStateException if there is none
      */
     public static Term current() {
-        return LeaderGate.termOfCurrentThread()
+        return ThreadBinding.TERM
+                .get()
                 .orElseThrow(() -> new IllegalStateException("No @LeaderOnly method is running on this thread. Call"
-                        + " Term.current() from such a method, and call that method through its injected bean."));
+                        + " Term.current() from such a method, and call that method through its injected bean."
+                        + " In a unit test, open a TestTerm."));
     }
 
     /** Returns the fencing token, which increases with every new leader. */
     public long number() {
-        return number;
+        return grant.number();
     }
 
     /** Returns the election group. */
     public String group() {
-        return group;
+        return grant.group();
     }
 
     /**
@@ -63,8 +67,8 @@ public final class Term {
      */
     public boolean isActive() {
         synchronized (lock) {
-            stopSignaled |= untilStop().compareTo(Duration.ZERO) <= 0;
-            return !stopSignaled;
+            signalStopIfDue();
+            return stopCause.isEmpty();
         }
     }
 
@@ -99,29 +103,39 @@ public final class Term {
      * work. The transaction can still commit after the stop was signaled, until the term ends. Any exception rolls it
      * back.
      *
+     * <p>With the Spring Boot or Quarkus module, the transaction is the framework's own. If one is already in progress,
+     * the work joins it, and a stale term makes its later commit fail with a {@link FenceException}.
+     *
      * @throws StaleTermException if the term has ended, in which case nothing was committed
      */
     public <T> T fenced(DataSource dataSource, SqlWork<T> work) throws SQLException {
-        return fenced(dataSource, "incumbent", work);
+        return fenced(dataSource, grant.schema(), work);
     }
 
-    /** Like {@link #fenced(DataSource, SqlWork)}, for an installation of Incumbent in another schema. */
+    /** Like {@link #fenced(DataSource, SqlWork)}, but overrides the schema that the instance has named. */
     public <T> T fenced(DataSource dataSource, String schema, SqlWork<T> work) throws SQLException {
-        return new FencedTransaction(schema, group, number).run(dataSource, work);
+        Fence.current().ifPresent(Fence::markUsed);
+        return transactions
+                .orElseGet(LeaderGate::latestTransactions)
+                .runFenced(dataSource, new Fence(grant, schema), work);
     }
 
     @Override
     public String toString() {
-        return "term " + number + " of group " + group;
+        return "term " + number() + " of group " + group();
     }
 
-    Duration period() {
-        return period;
+    Grant grant() {
+        return grant;
+    }
+
+    void useTransactions(Transactions framework) {
+        transactions = Optional.of(framework);
     }
 
     void replaceDeadline(Moment newRequestedAt, Duration newValidFor) {
         synchronized (lock) {
-            stopSignaled = !isActive(); // A stop that is already due is not taken back.
+            signalStopIfDue(); // A stop that is already due is not taken back.
             requestedAt = newRequestedAt;
             validFor = newValidFor;
             lock.notifyAll();
@@ -132,21 +146,31 @@ public final class Term {
     boolean signalFailure() {
         synchronized (lock) {
             boolean wasActive = isActive();
-            failed |= wasActive;
-            signalStop();
-            return wasActive;
+            signalStop(StopCause.FAILED);
+            return wasActive && hasFailed();
         }
     }
 
     boolean hasFailed() {
         synchronized (lock) {
-            return failed;
+            return stopCause.isPresent() && stopCause.get() == StopCause.FAILED;
         }
     }
 
-    void signalStop() {
+    /** Describes why the term is inactive. */
+    String stopReason() {
         synchronized (lock) {
-            stopSignaled = true;
+            return stopCause.orElse(StopCause.NOT_EXTENDED).description();
+        }
+    }
+
+    /** Only the first cause is kept. */
+    void signalStop(StopCause cause) {
+        synchronized (lock) {
+            signalStopIfDue();
+            if (stopCause.isEmpty()) {
+                stopCause = Optional.of(cause);
+            }
             lock.notifyAll();
         }
     }
@@ -164,7 +188,13 @@ public final class Term {
         }
     }
 
+    private void signalStopIfDue() {
+        if (stopCause.isEmpty() && untilStop().compareTo(Duration.ZERO) <= 0) {
+            stopCause = Optional.of(StopCause.NOT_EXTENDED);
+        }
+    }
+
     private Duration untilStop() {
-        return remaining().minus(period.dividedBy(4));
+        return remaining().minus(grant.period().dividedBy(4));
     }
 }

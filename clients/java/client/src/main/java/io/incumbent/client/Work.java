@@ -17,6 +17,7 @@ final class Work {
     private final Thread thread = new Thread(this::run, "incumbent-callbacks");
     private volatile boolean started;
     private volatile boolean ended;
+    private boolean overrunLogged;
 
     Work(Term term, Callbacks callbacks, Runnable onChange) {
         this.term = term;
@@ -53,17 +54,35 @@ final class Work {
         return !ended && term.remaining().isZero();
     }
 
-    boolean isCallbackThread() {
-        return Thread.currentThread().equals(thread);
+    /** Returns whether the caller is part of this work, and therefore cannot wait for it. */
+    boolean includesCurrentThread() {
+        return Thread.currentThread().equals(thread) || ThreadBinding.TERM.get().equals(Optional.of(term));
+    }
+
+    /** Logs once that the work has missed its deadline. The lock keeps the JVM from exiting before it is written. */
+    synchronized void logOverrun() {
+        if (started && !overrunLogged && isOverdue()) {
+            overrunLogged = true;
+            Log.log(
+                    Level.WARNING,
+                    "The work under " + term + " has not stopped by its deadline, so another replica may be active."
+                            + " It was told to stop because " + term.stopReason() + ".");
+        }
     }
 
     private void run() {
+        // Logging can block, so it precedes the check of the term, and it never delays the stop callback.
+        Log.log(Level.INFO, "This process is active in ".concat(term.toString()));
         if (term.isActive()) {
             started = true;
             runStartCallback();
             term.awaitStop();
             runStopCallback();
+            logOverrun();
         }
+        Log.log(
+                Level.INFO,
+                String.join(" ", "The work under", term.toString(), "has stopped because", term.stopReason()));
         ended = true;
         onChange.run();
     }

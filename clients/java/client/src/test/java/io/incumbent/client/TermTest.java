@@ -12,7 +12,7 @@ class TermTest {
     private static final Duration VALIDITY = Duration.ofSeconds(8);
 
     private final AtomicReference<Moment> now = new AtomicReference<>(START);
-    private final Term term = new Term(7, "orders", VALIDITY, START, VALIDITY, now::get);
+    private final Term term = new Term(Grant.simulated(7), START, VALIDITY, now::get);
 
     @Test
     void stopsWithQuarterOfPeriodLeftEvenIfWallClockIsSetBack() {

@@ -1,5 +1,6 @@
 package io.incumbent.quarkus;
 
+import jakarta.enterprise.util.Nonbinding;
 import jakarta.interceptor.InterceptorBinding;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -20,4 +21,23 @@ import java.lang.annotation.Target;
 @InterceptorBinding
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})
-public @interface LeaderOnly {}
+public @interface LeaderOnly {
+
+    /**
+     * Whether to fence the transactions that the method begins or joins on its thread. The fence is checked after the
+     * flush and before the commit, and a stale term rolls the transaction back. This does not begin a transaction.
+     */
+    @Nonbinding
+    boolean fenced() default false;
+
+    /** Whether to also call the method whenever this replica becomes active. The method cannot have parameters. */
+    @Nonbinding
+    boolean runOnElection() default false;
+
+    /**
+     * Whether a {@code @Scheduled} or {@link #runOnElection} method may overlap itself. By default, a call is skipped
+     * while another thread is running the method. Other methods may always overlap.
+     */
+    @Nonbinding
+    boolean concurrent() default false;
+}

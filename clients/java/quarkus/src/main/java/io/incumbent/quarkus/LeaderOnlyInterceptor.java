@@ -1,11 +1,11 @@
 package io.incumbent.quarkus;
 
-import io.incumbent.client.LeaderGate;
-import io.incumbent.client.LeaderOnlyMethods;
+import io.quarkus.arc.Subclass;
 import jakarta.annotation.Priority;
 import jakarta.interceptor.AroundInvoke;
 import jakarta.interceptor.Interceptor;
 import jakarta.interceptor.InvocationContext;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs outside the transaction and retry interceptors, so that a handover also waits for the commit. */
@@ -14,19 +14,21 @@ import org.jspecify.annotations.Nullable;
 @Priority(Interceptor.Priority.PLATFORM_BEFORE + 10)
 class LeaderOnlyInterceptor {
 
-    private final LeaderGate gate;
+    private final GatedMethods methods;
 
-    LeaderOnlyInterceptor(SessionLifecycle lifecycle) {
-        this.gate = lifecycle.gate();
+    LeaderOnlyInterceptor(GatedMethods methods) {
+        this.methods = methods;
     }
 
     @AroundInvoke
     @Nullable
     Object intercept(InvocationContext invocation) throws Exception {
-        // The check at startup misses annotations on classes, and methods that a native image cannot list.
-        LeaderOnlyMethods.validate(invocation.getMethod());
-        return gate.run(invocation::proceed)
-                .or(() -> LeaderOnlyMethods.skippedResult(invocation.getMethod()))
+        // The class identifies the bean, because the scheduler creates a dependent bean anew for each run.
+        var type = invocation.getTarget() instanceof Subclass bean
+                ? bean.getClass().getSuperclass()
+                : invocation.getMethod().getDeclaringClass();
+        return methods.get(type, invocation.getMethod(), invocation.getInterceptorBinding(LeaderOnly.class))
+                .call(type, () -> Optional.ofNullable(invocation.proceed()))
                 .orElse(null);
     }
 }

@@ -1,69 +1,139 @@
 package io.incumbent.quarkus;
 
-import static io.incumbent.client.testing.ScriptedInstance.PERIOD;
+import static io.incumbent.client.testing.RealInstance.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.incumbent.client.Session;
 import io.incumbent.client.Term;
-import io.incumbent.client.testing.ScriptedInstance;
+import io.incumbent.client.TermStarted;
+import io.incumbent.client.TermStopping;
+import io.incumbent.client.testing.RealInstance;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.scheduler.Scheduled;
 import io.quarkus.test.junit.QuarkusTest;
+import io.smallrye.health.SmallRyeHealthReporter;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @QuarkusTest
-@Timeout(120)
+@Timeout(300)
 class LeaderOnlyTest {
 
-    @Singleton
-    static class Job {
+    private static final List<String> EVENTS = new CopyOnWriteArrayList<>();
 
-        private final BlockingQueue<Long> terms = new LinkedBlockingQueue<>();
-        private final CountDownLatch mayReturn = new CountDownLatch(1);
+    /** The scheduler creates an instance for each run, and only the test's own instance has any work. */
+    @Dependent
+    static class Job {
+        private final Queue<Runnable> work = new ConcurrentLinkedQueue<>();
 
         @LeaderOnly
         @Scheduled(every = "1s")
-        void run() throws InterruptedException {
-            terms.add(Term.current().number());
-            mayReturn.await();
+        void run() {
+            Optional.ofNullable(work.poll()).ifPresent(Runnable::run);
         }
 
         @LeaderOnly
         Optional<String> query() {
             return Optional.of("ran");
         }
+    }
 
-        long awaitRun() throws InterruptedException {
-            return terms.take();
+    /** Nothing injects this bean, so Quarkus would remove it. */
+    @ApplicationScoped
+    static class CatchUp {
+        @LeaderOnly(runOnElection = true)
+        void run() {
+            EVENTS.add("ran " + Term.current().number());
+        }
+    }
+
+    @Singleton
+    static class Observers {
+        void start(@Observes TermStarted event) {
+            EVENTS.add("started " + event.term().number());
         }
 
-        void finishRun() {
-            mayReturn.countDown();
+        void stop(@Observes TermStopping event) {
+            EVENTS.add("stopping " + event.term().number());
         }
     }
 
     @Inject
     Job job;
 
-    @Test
-    void handoverWaitsForScheduledMethod() throws Exception {
-        try (var instance = new ScriptedInstance(Path.of("target/session.sock"));
-                var peer = instance.accept()) {
-            assertThat(job.query()).isEmpty();
-            peer.grant(7);
-            assertThat(job.awaitRun()).isEqualTo(7);
-            assertThat(job.query()).contains("ran");
+    @Inject
+    Session session;
 
-            peer.stop(7).send("WAKE").stop(7);
-            assertThat(job.query()).isEmpty();
-            job.finishRun();
-            peer.send("STOP 7 " + PERIOD).expect("IDLE");
-        }
+    @Inject
+    MeterRegistry meters;
+
+    @Inject
+    SmallRyeHealthReporter health;
+
+    @Test
+    void scheduledMethodSkipsTicksWhileItRunsButIsReentrant() {
+        inScheduledMethod(() -> {
+            inScheduledMethod(() -> EVENTS.add("reentered"));
+            awaitSkippedTick("overlap");
+        });
+        assertThat(EVENTS).contains("reentered");
+    }
+
+    @Test
+    void handoverWaitsForTheMethodAndTheNextTermHasItsEventsAndElectionRun() {
+        long first = RealInstance.awaitTerm(session).number();
+        inScheduledMethod(() -> {
+            Term.current().fail(new IllegalStateException("ended by the test"));
+            await().atMost(TIMEOUT).until(() -> EVENTS.contains("stopping " + first));
+            for (int tick = 0; tick < 3; tick++) {
+                awaitSkippedTick("inactive");
+            }
+            assertThat(CompletableFuture.supplyAsync(job::query, task -> new Thread(task).start())
+                            .join())
+                    .isEmpty();
+            assertThat(health.getHealth().isDown()).isFalse();
+            EVENTS.add("returned");
+        });
+        long next = RealInstance.awaitTerm(session).number();
+        await().atMost(TIMEOUT).until(() -> EVENTS.contains("ran " + next));
+        assertThat(EVENTS).endsWith("returned", "started " + next, "ran " + next);
+    }
+
+    @Test
+    void reportsTheSessionOutsideTheReadinessCheck() {
+        long term = RealInstance.awaitTerm(session).number();
+        assertThat(job.query()).contains("ran");
+        assertThat(health.getHealth().getPayload().toString())
+                .contains("\"attached\":true", "\"term\":" + term, "Job.query.runs\":1");
+        assertThat(health.getReadiness().getPayload().toString()).doesNotContain("attached");
+    }
+
+    /** Retries, because a tick may be running. */
+    private void inScheduledMethod(Runnable work) {
+        job.work.add(work);
+        await().atMost(TIMEOUT).pollInSameThread().until(() -> {
+            job.run();
+            return job.work.isEmpty();
+        });
+    }
+
+    private void awaitSkippedTick(String reason) {
+        var skips = meters.get("incumbent.method.skips")
+                .tags("method", Job.class.getName() + ".run", "reason", reason)
+                .functionCounter();
+        double before = skips.count();
+        await().atMost(TIMEOUT).until(() -> skips.count() > before);
     }
 }

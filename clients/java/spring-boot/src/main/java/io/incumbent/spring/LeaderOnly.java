@@ -18,4 +18,20 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
-public @interface LeaderOnly {}
+public @interface LeaderOnly {
+
+    /**
+     * Whether to fence the transactions that the method begins or joins on its thread. The fence is checked after the
+     * flush and before the commit, and a stale term rolls the transaction back. This does not begin a transaction.
+     */
+    boolean fenced() default false;
+
+    /** Whether to also call the method whenever this replica becomes active. The method cannot have parameters. */
+    boolean runOnElection() default false;
+
+    /**
+     * Whether a {@code @Scheduled} or {@link #runOnElection} method may overlap itself. By default, a call is skipped
+     * while another thread is running the method. Other methods may always overlap.
+     */
+    boolean concurrent() default false;
+}

@@ -1,7 +1,7 @@
 package io.incumbent.spring;
 
-import io.incumbent.client.LeaderGate;
 import io.incumbent.client.LeaderOnlyMethods;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -18,12 +18,17 @@ import org.springframework.util.ReflectionUtils;
  */
 final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
 
-    @SuppressWarnings("NullAway") // The gate accepts null results, but the client has no annotation to say so.
-    LeaderOnlyPostProcessor(Supplier<LeaderGate> gate) {
-        MethodInterceptor interceptor = invocation -> gate.get()
-                .run(invocation::proceed)
-                .or(() -> LeaderOnlyMethods.skippedResult(invocation.getMethod()))
-                .orElse(null);
+    LeaderOnlyPostProcessor(Supplier<GatedMethods> methods) {
+        MethodInterceptor interceptor = invocation -> {
+            // A proxy of an interface, such as an HTTP client, may have no target.
+            var bean = Optional.ofNullable(invocation.getThis());
+            var method = invocation.getMethod();
+            var type = bean.<Class<?>>map(AopProxyUtils::ultimateTargetClass).orElse(method.getDeclaringClass());
+            return methods.get()
+                    .get(type, method)
+                    .call(bean.orElse(type), () -> Optional.ofNullable(invocation.proceed()))
+                    .orElse(null);
+        };
         advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, LeaderOnly.class, true), interceptor);
         setBeforeExistingAdvisors(true);
         setProxyTargetClass(true);

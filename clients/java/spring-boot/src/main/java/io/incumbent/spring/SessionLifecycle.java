@@ -1,34 +1,44 @@
 package io.incumbent.spring;
 
-import io.incumbent.client.LeaderGate;
-import java.nio.file.Path;
 import java.util.Optional;
+import org.springframework.beans.factory.BeanNameAware;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
-/** Runs in the default phase, so the session attaches after the other components start and detaches before they stop. */
-final class SessionLifecycle implements SmartLifecycle {
+/** Attaches the session after the other components have started, and detaches it before they stop. */
+final class SessionLifecycle implements SmartLifecycle, BeanNameAware {
 
-    private final LeaderGate gate = new LeaderGate();
-    private final Optional<Path> socket;
+    private final GatedMethods methods;
+    private final ConfigurableApplicationContext context;
     private volatile boolean running;
 
-    SessionLifecycle(Optional<Path> socket) {
-        this.socket = socket;
+    SessionLifecycle(GatedMethods methods, ConfigurableApplicationContext context) {
+        this.methods = methods;
+        this.context = context;
     }
 
-    LeaderGate gate() {
-        return gate;
+    /** Listener containers are also in the last phase, in which only dependencies determine the order. */
+    @Override
+    public void setBeanName(String name) {
+        for (var other : context.getBeanNamesForType(SmartLifecycle.class, false, false)) {
+            if (!other.equals(name)) {
+                context.getBeanFactory().registerDependentBean(other, name);
+            }
+        }
     }
 
     @Override
     public void start() {
-        gate.attach(socket);
+        methods.discover(context.getBeanFactory());
+        methods.gate()
+                .attachWithProperties(
+                        key -> Optional.ofNullable(context.getEnvironment().getProperty(key)));
         running = true;
     }
 
     @Override
     public void stop() {
-        gate.close();
+        methods.gate().close();
         running = false;
     }
 

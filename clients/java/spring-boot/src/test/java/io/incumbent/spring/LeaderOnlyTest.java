@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.client.Term;
+import io.incumbent.client.testing.ClientLog;
 import io.incumbent.client.testing.ScriptedInstance;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,14 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.jms.annotation.JmsListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 @Timeout(120)
 class LeaderOnlyTest {
 
-    @EnableAutoConfiguration
+    @ImportAutoConfiguration(IncumbentAutoConfiguration.class)
     @EnableScheduling
     static class Application {}
 
@@ -58,6 +60,38 @@ class LeaderOnlyTest {
         @LeaderOnly
         CompletableFuture<String> run() {
             return new CompletableFuture<>();
+        }
+    }
+
+    static class ElectionJobWithParameter {
+        @LeaderOnly(runOnElection = true)
+        void run(String input) {}
+    }
+
+    static class LossyListener {
+        @LeaderOnly
+        @JmsListener(destination = "orders")
+        void receive(String order) {}
+    }
+
+    static class Query {
+        @LeaderOnly
+        Optional<Long> term() {
+            return Optional.of(Term.current().number());
+        }
+    }
+
+    static class SelfCaller extends Query {
+        void direct() {
+            term();
+        }
+
+        Runnable reference() {
+            return this::term;
+        }
+
+        void throughProxy(SelfCaller proxy) {
+            proxy.term();
         }
     }
 
@@ -97,5 +131,31 @@ class LeaderOnlyTest {
                 .hasStackTraceContaining("AsynchronousJob.run: it is asynchronous");
         assertThatThrownBy(() -> new SpringApplication(Application.class, PrimitiveJob.class).run())
                 .hasStackTraceContaining("PrimitiveJob.run: it returns int");
+        assertThatThrownBy(() -> new SpringApplication(Application.class, ElectionJobWithParameter.class).run())
+                .hasStackTraceContaining("Remove its parameters");
+    }
+
+    @Test
+    void annotationOnAListenerLogsAnErrorThatNamesTheRecipe() {
+        try (var log = new ClientLog()) {
+            new SpringApplication(Application.class, LossyListener.class).run().close();
+            assertThat(log.awaitLine("LossyListener.receive")).contains("SEVERE", "\"Message listeners\"");
+        }
+    }
+
+    @Test
+    void alwaysActiveApplicationRunsMethodsImmediately() {
+        try (var context = new SpringApplication(Application.class, Query.class)
+                .run("--incumbent.application.always-active=true")) {
+            assertThat(context.getBean(Query.class).term()).contains(0L);
+        }
+    }
+
+    @Test
+    void warnsAboutCallsThatBypassTheProxy() {
+        try (var log = new ClientLog()) {
+            new SpringApplication(Application.class, SelfCaller.class).run().close();
+            assertThat(log.awaitLine("calls its own method term")).contains("from [direct, reference].");
+        }
     }
 }

@@ -1,0 +1,83 @@
+package io.incumbent.client;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** The call of {@code incumbent_fence} for one term. This class is for framework modules. */
+public final class Fence {
+
+    /** The SQLSTATEs for a missing schema and a missing function. */
+    private static final Set<String> NOT_INSTALLED = Set.of("3F000", "42883");
+
+    private final Grant grant;
+    private final String schema;
+    private long uses;
+
+    Fence(Grant grant, String schema) {
+        this.grant = grant;
+        this.schema = schema;
+    }
+
+    /** Returns the fence of the {@code @LeaderOnly(fenced = true)} method that is running on this thread. */
+    public static Optional<Fence> current() {
+        return ThreadBinding.FENCE.get();
+    }
+
+    /**
+     * Keeps the next term from being issued until the connection's transaction ends.
+     *
+     * @throws StaleTermException if the term has ended
+     */
+    public void check(Connection connection) throws SQLException {
+        if (connection.getAutoCommit()) {
+            throw new SQLException("The work of a fenced transaction enabled autocommit, so its writes were committed"
+                    + " without the fence. Remove the call to setAutoCommit.");
+        }
+        if (grant.simulated()) {
+            return;
+        }
+        var quotedSchema = '"' + schema.replace("\"", "\"\"") + '"';
+        try (var statement = connection.prepareStatement("SELECT " + quotedSchema + ".incumbent_fence(?, ?)")) {
+            statement.setString(1, grant.group());
+            statement.setLong(2, grant.number());
+            statement.execute();
+        } catch (SQLException e) {
+            throw explain(e);
+        }
+    }
+
+    /** Reports that this fence covers a transaction. A fenced method that has none gets a warning. */
+    public synchronized void markUsed() {
+        uses++;
+    }
+
+    synchronized long uses() {
+        return uses;
+    }
+
+    /** Fences are equal if they make the same call, so that a transaction needs to check only one of them. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Fence fence && grant.equals(fence.grant) && schema.equals(fence.schema);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(grant, schema);
+    }
+
+    private SQLException explain(SQLException error) {
+        var state = String.valueOf(error.getSQLState());
+        if (NOT_INSTALLED.contains(state)) {
+            return new SQLException(
+                    "The transaction cannot be fenced, because its database has no incumbent_fence in the schema "
+                            + schema + ". Use a data source that connects to Incumbent's database.",
+                    state,
+                    error);
+        }
+        return StaleTermException.SQL_STATE.equals(state) ? new StaleTermException(error) : error;
+    }
+}

@@ -1,0 +1,63 @@
+package io.incumbent.client;
+
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Selects the source of a session's terms. An empty setting defaults to its environment variable. */
+record SessionSettings(Optional<Path> socket, Optional<String> alwaysActive) {
+
+    private static final String SOCKET_VARIABLE = "INCUMBENT_APPLICATION_SOCKET";
+    private static final String ALWAYS_ACTIVE_VARIABLE = "INCUMBENT_APPLICATION_ALWAYS_ACTIVE";
+
+    static SessionSettings fromProperties(Function<String, Optional<String>> properties) {
+        return new SessionSettings(
+                unlessBlank(properties.apply("incumbent.application.socket")).map(Path::of),
+                unlessBlank(properties.apply("incumbent.application.always-active")));
+    }
+
+    /** Returns empty, and logs a warning, if neither setting is present. */
+    Optional<SessionThread> newThread(Work.Callbacks callbacks) {
+        var path = socket.or(() -> variable(SOCKET_VARIABLE).map(Path::of));
+        if (isAlwaysActive()) {
+            if (path.isPresent()) {
+                throw new IllegalStateException(
+                        "The always-active mode (" + ALWAYS_ACTIVE_VARIABLE + ") is on, but the socket "
+                                + path.get() + " is also configured (" + SOCKET_VARIABLE
+                                + "). The mode would make every replica active."
+                                + " Turn it off in production, or unset the socket for development.");
+            }
+            return Optional.of(new AlwaysActive(callbacks));
+        }
+        if (path.isEmpty()) {
+            Log.log(
+                    Level.WARNING,
+                    "No Incumbent socket is configured, so this process will never be active and its"
+                            + " leader-only work will not run. Set " + SOCKET_VARIABLE
+                            + " to the instance's incumbent.application.socket. For development without an instance,"
+                            + " set " + ALWAYS_ACTIVE_VARIABLE + "=true.");
+        }
+        return path.map(it -> new Connector(it, callbacks));
+    }
+
+    private boolean isAlwaysActive() {
+        var value = alwaysActive
+                .or(() -> variable(ALWAYS_ACTIVE_VARIABLE))
+                .orElse("false")
+                .strip();
+        if (!value.matches("(?i)true|false")) {
+            throw new IllegalStateException("The always-active setting (" + ALWAYS_ACTIVE_VARIABLE
+                    + ") must be true or false, but it is \"" + value + "\".");
+        }
+        return Boolean.parseBoolean(value);
+    }
+
+    private static Optional<String> variable(String name) {
+        return unlessBlank(Optional.ofNullable(System.getenv(name)));
+    }
+
+    private static Optional<String> unlessBlank(Optional<String> value) {
+        return value.filter(it -> !it.isBlank());
+    }
+}

@@ -1,0 +1,32 @@
+package io.incumbent.client;
+
+import java.sql.SQLException;
+import javax.sql.DataSource;
+
+/**
+ * Connects the fence to a transaction manager. This interface is for framework modules. An implementation also fences
+ * every transaction that begins while {@link Fence#current()} is present.
+ */
+public interface Transactions {
+
+    /** Implements {@link Term#fenced(DataSource, SqlWork)}. */
+    <T> T runFenced(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException;
+
+    /** Makes the transactions that are in progress on this thread check the fence before they commit. */
+    void fenceSurrounding(Fence fence);
+
+    /** Returns the implementation that uses a connection of its own, and knows no transaction manager. */
+    static Transactions plainJdbc() {
+        return JdbcTransactions.INSTANCE;
+    }
+
+    /** Returns the database error that made a commit fail, without the framework's wrappers. */
+    static SQLException unwrap(Exception failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SQLException error) {
+                return error;
+            }
+        }
+        return new SQLException(failure.getMessage(), failure);
+    }
+}

@@ -1,0 +1,86 @@
+package io.incumbent.spring;
+
+import io.incumbent.client.GatedMethod;
+import io.incumbent.client.LeaderGate;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodClassKey;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Owns the application's gate, and finds its {@link LeaderOnly} methods. */
+final class GatedMethods {
+
+    private final LeaderGate gate;
+    private final Map<MethodClassKey, GatedMethod> methods = new ConcurrentHashMap<>();
+
+    GatedMethods(LeaderGate gate) {
+        this.gate = gate;
+    }
+
+    LeaderGate gate() {
+        return gate;
+    }
+
+    GatedMethod get(Class<?> targetClass, Method invoked) {
+        var type = ClassUtils.getUserClass(targetClass);
+        var method = AopUtils.getMostSpecificMethod(invoked, type);
+        return methods.computeIfAbsent(new MethodClassKey(method, type), key -> {
+            var annotation =
+                    annotationOf(method).or(() -> annotationOf(invoked)).orElseThrow();
+            return new GatedMethod(
+                    gate,
+                    type,
+                    method,
+                    new GatedMethod.Options(annotation.fenced(), annotation.runOnElection(), annotation.concurrent()));
+        });
+    }
+
+    /** Registers the methods of all singletons, without creating the lazy ones. */
+    void discover(ConfigurableListableBeanFactory beans) {
+        for (var name : beans.getBeanNamesForType(Object.class, false, false)) {
+            var type = targetClass(beans, name);
+            if (type.isEmpty() || !AnnotationUtils.isCandidateClass(type.get(), LeaderOnly.class)) {
+                continue;
+            }
+            ReflectionUtils.MethodFilter isAnnotated =
+                    method -> annotationOf(method).isPresent();
+            for (var method : MethodIntrospector.selectMethods(type.get(), isAnnotated)) {
+                SelfCalls.warnAbout(type.get(), method);
+                if (get(type.get(), method).options().runOnElection()) {
+                    gate.callOnElection(name + "." + method.getName(), () -> call(beans.getBean(name), method));
+                }
+            }
+        }
+    }
+
+    private static Optional<Class<?>> targetClass(ConfigurableListableBeanFactory beans, String name) {
+        if (ScopedProxyUtils.isScopedTarget(name)) {
+            return Optional.empty(); // Its proxy is a bean too.
+        }
+        var singleton = beans.getSingleton(name);
+        return singleton != null && AopUtils.isAopProxy(singleton)
+                ? Optional.of(AopProxyUtils.ultimateTargetClass(singleton))
+                : Optional.ofNullable(AutoProxyUtils.determineTargetClass(beans, name));
+    }
+
+    private static Optional<LeaderOnly> annotationOf(Method method) {
+        return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class));
+    }
+
+    private static Optional<Object> call(Object proxy, Method method) throws ReflectiveOperationException {
+        var invocable = AopUtils.selectInvocableMethod(method, proxy.getClass());
+        ReflectionUtils.makeAccessible(invocable);
+        return Optional.ofNullable(invocable.invoke(proxy));
+    }
+}

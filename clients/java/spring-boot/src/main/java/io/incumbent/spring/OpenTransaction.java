@@ -1,0 +1,96 @@
+package io.incumbent.spring;
+
+import io.incumbent.client.Fence;
+import io.incumbent.client.FenceException;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import javax.sql.DataSource;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** A transaction in progress, and the fences that its commit must pass. Only its own thread uses it. */
+final class OpenTransaction {
+
+    private final TrackedManager manager;
+    private final TransactionStatus status;
+    private final Optional<ConnectionHolder> connection;
+    private final Set<Fence> fences = new HashSet<>();
+    private Optional<SQLException> rejection = Optional.empty();
+    private boolean completing;
+
+    OpenTransaction(TrackedManager manager, TransactionStatus status) {
+        this.manager = manager;
+        this.status = status;
+        this.connection = manager.dataSource().flatMap(OpenTransaction::boundConnection);
+    }
+
+    /** Returns the connection that JdbcTemplate would use on this thread, unless it would open a new one. */
+    static Optional<ConnectionHolder> boundConnection(DataSource dataSource) {
+        return TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder
+                ? Optional.of(holder)
+                : Optional.empty();
+    }
+
+    TrackedManager manager() {
+        return manager;
+    }
+
+    TransactionStatus status() {
+        return status;
+    }
+
+    boolean uses(ConnectionHolder holder) {
+        return connection.equals(Optional.of(holder));
+    }
+
+    /** Spring keeps a connection bound in the callbacks after a commit, but nothing would fence a write there. */
+    boolean isJoinable() {
+        return !completing
+                && TransactionSynchronizationManager.isSynchronizationActive()
+                && connection.equals(manager.dataSource().flatMap(OpenTransaction::boundConnection));
+    }
+
+    void add(Fence fence) {
+        fence.markUsed();
+        fences.add(fence);
+    }
+
+    /** Makes the commit fail. */
+    void reject(SQLException cause) {
+        rejection = Optional.of(cause);
+    }
+
+    /** Spring rolls back if this throws anything other than a TransactionException. */
+    void beforeCommit() {
+        try {
+            if (rejection.isPresent()) {
+                throw rejection.get();
+            }
+            if (!fences.isEmpty()) {
+                flushAndCheck();
+            }
+        } catch (SQLException e) {
+            throw new FenceException(e);
+        } finally {
+            completing = true;
+        }
+    }
+
+    private void flushAndCheck() throws SQLException {
+        var jdbc = connection
+                .orElseThrow(() -> new SQLException(manager + " has no JDBC connection to fence."
+                        + " Use a JDBC or JPA transaction manager for Incumbent's database, or remove fenced = true."))
+                .getConnection();
+        if (!status.isReadOnly()) {
+            status.flush();
+        } else if (jdbc.isReadOnly()) {
+            return; // It has written nothing, and it may run on a replica, where the fence fails.
+        }
+        for (var fence : fences) {
+            fence.check(jdbc);
+        }
+    }
+}
