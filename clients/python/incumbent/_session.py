@@ -1,0 +1,116 @@
+"""The application's entry point."""
+
+from __future__ import annotations
+
+import contextlib
+import inspect
+import logging
+import os
+import threading
+from collections.abc import Callable, Iterator
+
+from ._attachment import Attachment
+from ._protocol import ProtocolClient
+from ._term import Term
+
+_log = logging.getLogger("incumbent")
+
+_SOCKET_VARIABLE = "INCUMBENT_APPLICATION_SOCKET"
+_MAX_PATH_BYTES = 107
+
+
+class Session:
+    """An application's link to its instance. Creating it does no I/O, so the instance does not have to be running.
+
+    The path of the socket defaults to the environment variable INCUMBENT_APPLICATION_SOCKET.
+    """
+
+    def __init__(self, path: str | os.PathLike[str] | None = None) -> None:
+        self._path = os.environ.get(_SOCKET_VARIABLE, "") if path is None else os.fspath(path)
+        if not self._path:
+            raise ValueError(f"no session socket is configured: pass its path, or set {_SOCKET_VARIABLE}")
+        if len(os.fsencode(self._path)) > _MAX_PATH_BYTES:
+            raise ValueError(f"the socket path {self._path} is longer than {_MAX_PATH_BYTES} bytes: use a shorter one")
+        self._pid = os.getpid()
+        self._closed = False
+        self._iterating = threading.Lock()  # Nothing ever waits for this lock.
+        self._attachment: Attachment | None = None
+
+    def run(self, work: Callable[[Term], object]) -> None:
+        """Calls work on this thread whenever this process becomes the active one, until the session is closed.
+
+        Returning confirms that the work has stopped. An exception is logged and gives up the term, and the process
+        remains a candidate. Only KeyboardInterrupt and SystemExit detach the session and propagate.
+        """
+        if not callable(work) or inspect.iscoroutinefunction(work):
+            raise TypeError(f"work must be a synchronous function that takes a term, but it is {work!r}")
+        with self._attach() as attachment:
+            try:
+                for term in attachment.terms():
+                    _call(work, term)
+            except BaseException as error:
+                attachment.join(error)
+                raise
+            attachment.join(None)
+
+    def terms(self) -> Iterator[Term]:
+        """Yields a term whenever this process becomes the active one, until the session is closed.
+
+        The body of the loop is the work. Requesting the next term confirms that the work has stopped, and leaving the
+        loop also detaches. The process is a candidate only while it is in this loop, so prefer run(), which survives
+        exceptions.
+        """
+        with self._attach() as attachment:
+            yield from attachment.terms()
+
+    @contextlib.contextmanager
+    def _attach(self) -> Iterator[Attachment]:
+        if os.getpid() != self._pid:
+            raise RuntimeError("this Session belongs to the parent process: create a new one after the fork")
+        attachment = Attachment(lambda attachment: ProtocolClient(self._path, attachment).run())
+        if not self._iterating.acquire(blocking=False):
+            raise RuntimeError("another loop is already using this Session: create one Session per loop")
+        try:
+            self._attachment = attachment
+            if self._closed:
+                attachment.close()
+            else:
+                attachment.start()
+            yield attachment
+        finally:
+            attachment.release()
+            self._iterating.release()
+            if self._closed:
+                attachment.wait_briefly()  # Otherwise, the process could exit before the stop is announced.
+
+    def close(self) -> None:
+        """Tells the work to stop, and ends run() or terms() once it has. The session stays attached until then.
+
+        This method never blocks, so it is safe in a signal handler and on any thread. To wait for work on another
+        thread, join that thread or leave the session's "with" block.
+        """
+        self._closed = True
+        if self._attachment is not None:
+            self._attachment.close()
+
+    def __enter__(self) -> Session:
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        """Closes the session, and waits until the work has stopped and the session is detached."""
+        self._closed = True
+        if self._attachment is not None:
+            self._attachment.join(exception[1] if len(exception) > 1 else None)
+
+
+def _call(work: Callable[[Term], object], term: Term) -> None:
+    try:
+        work(term)
+    except (KeyboardInterrupt, SystemExit):
+        raise
+    except BaseException:  # This includes asyncio.CancelledError.
+        term._failed = term.active()
+        if term._failed:
+            _log.exception("the work failed, so this process gives up term %d", term.number)
+        else:
+            _log.warning("the work under term %d raised an exception while it was stopping", term.number, exc_info=True)
