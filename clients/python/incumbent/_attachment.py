@@ -27,7 +27,7 @@ class Attachment:
 
     def __init__(self, supply_terms: Callable[[Attachment], None]) -> None:
         self._supply_terms = supply_terms
-        self._pid = os.getpid()
+        self.pid = os.getpid()
         self._worker = threading.current_thread()
         self._thread = threading.Thread(target=self._run, name="incumbent-session", daemon=True)
         self._offers: queue.SimpleQueue[Term | None] = queue.SimpleQueue()
@@ -38,6 +38,7 @@ class Attachment:
         self._abandoned = False  # Whether the application left the loop while its term was active.
         self._graceful: bool | None = None  # Whether it left without an error, once that is known.
         self._detached = Latch()
+        self._not_before = -math.inf
 
     # The application's threads call these methods.
 
@@ -45,22 +46,40 @@ class Attachment:
         self._thread.start()
 
     def terms(self) -> Iterator[Term]:
-        not_before = -math.inf
-        while not self.closing and os.getpid() == self._pid:
-            try:
-                term = self._offers.get(timeout=MAX_WAIT)
-            except queue.Empty:
-                continue
-            if term is None:
-                return
-            if term.sleep(max(0.0, not_before - read_clock())) and not self.closing:
-                started_at = read_clock()
-                yield term
-                self._worker = threading.current_thread()
-                not_before = started_at + RESTART_INTERVAL if term.active() else -math.inf
-            term._stopped.set()
-            term._confirmed = True
-            self.wakeup.notify()
+        while not self.closing and os.getpid() == self.pid:
+            if (term := self.take_offer(MAX_WAIT)) is not None:
+                term.sleep(self.restart_delay())
+                if self.begin(term):
+                    yield term
+                    self._worker = threading.current_thread()
+                    self.end(term)
+                self.confirm(term)
+
+    def take_offer(self, timeout: float) -> Term | None:
+        try:
+            return self._offers.get(timeout=timeout)
+        except queue.Empty:
+            return None
+
+    def restart_delay(self) -> float:
+        return max(0.0, self._not_before - read_clock())
+
+    def begin(self, term: Term) -> bool:
+        """Records the start of the work, or returns False if it must not start."""
+        if not term.active() or self.closing:
+            return False
+        self._not_before = read_clock() + RESTART_INTERVAL
+        term._busy_until = math.inf
+        return True
+
+    def end(self, term: Term) -> None:
+        """Records that the work has returned. If it was told to stop, it may restart without a delay."""
+        if not term.active():
+            self._not_before = -math.inf
+
+    def confirm(self, term: Term) -> None:
+        term._confirm()
+        self.wakeup.notify()
 
     def close(self) -> None:
         self.closing = True
@@ -74,6 +93,8 @@ class Attachment:
             term = self.term
             self._abandoned = not self.closing and term is not None and term.active()
             self.released = True  # Set it before the term becomes inactive, which would announce a stop.
+            if term is not None:
+                term._confirm()
         self.close()
 
     def join(self, error: object) -> None:
@@ -90,7 +111,7 @@ class Attachment:
             self._detached.wait(MAX_WAIT)
 
     def _is_attached(self) -> bool:
-        return not self._detached.is_set and self._thread.is_alive() and os.getpid() == self._pid
+        return not self._detached.is_set and self._thread.is_alive() and os.getpid() == self.pid
 
     def stop_work(self) -> None:
         term = self.term

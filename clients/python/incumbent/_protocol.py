@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import contextlib
-import logging
 import re
 
 from ._attachment import RESTART_INTERVAL, Attachment
 from ._clock import MAX_WAIT, read_clock
 from ._connection import Connection
+from ._diagnostics import Diagnostics
 from ._term import Term
-
-_log = logging.getLogger("incumbent")
 
 _ATTACH_TIMEOUT = 10.0
 _INITIAL_RECONNECT_DELAY = 0.05
@@ -30,9 +28,14 @@ class ProtocolClient:
     def __init__(self, path: str, attachment: Attachment) -> None:
         self._path = path
         self._attachment = attachment
+        self._diagnostics = Diagnostics(path, attachment)
         self._failures = 0
 
     def run(self) -> None:
+        with self._diagnostics.registered():
+            self._reconnect_until_closed()
+
+    def _reconnect_until_closed(self) -> None:
         while not self._attachment.closing and not self._attachment.released:
             self._attach_once()
             delay = min(_INITIAL_RECONNECT_DELAY * 2 ** min(self._failures - 1, 10), _MAX_RECONNECT_DELAY)
@@ -54,13 +57,14 @@ class ProtocolClient:
         except Exception as error:
             self._attachment.stop_work()
             self._failures += 1
-            level = logging.WARNING if self._failures == 1 else logging.DEBUG
-            _log.log(level, "no session with the Incumbent instance at %s; retrying: %s", self._path, error)
+            self._diagnostics.connection_failed(error)
         finally:
             # The instance takes a closed connection as proof that the work has ended.
             self._attachment.stop_work()
             while self._attachment.working():
+                self._check_work()
                 self._attachment.wakeup.wait(MAX_WAIT)
+            self._check_work()
             if connection is not None:
                 with contextlib.suppress(OSError):
                     self._send_last_request(connection)
@@ -99,7 +103,7 @@ class ProtocolClient:
                     next_at = read_clock() + _DECLINE_DELAY
             if self._failures:
                 self._failures = 0
-                _log.info("attached to the Incumbent instance at %s", self._path)
+                self._diagnostics.connection_restored()
             self._await_next_request(connection, next_at)
 
     def _report_failure(self, connection: Connection, term: Term, period: float) -> None:
@@ -119,7 +123,8 @@ class ProtocolClient:
         if grant is None or grant[1] != "RUN":
             raise _unexpected(response)
         connection.running_term = int(grant[2])
-        return Term(int(grant[2]), group, sent_at + int(grant[3]) / 1000 - period / 4)
+        deadline = sent_at + int(grant[3]) / 1000
+        return Term(int(grant[2]), group, deadline - period / 4, deadline)
 
     def _renew(self, connection: Connection, term: Term, active: bool, sent_at: float, period: float) -> None:
         if not active:
@@ -129,11 +134,13 @@ class ProtocolClient:
         grant = _GRANT.fullmatch(response)
         if grant is None or int(grant[2]) != term.number:
             raise _unexpected(response)
+        self._check_work()  # The response must not hide a deadline that has already passed.
+        term._deadline = sent_at + int(grant[3]) / 1000
         # A stop that was already due is final, even if the application has not noticed it yet.
         if grant[1] == "RUN" and term.active():
-            term._stop_at = sent_at + int(grant[3]) / 1000 - period / 4
+            term._stop_at = term._deadline - period / 4
         if grant[1] == "STOP" or not term.active():
-            term._stopped.set()
+            self._attachment.stop_work()
 
     def _exchange(self, connection: Connection, request: str, timeout: float) -> str:
         connection.send(request)
@@ -159,7 +166,11 @@ class ProtocolClient:
             if (line := connection.receive(due_at - read_clock())) is not None:
                 raise _unexpected(line)
 
+    def _check_work(self) -> None:
+        self._diagnostics.check_deadline()
+
     def _check_closing(self) -> None:
+        self._check_work()
         if self._attachment.closing or self._attachment.released:
             self._attachment.stop_work()
             if not self._attachment.working():

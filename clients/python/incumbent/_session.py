@@ -69,7 +69,10 @@ class Session:
             raise RuntimeError("this Session belongs to the parent process: create a new one after the fork")
         attachment = Attachment(lambda attachment: ProtocolClient(self._path, attachment).run())
         if not self._iterating.acquire(blocking=False):
-            raise RuntimeError("another loop is already using this Session: create one Session per loop")
+            raise RuntimeError(
+                "this Session is already running work: start all loops from one work function, so that they share "
+                "its term. Independent work needs a separate election group."
+            )
         try:
             self._attachment = attachment
             if self._closed:

@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
+import math
 import os
 
 from ._clock import read_clock
 from ._waiting import Latch
 
+_MAX_REMAINING = 86400.0  # Applications use the remaining time as a timeout, where infinity would overflow.
+
 
 class Term:
     """Permission to work. Once it has become inactive, it never becomes active again."""
 
-    def __init__(self, number: int, group: str, stop_at: float) -> None:
+    def __init__(self, number: int, group: str, stop_at: float, deadline: float = math.inf) -> None:
         """For internal use. Applications get their terms from a Session."""
         self._number = number
         self._group = group
         self._stop_at = stop_at
+        self._deadline = deadline
+        self._busy_until = -math.inf  # When the work ended: -inf if it has not started, and inf while it runs.
         self._pid = os.getpid()
         self._stopped = Latch()
         self._confirmed = False
@@ -37,6 +42,16 @@ class Term:
             self._stopped.set()
         return not self._stopped.is_set
 
+    def remaining(self) -> float:
+        """Returns the seconds until the deadline, after which another replica may be active.
+
+        Each response from the instance moves the deadline, even during a handover. The result is 0 once the deadline
+        has passed or the work has ended.
+        """
+        if self._confirmed or os.getpid() != self._pid:
+            return 0.0
+        return max(0.0, min(self._deadline - read_clock(), _MAX_REMAINING))
+
     def sleep(self, seconds: float) -> bool:
         """Like time.sleep(), but returns as soon as the work must stop. Returns whether the term is still active."""
         if not seconds >= 0:
@@ -48,6 +63,11 @@ class Term:
                 return True
             self._stopped.wait(min(end, self._stop_at) - now)
         return False
+
+    def _confirm(self) -> None:
+        self._busy_until = min(self._busy_until, read_clock())
+        self._stopped.set()
+        self._confirmed = True
 
     def __repr__(self) -> str:
         return f"Term(number={self._number}, group={self._group!r})"
