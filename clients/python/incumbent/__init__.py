@@ -13,7 +13,8 @@ Returning confirms that the work has stopped. An exception gives up the term, so
 # A signal handler can interrupt the application's thread anywhere and call close(). Code that runs on that thread
 # therefore holds no locks: it uses flags that are never reset, SimpleQueue.put(), which is reentrant, and a pipe.
 
+from ._local import TestTerm
 from ._session import Session
 from ._term import Term
 
-__all__ = ["Session", "Term"]
+__all__ = ["Session", "Term", "TestTerm"]

@@ -10,27 +10,25 @@ import threading
 from collections.abc import Callable, Iterator
 
 from ._attachment import Attachment
+from ._local import stay_active
 from ._protocol import ProtocolClient
+from ._settings import resolve_socket
 from ._term import Term
 
 _log = logging.getLogger("incumbent")
-
-_SOCKET_VARIABLE = "INCUMBENT_APPLICATION_SOCKET"
-_MAX_PATH_BYTES = 107
 
 
 class Session:
     """An application's link to its instance. Creating it does no I/O, so the instance does not have to be running.
 
     The path of the socket defaults to the environment variable INCUMBENT_APPLICATION_SOCKET.
+
+    For local development, always_active runs the work without an instance, under term 0. It defaults to the environment
+    variable INCUMBENT_APPLICATION_ALWAYS_ACTIVE, and cannot be combined with a socket.
     """
 
-    def __init__(self, path: str | os.PathLike[str] | None = None) -> None:
-        self._path = os.environ.get(_SOCKET_VARIABLE, "") if path is None else os.fspath(path)
-        if not self._path:
-            raise ValueError(f"no session socket is configured: pass its path, or set {_SOCKET_VARIABLE}")
-        if len(os.fsencode(self._path)) > _MAX_PATH_BYTES:
-            raise ValueError(f"the socket path {self._path} is longer than {_MAX_PATH_BYTES} bytes: use a shorter one")
+    def __init__(self, path: str | os.PathLike[str] | None = None, *, always_active: bool | None = None) -> None:
+        self._path = resolve_socket(path, always_active)
         self._pid = os.getpid()
         self._closed = False
         self._iterating = threading.Lock()  # Nothing ever waits for this lock.
@@ -67,7 +65,7 @@ class Session:
     def _attach(self) -> Iterator[Attachment]:
         if os.getpid() != self._pid:
             raise RuntimeError("this Session belongs to the parent process: create a new one after the fork")
-        attachment = Attachment(lambda attachment: ProtocolClient(self._path, attachment).run())
+        attachment = Attachment(self._supply_terms)
         if not self._iterating.acquire(blocking=False):
             raise RuntimeError(
                 "this Session is already running work: start all loops from one work function, so that they share "
@@ -85,6 +83,12 @@ class Session:
             self._iterating.release()
             if self._closed:
                 attachment.wait_briefly()  # Otherwise, the process could exit before the stop is announced.
+
+    def _supply_terms(self, attachment: Attachment) -> None:
+        if self._path is None:
+            stay_active(attachment)
+        else:
+            ProtocolClient(self._path, attachment).run()
 
     def close(self) -> None:
         """Tells the work to stop, and ends run() or terms() once it has. The session stays attached until then.
