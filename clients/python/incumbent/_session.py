@@ -9,6 +9,7 @@ import os
 import threading
 from collections.abc import Callable, Iterator
 
+from . import _sigterm
 from ._attachment import Attachment
 from ._local import stay_active
 from ._protocol import ProtocolClient
@@ -29,10 +30,10 @@ class Session:
 
     def __init__(self, path: str | os.PathLike[str] | None = None, *, always_active: bool | None = None) -> None:
         self._path = resolve_socket(path, always_active)
-        self._pid = os.getpid()
         self._closed = False
         self._iterating = threading.Lock()  # Nothing ever waits for this lock.
         self._attachment: Attachment | None = None
+        _sigterm.register(self)
 
     def run(self, work: Callable[[Term], object]) -> None:
         """Calls work on this thread whenever this process becomes the active one, until the session is closed.
@@ -63,8 +64,9 @@ class Session:
 
     @contextlib.contextmanager
     def _attach(self) -> Iterator[Attachment]:
-        if os.getpid() != self._pid:
-            raise RuntimeError("this Session belongs to the parent process: create a new one after the fork")
+        if self._attachment is not None and self._attachment.pid != os.getpid():
+            raise RuntimeError("the parent process has used this Session: create a new one after the fork")
+        _sigterm.restore_handler(self)
         attachment = Attachment(self._supply_terms)
         if not self._iterating.acquire(blocking=False):
             raise RuntimeError(
