@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import math
 import os
 import queue
@@ -9,6 +10,7 @@ import threading
 from collections.abc import Callable, Iterator
 
 from ._clock import MAX_WAIT, read_clock
+from ._failures import is_graceful
 from ._term import Term
 from ._waiting import Latch, Wakeup
 
@@ -16,14 +18,8 @@ RESTART_INTERVAL = 1.0  # The minimum time between two starts if the work ends w
 _EXIT_TIMEOUT = 0.1  # How long an abandoned loop waits for its "with" block to report why it ended.
 
 
-def is_graceful(error: object) -> bool:
-    if isinstance(error, SystemExit):
-        return error.code in (None, 0)
-    return error is None or isinstance(error, KeyboardInterrupt)
-
-
 class Attachment:
-    """One call of Session.run() or Session.terms(), and the private thread that supplies its terms."""
+    """One call of Session.run(), running() or terms(), and the private thread that supplies its terms."""
 
     def __init__(self, supply_terms: Callable[[Attachment], None]) -> None:
         self._supply_terms = supply_terms
@@ -39,11 +35,18 @@ class Attachment:
         self._graceful: bool | None = None  # Whether it left without an error, once that is known.
         self._detached = Latch()
         self._not_before = -math.inf
+        self._loop: asyncio.AbstractEventLoop | None = None
+        self._on_change: Callable[[], None] = lambda: None
 
     # The application's threads call these methods.
 
     def start(self) -> None:
         self._thread.start()
+
+    def use_loop(self, loop: asyncio.AbstractEventLoop, on_change: Callable[[], None]) -> None:
+        """Ties the work to an event loop. Any thread may call on_change, after an offer, a stop or the detachment."""
+        self._loop = loop
+        self._on_change = on_change
 
     def terms(self) -> Iterator[Term]:
         while not self.closing and os.getpid() == self.pid:
@@ -100,32 +103,45 @@ class Attachment:
     def join(self, error: object) -> None:
         """Closes the attachment and waits for it. The argument is the exception that the caller is handling, if any."""
         if self._worker is threading.current_thread():
+            if self._loop is not None:
+                self.close()
+                return  # The work needs this thread for its cleanup.
             self._graceful = is_graceful(error)
             self.release()  # The application has left the loop, but may still hold a reference to the iterator.
         self.close()
-        while self._is_attached():
+        while self.is_attached():
             self.wait_briefly()
 
     def wait_briefly(self) -> None:
-        if self._is_attached():
+        if self.is_attached():
             self._detached.wait(MAX_WAIT)
 
-    def _is_attached(self) -> bool:
+    def is_attached(self) -> bool:
         return not self._detached.is_set and self._thread.is_alive() and os.getpid() == self.pid
 
     def stop_work(self) -> None:
         term = self.term
         if term is not None:
             term._stopped.set()
+        if os.getpid() == self.pid:
+            self._on_change()
 
     # The remaining methods run on the private thread.
 
     def working(self) -> bool:
-        return self.term is not None and not self.term._confirmed and not self.released
+        if self.term is None:
+            return False
+        return not (self.term._confirmed or self.released) or bool(self.term._thread_calls)
+
+    def check_loop(self) -> None:
+        """Detaches if the event loop is closed, because its tasks can never run again."""
+        if self._loop is not None and self._loop.is_closed() and not self.released:
+            self.release()
 
     def offer(self, term: Term) -> None:
         self.term = term
         self._offers.put(term)
+        self._on_change()
 
     def has_crashed(self) -> bool:
         # A generator cannot distinguish "break" from an exception. Session.__exit__() can, but runs a moment later.
@@ -137,3 +153,4 @@ class Attachment:
     def _run(self) -> None:
         self._supply_terms(self)
         self._detached.set()
+        self._on_change()

@@ -32,3 +32,4 @@ def stay_active(attachment: Attachment) -> None:
         if not attachment.closing and not attachment.working():
             attachment.offer(Term(0, "default", math.inf))
         attachment.wakeup.wait(MAX_WAIT)
+        attachment.check_loop()

@@ -130,6 +130,8 @@ class ProtocolClient:
         if not active:
             connection.running_term = None
         request = "WORKING" if active else "STOPPING"
+        if not active and term._failed and connection.accepts_failures:
+            request = "FAILING"
         response = self._exchange(connection, f"{request} {term.number}", period)
         grant = _GRANT.fullmatch(response)
         if grant is None or int(grant[2]) != term.number:
@@ -167,6 +169,7 @@ class ProtocolClient:
                 raise _unexpected(line)
 
     def _check_work(self) -> None:
+        self._attachment.check_loop()
         self._diagnostics.check_deadline()
 
     def _check_closing(self) -> None:

@@ -4,19 +4,18 @@ from __future__ import annotations
 
 import contextlib
 import inspect
-import logging
 import os
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 
 from . import _sigterm
 from ._attachment import Attachment
+from ._failures import report_exception
 from ._local import stay_active
 from ._protocol import ProtocolClient
 from ._settings import resolve_socket
+from ._supervisor import Supervisor
 from ._term import Term
-
-_log = logging.getLogger("incumbent")
 
 
 class Session:
@@ -31,7 +30,7 @@ class Session:
     def __init__(self, path: str | os.PathLike[str] | None = None, *, always_active: bool | None = None) -> None:
         self._path = resolve_socket(path, always_active)
         self._closed = False
-        self._iterating = threading.Lock()  # Nothing ever waits for this lock.
+        self._opening = threading.Lock()  # Nothing ever waits for this lock.
         self._attachment: Attachment | None = None
         _sigterm.register(self)
 
@@ -42,7 +41,10 @@ class Session:
         remains a candidate. Only KeyboardInterrupt and SystemExit detach the session and propagate.
         """
         if not callable(work) or inspect.iscoroutinefunction(work):
-            raise TypeError(f"work must be a synchronous function that takes a term, but it is {work!r}")
+            raise TypeError(
+                f"work must be a synchronous function that takes a term, but it is {work!r}. "
+                "For an async function, use running()."
+            )
         with self._attach() as attachment:
             try:
                 for term in attachment.terms():
@@ -51,6 +53,26 @@ class Session:
                 attachment.join(error)
                 raise
             attachment.join(None)
+
+    @contextlib.asynccontextmanager
+    async def running(self, work: Callable[[Term], Awaitable[object]]) -> AsyncIterator[None]:
+        """Runs work as a task whenever this process becomes the active one, until the "async with" block ends.
+
+        A stop cancels the task, and is confirmed once the task has ended. Exceptions count as in run(). Leaving the
+        block stops the work, waits for it and detaches. The session can then be used again, unless it was closed.
+        """
+        if not any(map(inspect.iscoroutinefunction, (work, type(work).__call__))):
+            raise TypeError(
+                f"work must be an async function that takes a term, but it is {work!r}. "
+                "To bind other arguments, use functools.partial(). For a synchronous function, use run()."
+            )
+        attachment = Attachment(self._supply_terms)
+        supervisor = Supervisor(attachment, work)
+        try:
+            self._open(attachment)
+            yield
+        finally:
+            await supervisor.stop()
 
     def terms(self) -> Iterator[Term]:
         """Yields a term whenever this process becomes the active one, until the session is closed.
@@ -64,27 +86,34 @@ class Session:
 
     @contextlib.contextmanager
     def _attach(self) -> Iterator[Attachment]:
+        attachment = Attachment(self._supply_terms)
+        try:
+            self._open(attachment)
+            yield attachment
+        finally:
+            attachment.release()
+            if self._closed:
+                attachment.wait_briefly()  # Otherwise, the process could exit before the stop is announced.
+
+    def _open(self, attachment: Attachment) -> None:
         if self._attachment is not None and self._attachment.pid != os.getpid():
             raise RuntimeError("the parent process has used this Session: create a new one after the fork")
-        _sigterm.restore_handler(self)
-        attachment = Attachment(self._supply_terms)
-        if not self._iterating.acquire(blocking=False):
+        if self._opening.acquire(blocking=False):
+            try:
+                if self._attachment is None or self._attachment.released:
+                    self._attachment = attachment
+            finally:
+                self._opening.release()
+        if self._attachment is not attachment:
             raise RuntimeError(
                 "this Session is already running work: start all loops from one work function, so that they share "
                 "its term. Independent work needs a separate election group."
             )
-        try:
-            self._attachment = attachment
-            if self._closed:
-                attachment.close()
-            else:
-                attachment.start()
-            yield attachment
-        finally:
-            attachment.release()
-            self._iterating.release()
-            if self._closed:
-                attachment.wait_briefly()  # Otherwise, the process could exit before the stop is announced.
+        _sigterm.restore_handler(self)
+        if self._closed:
+            attachment.close()
+        else:
+            attachment.start()
 
     def _supply_terms(self, attachment: Attachment) -> None:
         if self._path is None:
@@ -117,9 +146,5 @@ def _call(work: Callable[[Term], object], term: Term) -> None:
         work(term)
     except (KeyboardInterrupt, SystemExit):
         raise
-    except BaseException:  # This includes asyncio.CancelledError.
-        term._failed = term.active()
-        if term._failed:
-            _log.exception("the work failed, so this process gives up term %d", term.number)
-        else:
-            _log.warning("the work under term %d raised an exception while it was stopping", term.number, exc_info=True)
+    except BaseException as error:  # This includes asyncio.CancelledError.
+        report_exception(term, error)

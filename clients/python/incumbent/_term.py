@@ -2,11 +2,18 @@
 
 from __future__ import annotations
 
+import asyncio
+import contextvars
 import math
 import os
+from collections.abc import Callable
+from typing import TypeVar
 
 from ._clock import read_clock
+from ._tasks import finish
 from ._waiting import Latch
+
+_T = TypeVar("_T")
 
 _MAX_REMAINING = 86400.0  # Applications use the remaining time as a timeout, where infinity would overflow.
 
@@ -25,6 +32,7 @@ class Term:
         self._stopped = Latch()
         self._confirmed = False
         self._failed = False
+        self._thread_calls: set[object] = set()
 
     @property
     def number(self) -> int:
@@ -63,6 +71,25 @@ class Term:
                 return True
             self._stopped.wait(min(end, self._stop_at) - now)
         return False
+
+    async def to_thread(self, function: Callable[..., _T], /, *args: object, **kwargs: object) -> _T:
+        """Like asyncio.to_thread(), but a cancellation and the confirmation of a stop wait for the function."""
+        context = contextvars.copy_context()
+
+        def call() -> _T:
+            try:
+                return context.run(function, *args, **kwargs)
+            finally:
+                self._thread_calls.discard(call)
+
+        self._thread_calls.add(call)
+        try:
+            future = asyncio.get_running_loop().run_in_executor(None, call)
+        except RuntimeError:  # The executor is shut down.
+            self._thread_calls.discard(call)
+            raise
+        future.add_done_callback(lambda _: self._thread_calls.discard(call))  # The executor can drop a queued call.
+        return await finish(future)
 
     def _confirm(self) -> None:
         self._busy_until = min(self._busy_until, read_clock())

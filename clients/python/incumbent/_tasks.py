@@ -1,0 +1,21 @@
+"""Waiting in asyncio without abandoning what is awaited."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import TypeVar
+
+_T = TypeVar("_T")
+
+
+async def finish(future: asyncio.Future[_T]) -> _T:
+    """Awaits the future without canceling it. A cancellation of the caller is raised once the future is done."""
+    cancellation = None
+    while not future.done():
+        try:
+            await asyncio.wait([future])
+        except asyncio.CancelledError as error:
+            cancellation = error
+    if cancellation is not None:
+        raise cancellation
+    return future.result()
