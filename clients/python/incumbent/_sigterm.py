@@ -21,8 +21,11 @@ _removed_handler: FunctionType | None = None
 
 
 class _Fork(threading.local):
-    handler: FunctionType | None = None
-    was_blocked = False
+    """The fork that the current thread is performing."""
+
+    def __init__(self) -> None:
+        self.handler: FunctionType | None = None
+        self.was_blocked = False
 
 
 _fork = _Fork()
