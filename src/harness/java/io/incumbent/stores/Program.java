@@ -16,6 +16,8 @@ public enum Program {
     PYTHON("python3"),
     /** A Python interpreter with the PostgreSQL driver installed. */
     PSYCOPG("python3-with-psycopg"),
+    /** A Python interpreter with FastAPI, Uvicorn, Gunicorn and APScheduler installed. */
+    PYTHON_FRAMEWORKS("python3-with-frameworks"),
     GO("go"),
     NPM("npm"),
     BUSYBOX("busybox"),
