@@ -122,8 +122,10 @@ class AsyncioTest(ClientTest):
             async def main():
                 task = asyncio.create_task(serve(work))
                 await asyncio.to_thread(input)
-                while task.cancel():
-                    await asyncio.wait([task], timeout=0.001)
+                for _ in range(10):
+                    task.cancel()
+                    await asyncio.sleep(0)
+                await asyncio.wait([task])
                 print(task.cancelled())
             asyncio.run(main())
         """)
@@ -136,6 +138,11 @@ class AsyncioTest(ClientTest):
             async def main():
                 task = asyncio.create_task(serve(work))
                 await asyncio.to_thread(input)
+                # asyncio.run() does this in an arbitrary order. Here, the work comes first.
+                others = asyncio.all_tasks() - {asyncio.current_task()}
+                for other in sorted(others, key=asyncio.Task.get_name, reverse=True):
+                    other.cancel()
+                await asyncio.wait(others)
             asyncio.run(main())
         """)
         self.proceed()

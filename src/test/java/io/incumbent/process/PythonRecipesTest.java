@@ -14,6 +14,7 @@ import io.incumbent.stores.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +38,6 @@ class PythonRecipesTest {
     private static final Path CLIENT = Path.of("clients/python").toAbsolutePath();
     private static final String TOKEN = "worker-token-for-recipes";
     private static final int ALL_LINES = Integer.MAX_VALUE;
-    private static final String SUCCESSOR = """
-            import incumbent
-            with incumbent.Session() as session:
-                print("standing by", flush=True)
-                for term in session.terms():
-                    print("took over", flush=True)
-                    session.close()
-            """;
 
     private static SessionGroup group;
     private static SessionGroup.Sidecar sidecar;
@@ -54,8 +47,6 @@ class PythonRecipesTest {
             ProcessGroup.named("incumbent-recipes").open();
     private final List<Process> applications = new ArrayList<>();
     private final String httpSocket = processes.directory().resolve("http").toString();
-
-    /** All processes append to this file, so it shows the order of their steps. */
     private final Path log = processes.directory().resolve("log");
 
     PythonRecipesTest() throws IOException {}
@@ -86,7 +77,7 @@ class PythonRecipesTest {
     }
 
     @Test
-    void fastApiInPreloadedWorkersCleansUpBeforeItsSuccessorStarts() throws Exception {
+    void fastApiInPreloadedWorkersCleansUpBeforeTheTermIsReleased() throws Exception {
         install(recipe("FastAPI and asyncio"));
         var server = start(
                 "-m",
@@ -99,16 +90,14 @@ class PythonRecipesTest {
                 "recipe:app");
         awaitOutput("(?s)startup complete.*startup complete");
 
-        handOver(server);
-
-        assertThat(LogTail.of(log, ALL_LINES)).containsPattern("(?s)stopped \\(term.*took over");
+        assertThat(outputAtRelease(server)).contains("stopped (term");
     }
 
     @Test
-    void schedulerFinishesItsJobBeforeItsSuccessorStarts() throws Exception {
-        handOver(start("-c", recipe("APScheduler")));
+    void schedulerFinishesItsJobBeforeTheTermIsReleased() throws Exception {
+        var application = start("-c", recipe("APScheduler"));
 
-        assertThat(LogTail.of(log, 2)).contains("finished").endsWith("took over");
+        assertThat(outputAtRelease(application)).containsPattern("finished \\(term \\d+\\)$");
     }
 
     @Test
@@ -159,17 +148,26 @@ class PythonRecipesTest {
         stop(application);
     }
 
-    /** Stops the application during a step, and waits until another process has taken over. */
-    private void handOver(Process application) throws Exception {
+    /** Stops the application during a step, and returns what it had printed when its instance released the term. */
+    private String outputAtRelease(Process application) throws InterruptedException {
         awaitOutput("working \\(term");
-        var successor = start("-c", SUCCESSOR);
-        awaitOutput("(?s)standing by.*working \\(term");
-        stop(application);
-        assertThat(successor.waitFor()).isZero();
+        group.cluster.awaitLeadership(sidecar.instance());
+        application.destroy();
+        await("the term is released")
+                .atMost(InstanceCluster.START_TIMEOUT)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> !group.cluster.awaitView(sidecar.instance()).isLeader());
+        var output = LogTail.of(log, ALL_LINES);
+        assertCleanExit(application);
+        return output;
     }
 
     private void stop(Process application) throws InterruptedException {
         application.destroy();
+        assertCleanExit(application);
+    }
+
+    private void assertCleanExit(Process application) throws InterruptedException {
         assertThat(application.waitFor()).as(() -> LogTail.of(log, 50)).isZero();
         assertThat(LogTail.of(log, ALL_LINES)).doesNotContain("Traceback");
     }
