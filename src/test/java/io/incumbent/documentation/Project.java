@@ -22,7 +22,7 @@ final class Project {
     private final String sourceText;
 
     Project() {
-        files = Stream.of("scripts", "src")
+        files = Stream.of("scripts", "src", "clients/java/client/src/main")
                 .flatMap(directory -> filesIn(Path.of(directory)))
                 .toList();
         buildScripts = files.stream()
@@ -30,7 +30,7 @@ final class Project {
                 .map(Project::read)
                 .collect(Collectors.joining("\n", read(Path.of("Makefile")), ""));
         sourceText = files.stream()
-                .filter(file -> file.startsWith("src")
+                .filter(file -> !file.startsWith("scripts")
                         && file.toString().matches(".*\\.(java|properties)")
                         && !file.toString().contains("documentation"))
                 .map(Project::read)
