@@ -1,15 +1,12 @@
 package incumbent
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -22,13 +19,6 @@ const (
 	restartInterval = time.Second
 	// How long an unresponsive instance can delay each step of detaching.
 	detachTimeout = 250 * time.Millisecond
-	maxLineBytes  = 4096
-)
-
-// Later versions of the instance may append fields.
-var (
-	attachedFormat = regexp.MustCompile(`^ATTACHED 1 ([1-9][0-9]{0,11}) ([^ ]+)(?: |$)`)
-	grantFormat    = regexp.MustCompile(`^(RUN|STOP) ([0-9]{1,18}) ([0-9]{1,12})(?: |$)`)
 )
 
 var errDetach = errors.New("the session is detaching")
@@ -87,22 +77,6 @@ func (s *session) sendLastRequest() {
 		_ = s.send(fmt.Sprintf("FAILED %d", s.term), giveUpAt)
 	case !s.failed && s.mustAnnounce:
 		_ = s.send(fmt.Sprintf("STOPPING %d", s.term), giveUpAt)
-	}
-}
-
-func (s *session) read(closed <-chan struct{}) {
-	defer close(s.lines)
-	reader := bufio.NewReaderSize(s.connection, maxLineBytes)
-	for {
-		line, err := reader.ReadSlice('\n')
-		if err != nil {
-			return
-		}
-		select {
-		case s.lines <- string(line[:len(line)-1]):
-		case <-closed:
-			return
-		}
 	}
 }
 
@@ -215,100 +189,4 @@ func (s *session) renew(g *grant, sentAt time.Time) error {
 
 func (s *session) stopAfter(validFor string) time.Duration {
 	return milliseconds(validFor) - s.period/4
-}
-
-func (s *session) exchange(request string) (string, error) {
-	s.woken = false
-	giveUpAt := time.Now().Add(s.period)
-	if err := s.send(request, giveUpAt); err != nil {
-		return "", err
-	}
-	return s.awaitResponse(request, giveUpAt)
-}
-
-func (s *session) send(request string, giveUpAt time.Time) error {
-	if err := s.connection.SetWriteDeadline(giveUpAt); err != nil {
-		return err
-	}
-	_, err := s.connection.Write([]byte(request + "\n"))
-	return err
-}
-
-func (s *session) awaitResponse(request string, giveUpAt time.Time) (string, error) {
-	for time.Now().Before(giveUpAt) {
-		if response, err := s.receive(giveUpAt); err != nil || response != "" {
-			return response, err
-		}
-	}
-	return "", fmt.Errorf("no response to %s within %s", request, s.period)
-}
-
-func (s *session) awaitNextRequest(dueAt time.Time) error {
-	for !s.woken && time.Now().Before(dueAt) {
-		if line, err := s.receive(dueAt); err != nil {
-			return err
-		} else if line != "" {
-			return unexpected(line)
-		}
-	}
-	return nil
-}
-
-// receive waits for one event. It returns a line other than WAKE, or an empty string after any other event.
-func (s *session) receive(until time.Time) (string, error) {
-	var ended, shutdown <-chan struct{}
-	if s.current != nil {
-		ended = s.current.ended
-	}
-	if !s.shuttingDown {
-		shutdown = s.ctx.Done()
-	}
-	timer := time.NewTimer(time.Until(until))
-	defer timer.Stop()
-	select {
-	case line, open := <-s.lines:
-		if !open {
-			return "", errors.New("the instance closed the connection")
-		}
-		if firstField(line) != "WAKE" {
-			return line, nil
-		}
-		s.woken = true
-	case <-ended:
-		s.failed = s.current.failed
-		s.current, s.woken = nil, true
-		if s.ctx.Err() != nil {
-			return "", errDetach
-		}
-	case <-shutdown:
-		s.shuttingDown, s.woken = true, true
-		if s.current == nil {
-			return "", errDetach
-		}
-		s.current.cancel()
-	case <-timer.C:
-	}
-	return "", nil
-}
-
-func unexpected(line string) error {
-	if reason, rejected := strings.CutPrefix(line, "ERROR "); rejected {
-		return errors.New("the instance rejected the session: " + reason)
-	}
-	return fmt.Errorf("unexpected message %.100q", line)
-}
-
-func firstField(line string) string {
-	field, _, _ := strings.Cut(line, " ")
-	return field
-}
-
-// number parses digits that a format has matched, so it cannot fail.
-func number(digits string) int64 {
-	value, _ := strconv.ParseInt(digits, 10, 64)
-	return value
-}
-
-func milliseconds(digits string) time.Duration {
-	return time.Duration(number(digits)) * time.Millisecond
 }
