@@ -15,7 +15,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"time"
 )
@@ -25,14 +24,6 @@ const (
 	maxPathBytes   = 107
 	reconnectDelay = 100 * time.Millisecond
 )
-
-// Term is the permission to work.
-type Term struct {
-	// Number is the fencing token. It increases whenever another session becomes the active one.
-	Number int64
-	// Group is the election group, which a fenced transaction needs.
-	Group string
-}
 
 // Work runs while this process is the active one. Its context is canceled when it must stop. Returning confirms the
 // stop, so it must first wait for any goroutines that it has started.
@@ -58,36 +49,49 @@ func Run(ctx context.Context, path string, work Work) error {
 //
 // RunE blocks until ctx is canceled. It then stops the work, waits for it, detaches and returns nil. Errors of the work
 // are logged and reported to the instance, and the process remains a candidate. Connection errors stop the work and are
-// logged, and RunE reconnects. It returns an error only for invalid arguments.
+// logged, and RunE reconnects. It returns an error only for invalid arguments or environment variables.
+//
+// If INCUMBENT_APPLICATION_ALWAYS_ACTIVE is true, RunE needs no instance and runs the work under term 0. This mode is
+// for development, and cannot be combined with a socket.
 func RunE(ctx context.Context, path string, work WorkE) error {
 	if path == "" {
 		path = os.Getenv(socketVariable)
 	}
+	alwaysActive, err := alwaysActiveEnabled(path)
 	switch {
-	case path == "":
+	case err != nil:
+		return err
+	case path == "" && !alwaysActive:
 		return errors.New("incumbent: no session socket is configured: pass its path, or set " + socketVariable)
 	case len(path) > maxPathBytes:
 		return fmt.Errorf("incumbent: the socket path %s is longer than %d bytes: use a shorter one", path, maxPathBytes)
 	case work == nil:
 		return errors.New("incumbent: work is nil")
+	case alwaysActive:
+		runAlwaysActive(ctx, work)
+	default:
+		runSessions(ctx, path, work)
 	}
-	outageLogged := false
+	return nil
+}
+
+// runSessions reconnects until ctx is canceled.
+func runSessions(ctx context.Context, path string, work WorkE) {
+	unregister := registerSocket(path)
+	defer unregister()
+	causes := outageCauses{}
 	for ctx.Err() == nil {
 		s := session{ctx: ctx, work: work}
 		s.run(path, func(err error) {
-			if s.established || !outageLogged {
-				outageLogged = true
-				slog.Warn("no session with the Incumbent instance; retrying", "socket", path, "error", err)
+			if s.established {
+				clear(causes)
 			}
+			causes.logIfNew(path, err)
 		})
 		delay := reconnectDelay
 		if s.failed {
 			delay = restartInterval
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(delay):
-		}
+		sleep(ctx, delay)
 	}
-	return nil
 }

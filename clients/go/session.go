@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -36,6 +37,8 @@ type session struct {
 	woken       bool
 	current     *grant // Nil unless the work is in progress.
 	notBefore   time.Time
+
+	overrunWarning *sync.Once // Replaced for each new term.
 
 	acceptsFailures bool  // Whether the instance supports FAILED.
 	term            int64 // The latest term that was granted.
@@ -137,20 +140,35 @@ func (s *session) requestTerm(sentAt time.Time) error {
 	if fields == nil || fields[1] != "RUN" {
 		return unexpected(response)
 	}
-	g := newGrant(s.ctx, Term{Number: number(fields[2]), Group: s.group}, sentAt, s.stopAfter(fields[3]))
-	s.current, s.term, s.mustAnnounce = g, g.term.Number, true
+	s.startWork(number(fields[2]), sentAt, milliseconds(fields[3]))
+	return nil
+}
+
+func (s *session) startWork(term int64, sentAt time.Time, validFor time.Duration) {
+	if s.overrunWarning == nil || term != s.term {
+		s.overrunWarning = new(sync.Once)
+	}
+	g := &grant{
+		term:           Term{Number: term, Group: s.group},
+		ended:          make(chan struct{}),
+		stopMargin:     s.period / 4,
+		overrunWarning: s.overrunWarning,
+		sentAt:         sentAt,
+		validFor:       validFor,
+	}
+	g.Context, g.cancel = context.WithCancel(s.ctx)
+	s.current, s.term, s.mustAnnounce = g, term, true
 	go g.watchClock()
 	go s.runWork(g)
-	return nil
 }
 
 // runWork runs on its own goroutine. It does not confirm the stop after a panic, because other goroutines of the work
 // continue until the process has ended.
 func (s *session) runWork(g *grant) {
-	g.sleep(time.Until(s.notBefore))
+	sleep(g, time.Until(s.notBefore))
 	if g.Err() == nil {
 		startedAt := time.Now()
-		err := s.work(g, g.term)
+		err := g.call(s.work)
 		// The work can see the cancellation of the parent context before it has reached the grant.
 		active := g.Err() == nil && s.ctx.Err() == nil
 		switch {
@@ -159,8 +177,8 @@ func (s *session) runWork(g *grant) {
 		case active:
 			g.failed = true
 			slog.Error("the work failed, so this process gives up its term", "term", g.term.Number, "error", err)
-		case err != nil && !errors.Is(err, context.Canceled):
-			slog.Warn("the work returned an error while it was stopping", "term", g.term.Number, "error", err)
+		default:
+			logStopError(g.term, err)
 		}
 	}
 	g.cancel()
@@ -183,10 +201,6 @@ func (s *session) renew(g *grant, sentAt time.Time) error {
 	if fields[1] == "STOP" {
 		g.cancel()
 	}
-	g.renew(sentAt, s.stopAfter(fields[3]))
+	g.renew(sentAt, milliseconds(fields[3]))
 	return nil
-}
-
-func (s *session) stopAfter(validFor string) time.Duration {
-	return milliseconds(validFor) - s.period/4
 }
