@@ -29,6 +29,7 @@ func main() {
 	defer stop()
 	fmt.Println("running")
 	work := func(ctx context.Context, term incumbent.Term) {
+		fmt.Printf("remaining=%dms\n", incumbent.Remaining(ctx).Milliseconds())
 		steps := 0
 		for now := time.Now(); ctx.Err() == nil; now = time.Now() {
 			report("step", term, now)
@@ -40,6 +41,9 @@ func main() {
 		report("stopping", term, time.Now())
 		time.Sleep(stopTime)
 		report("stopped", term, time.Now())
+	}
+	if os.Getenv("SECOND_SESSION") != "" {
+		go incumbent.Run(ctx, "", work)
 	}
 	if failAfterSteps == 0 {
 		err = incumbent.Run(ctx, "", work)
