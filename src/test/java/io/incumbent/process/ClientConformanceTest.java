@@ -9,6 +9,9 @@ import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,6 +107,12 @@ class ClientConformanceTest {
             // An application does not need its instance in order to start.
             var a = startApplication(language, first, 1000);
             a.awaitLog("running");
+            a.awaitLog("(?i)no such file");
+            // Each new cause is logged, such as a socket that a crashed instance has left behind.
+            try (var stale = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+                stale.bind(UnixDomainSocketAddress.of(first));
+            }
+            a.awaitLog("(?i)connection refused");
             startInstance(cluster, first);
             var secondInstance = startInstance(cluster, second);
             long term = a.awaitEvent("step", 0).term();
@@ -173,9 +182,12 @@ class ClientConformanceTest {
 
             b.signal("STOP");
             firstInstance.resume();
-            a.awaitEvent("step", term);
+            var takeover = a.awaitEvent("step", term);
             b.signal("CONT");
-            b.awaitEvent("stopped", term);
+            // This is true unless an additional failover ended the work before the freeze.
+            if (b.awaitEvent("stopped", term).micros() > takeover.micros()) {
+                b.awaitLog("deadline");
+            }
         }
     }
 }
