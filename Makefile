@@ -48,6 +48,8 @@ image: $(BUILT) ## Build the JVM image, incumbent:jvm. TAG= ENGINE=podman JVM_IM
 	@scripts/build-image jvm
 dist: $(if $(BINARY),,$(BUILT)) ## Build target/incumbent-VERSION.tar.gz. With BINARY=path it needs no Java
 	@scripts/dist
+client-packages: ## Build the clients' packages for Maven Central and PyPI. SOURCE=repository-url OUTPUT=directory
+	@scripts/package-clients
 install: dist ## Install the incumbent command. PREFIX=/usr/local DESTDIR= BINARY=path
 	@PREFIX="$(PREFIX)" scripts/install target/incumbent-$(VERSION)
 

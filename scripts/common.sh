@@ -49,6 +49,12 @@ require_binary_with_notices() {
         || fail "$BINARY-notices.txt is missing or belongs to another binary. Build both files with: make native"
 }
 
+# Fails unless SOURCE is a repository's URL that needs no escaping in XML, TOML or a sed replacement.
+require_source() {
+    printf '%s\n' "${SOURCE:-}" | grep -qxE 'https://[A-Za-z0-9.-]+(/[A-Za-z0-9._-]+){2,}' \
+        || fail "SOURCE must be the repository's URL, as in https://HOST/OWNER/NAME, but it is '${SOURCE:-}'."
+}
+
 # Prints the name of the container engine: ENGINE if it is set, otherwise the first one that responds.
 container_engine() {
     if test -n "${ENGINE:-}"; then

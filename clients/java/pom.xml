@@ -9,6 +9,7 @@
   <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Incumbent clients for Java</name>
+  <description>The parent POM of the Java clients for Incumbent, a leader election service.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -37,6 +38,8 @@
     <surefire.version>3.5.4</surefire.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
+    <source-plugin.version>3.3.1</source-plugin.version>
+    <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <build-helper.version>3.6.0</build-helper.version>
     <error-prone.version>2.45.0</error-prone.version>
     <nullaway.version>0.12.12</nullaway.version>
@@ -177,4 +180,48 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Used by make client-packages. The tests and checks run in make test-clients. -->
+      <id>release</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>${source-plugin.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>${javadoc-plugin.version}</version>
+            <configuration>
+              <doclint>all,-missing</doclint>
+              <!-- The modules have no Javadoc site to link to. -->
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
