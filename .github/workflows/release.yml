@@ -1,6 +1,6 @@
 # Pushing a tag such as v1.2.3 publishes the JVM and native images for amd64 and arm64, the chart, the binaries, the
-# installation archives, the bill of materials, checksums and signatures. The tag must match the version in pom.xml, so
-# that every artifact reports the correct version.
+# installation archives, the client packages, the Go client's tag, the bill of materials, checksums and signatures. The
+# tag must match the version in pom.xml, so that every artifact reports the correct version.
 #
 # Actions are pinned by commit, because this workflow has permission to publish. Dependabot updates each commit together
 # with its version comment. The `bases` job resolves the base image digests once, and all builds use them.
@@ -31,6 +31,7 @@ jobs:
             echo "Version mismatch: the tag is $GITHUB_REF_NAME, pom.xml has $version, and Chart.yaml has $chart." >&2
             exit 1
           fi
+          scripts/check-client-versions "$version"
           echo "version=$version" >>"$GITHUB_OUTPUT"
           echo "image=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_OUTPUT" # Image names must be lowercase.
       - name: Resolve the base image digests
@@ -113,8 +114,29 @@ jobs:
           name: release-${{ matrix.architecture }}
           path: release
 
+  clients:
+    needs: [bases, test]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/setup-java@be666c2fcd27ec809703dec50e508c2fdc7f6654 # v5
+        with:
+          distribution: temurin
+          java-version: "25"
+      - name: Build the packages for Maven Central and PyPI
+        run: make client-packages OUTPUT=release
+        env:
+          SOURCE: ${{ github.server_url }}/${{ github.repository }}
+          MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
+          MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
+      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+        with:
+          name: release-clients
+          path: release
+
   publish:
-    needs: [bases, images]
+    needs: [bases, images, clients]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
@@ -160,9 +182,17 @@ jobs:
           helm package helm/incumbent --version "$VERSION" --app-version "$VERSION" --destination release
           echo "$GH_TOKEN" | helm registry login ghcr.io -u "$GITHUB_ACTOR" --password-stdin
           helm push "release/incumbent-$VERSION.tgz" "oci://ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts"
+      - name: Tag the Go client
+        run: |
+          module=$(scripts/tag-go-client "$VERSION")
+          git push origin "refs/tags/clients/go/v$VERSION"
+          echo "GO_MODULE=$module" >>"$GITHUB_ENV"
+        env:
+          SOURCE: ${{ github.server_url }}/${{ github.repository }}
       - name: Sign the artifacts and create the release
         run: |
           xargs cosign sign --yes "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/charts/incumbent:$VERSION" <release/images.txt
           (cd release && sha256sum -- * >SHA256SUMS)
           cosign sign-blob --yes --bundle release/SHA256SUMS.sigstore.json release/SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes release/*
+          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes \
+            --notes "Install the Go client with \`go get $GO_MODULE\`." release/*
