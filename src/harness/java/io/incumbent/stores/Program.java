@@ -19,6 +19,7 @@ public enum Program {
     /** A Python interpreter with FastAPI, Uvicorn, Gunicorn and APScheduler installed. */
     PYTHON_FRAMEWORKS("python3-with-frameworks"),
     GO("go"),
+    GPG("gpg"),
     NPM("npm"),
     BUSYBOX("busybox"),
     REDIS_SERVER("redis-server"),

@@ -110,7 +110,7 @@ public record Document(Path path, String text) {
                 .orElseThrow(() -> new AssertionError(path + " has no table that lists " + entry));
     }
 
-    List<String> links() {
+    public List<String> links() {
         return LINK.matcher(prose()).results().map(link -> link.group(1)).toList();
     }
 

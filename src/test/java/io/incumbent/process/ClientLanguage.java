@@ -33,7 +33,7 @@ enum ClientLanguage {
         };
     }
 
-    private static String location(Class<?> type) {
+    static String location(Class<?> type) {
         return type.getProtectionDomain().getCodeSource().getLocation().getPath();
     }
 
