@@ -13,17 +13,20 @@ import (
 
 func together(loops ...incumbent.WorkE) incumbent.WorkE {
 	return func(ctx context.Context, term incumbent.Term) error {
-		ctx, cancel := context.WithCancel(ctx)
+		ctx, cancel := incumbent.WithCancel(ctx)
+		defer cancel()
 		results := make(chan error)
 		for _, loop := range loops {
 			go func(loop incumbent.WorkE) { results <- loop(ctx, term) }(loop)
 		}
-		err := <-results
-		cancel() // When one loop ends, stop the others and wait for them.
-		for range loops[1:] {
-			<-results
+		var failure error
+		for range loops {
+			if err := <-results; err != nil && failure == nil {
+				failure = err
+				cancel() // When one loop fails, stop the others and wait for them.
+			}
 		}
-		return err
+		return failure
 	}
 }
 
