@@ -11,7 +11,6 @@ def work(term):
 
 with incumbent.Session() as session:
     # Stop the work and hand over before the process exits.
-    signal.signal(signal.SIGINT, lambda *_: session.close())
-    signal.signal(signal.SIGTERM, lambda *_: session.close())
+    session.close_on(signal.SIGINT, signal.SIGTERM)
 
     session.run(work)  # Calls work whenever this replica becomes the active one.

@@ -5,15 +5,16 @@ from __future__ import annotations
 import contextlib
 import inspect
 import os
+import signal
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 
-from . import _sigterm
 from ._attachment import Attachment
 from ._failures import report_exception
 from ._local import stay_active
 from ._protocol import ProtocolClient
 from ._settings import resolve_socket
+from ._sigterm import CloseHandler
 from ._supervisor import Supervisor
 from ._term import Term
 
@@ -32,7 +33,7 @@ class Session:
         self._closed = False
         self._opening = threading.Lock()  # Nothing ever waits for this lock.
         self._attachment: Attachment | None = None
-        _sigterm.register(self)
+        self._handler = CloseHandler(self.close)
 
     def run(self, work: Callable[[Term], object]) -> None:
         """Calls work on this thread whenever this process becomes the active one, until the session is closed.
@@ -109,7 +110,7 @@ class Session:
                 "this Session is already running work: start all loops from one work function, so that they share "
                 "its term. Independent work needs a separate election group."
             )
-        _sigterm.restore_handler(self)
+        self._handler.restore()
         if self._closed:
             attachment.close()
         else:
@@ -131,6 +132,15 @@ class Session:
         if self._attachment is not None:
             self._attachment.close()
 
+    def close_on(self, first: int, /, *others: int) -> None:
+        """Makes these OS signals close the session. Call it on the main thread.
+
+        Unlike a handler of your own, this leaves forked children with the default action for SIGTERM, so that
+        multiprocessing can terminate them.
+        """
+        for number in (first, *others):
+            signal.signal(number, self._handler)
+
     def __enter__(self) -> Session:
         return self
 
@@ -143,7 +153,9 @@ class Session:
 
 def _call(work: Callable[[Term], object], term: Term) -> None:
     try:
-        work(term)
+        if inspect.iscoroutine(result := work(term)):
+            result.close()
+            raise TypeError("work returned a coroutine, which run() cannot await. Use running() instead.")
     except (KeyboardInterrupt, SystemExit):
         raise
     except BaseException as error:  # This includes asyncio.CancelledError.

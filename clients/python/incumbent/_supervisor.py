@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import math
 from collections.abc import Awaitable, Callable
 
 from ._attachment import Attachment
 from ._clock import MAX_WAIT, read_clock
 from ._failures import is_graceful, report_exception
 from ._tasks import finish
-from ._term import Term
+from ._term import Term, supervised_term
 
 _CANCEL_INTERVAL = 1.0  # The time between further cancellations of work that has missed its deadline.
+_LOCAL_STOP_TIMEOUT = 10.0  # Takes the place of the deadline in always-active mode.
+_WAKEUP_ITERATIONS = 3  # The loop iterations in which a task whose timer or socket is ready resumes.
 
 
 class Supervisor:
@@ -67,8 +70,11 @@ class Supervisor:
         task.add_done_callback(lambda _: self._changed.set())
         while not task.done() and term.active():
             await self._wait(term._stop_at - read_clock())
+        stopped_at = read_clock()
+        for _ in range(_WAKEUP_ITERATIONS):  # Tasks that are about to check the term do so first.
+            await self._wait(0)
         while not task.done():
-            if self._should_cancel(term):
+            if self._should_cancel(term, stopped_at):
                 self._canceled_at = read_clock()
                 task.cancel()
             await self._wait()
@@ -84,13 +90,19 @@ class Supervisor:
             term._stopped.set()
             await self._wait()
 
-    def _should_cancel(self, term: Term) -> bool:
-        # A second cancellation interrupts the cleanup, so it is the last resort against work that ignored the first.
-        if self._canceled_at is None:
+    def _should_cancel(self, term: Term, stopped_at: float) -> bool:
+        # Work that knows about the stop may be in its cleanup, so canceling it is the last resort.
+        if self._canceled_at is not None:
+            return term.remaining() == 0 and read_clock() >= self._canceled_at + _CANCEL_INTERVAL
+        if all(task.done() for task in tuple(term._stopping_tasks)):
             return True
-        return term.remaining() == 0 and read_clock() >= self._canceled_at + _CANCEL_INTERVAL
+        if math.isinf(term._deadline):
+            return read_clock() >= stopped_at + _LOCAL_STOP_TIMEOUT
+        margin = min(_CANCEL_INTERVAL, term._stop_margin / 2)
+        return term.remaining() <= margin and read_clock() >= stopped_at + margin
 
     async def _call(self, term: Term) -> None:
+        supervised_term.set(term)
         try:
             if self._attachment.begin(term):  # Check it here, because the loop may have been blocked until now.
                 await self._work(term)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import contextvars
 import math
 import os
@@ -14,6 +15,9 @@ from ._tasks import finish
 from ._waiting import Latch
 
 _T = TypeVar("_T")
+
+# The term of the asyncio work that the current task belongs to.
+supervised_term: contextvars.ContextVar[Term | None] = contextvars.ContextVar("incumbent_term", default=None)
 
 _MAX_REMAINING = 86400.0  # Applications use the remaining time as a timeout, where infinity would overflow.
 
@@ -27,12 +31,14 @@ class Term:
         self._group = group
         self._stop_at = stop_at
         self._deadline = deadline
+        self._stop_margin = deadline - stop_at
         self._busy_until = -math.inf  # When the work ended: -inf if it has not started, and inf while it runs.
         self._pid = os.getpid()
         self._stopped = Latch()
         self._confirmed = False
         self._failed = False
         self._thread_calls: set[object] = set()
+        self._stopping_tasks: set[asyncio.Task[object]] = set()  # The tasks that active() has told about the stop.
 
     @property
     def number(self) -> int:
@@ -48,7 +54,13 @@ class Term:
         """Returns whether the work may continue. It reads the clock and does no I/O, so call it before every step."""
         if read_clock() >= self._stop_at or os.getpid() != self._pid:
             self._stopped.set()
-        return not self._stopped.is_set
+        if not self._stopped.is_set:
+            return True
+        if supervised_term.get() is self:
+            with contextlib.suppress(RuntimeError):  # This thread has no event loop.
+                if task := asyncio.current_task():
+                    self._stopping_tasks.add(task)
+        return False
 
     def remaining(self) -> float:
         """Returns the seconds until the deadline, after which another replica may be active.
@@ -73,12 +85,15 @@ class Term:
         return False
 
     async def to_thread(self, function: Callable[..., _T], /, *args: object, **kwargs: object) -> _T:
-        """Like asyncio.to_thread(), but a cancellation and the confirmation of a stop wait for the function."""
+        """Like asyncio.to_thread(), but a stop waits for the function."""
         context = contextvars.copy_context()
+        was_stopping = self._stopped.is_set
 
         def call() -> _T:
             try:
                 return context.run(function, *args, **kwargs)
+            except StopIteration as error:  # A future cannot hold it, and would never complete.
+                raise RuntimeError("the function raised StopIteration") from error
             finally:
                 self._thread_calls.discard(call)
 
@@ -89,7 +104,17 @@ class Term:
             self._thread_calls.discard(call)
             raise
         future.add_done_callback(lambda _: self._thread_calls.discard(call))  # The executor can drop a queued call.
-        return await finish(future)
+        try:
+            await asyncio.wait([future])
+        except asyncio.CancelledError:
+            # Under an active term, the function may never return, which would hide the failure of a sibling task.
+            if not self.active():
+                await finish(future)
+            raise
+        result = future.result()
+        if supervised_term.get() is self and not was_stopping and not self.active():
+            raise asyncio.CancelledError  # It is about to arrive, and would otherwise interrupt the caller's cleanup.
+        return result
 
     def _confirm(self) -> None:
         self._busy_until = min(self._busy_until, read_clock())

@@ -99,6 +99,46 @@ class AsyncioTest(ClientTest):
         self.assertEqual(peer.reply_until_ended("STOP 7 600000"), "FAILED 7")
         self.assertEqual(peer.reply("WAIT"), "IDLE")
 
+    @unittest.skipIf(sys.version_info < (3, 11), "needs TaskGroup")
+    def test_thread_does_not_hide_the_failure_of_a_sibling_task(self):
+        peer = self.start_work("""
+            import logging
+            logging.disable()
+            async def work(term):
+                async with asyncio.TaskGroup() as group:
+                    group.create_task(term.to_thread(blocking, term))
+                    group.create_task(term.to_thread(lambda: next(iter(input()[:0]))))  # raises StopIteration
+            asyncio.run(serve(work))
+        """)
+        self.proceed()
+        self.assert_holds_term_during_cleanup(peer, "FAILING 7")
+        self.assertEqual(peer.reply_until_ended("STOP 7 600000"), "FAILED 7")
+
+    def test_cancellation_spares_the_cleanup_of_work_that_has_seen_the_stop(self):
+        self.assert_confirms_after_cleanup("""
+            async def work(term):
+                print("working")
+                term.sleep(600)
+                print("cleaning")
+                await asyncio.to_thread(input)
+                print("cleaned")
+            asyncio.run(serve(work))
+        """)
+
+    def test_work_that_has_seen_the_stop_is_canceled_near_its_deadline(self):
+        peer = self.start_work("""
+            async def work(term):
+                print("working")
+                term.sleep(600)
+                await asyncio.Future()
+            asyncio.run(serve(work))
+        """)
+        self.assertEqual(peer.reply_until_ended("STOP 7 900"), "IDLE")
+
+    def test_coroutine_that_run_cannot_await_is_a_failure(self):
+        self.launch(PRELUDE, "session.run(lambda term: work(term))")
+        self.assertEqual(self.attach().reply_until_ended("RUN 7 600000"), "FAILED 7")
+
     def test_cancellation_without_a_stop_is_a_failure(self):
         self.launch(PRELUDE, "async def work(term): raise asyncio.CancelledError\n", "asyncio.run(serve(work))")
         self.assertEqual(self.attach().reply_until_ended("RUN 7 600000"), "FAILED 7")

@@ -4,18 +4,13 @@ PRELUDE = """
     import incumbent, multiprocessing, signal, time
     fork = multiprocessing.get_context("fork")
     session = incumbent.Session()
-    signal.signal(signal.SIGTERM, lambda *_: session.close())
+    session.close_on(signal.SIGTERM)
 """
 
 
 class ForkTest(ClientTest):
     def test_child_dies_if_it_is_terminated_right_after_the_fork(self):
         script = """
-            class Application:
-                def __init__(self):
-                    self.session = session
-                    signal.signal(signal.SIGTERM, lambda *_: self.session.close())
-            Application()
             for _ in range(10):
                 child = fork.Process(target=time.sleep, args=[10])
                 child.start()
@@ -28,15 +23,12 @@ class ForkTest(ClientTest):
 
     def test_child_keeps_any_other_handler(self):
         script = """
-            import sys
-            for handler in (lambda *_: (print("stopping"), session.close()), lambda *_: sys.stdin.close()):
-                signal.signal(signal.SIGTERM, handler)
-                child = fork.Process(target=lambda: print(signal.getsignal(signal.SIGTERM) is handler))
-                child.start()
-                child.join()
+            handler = lambda *_: session.close()
+            signal.signal(signal.SIGTERM, handler)
+            fork.Process(target=lambda: print(signal.getsignal(signal.SIGTERM) is handler)).start()
         """
         self.launch(PRELUDE, script)
-        self.assert_exits("True\nTrue\n")
+        self.assert_exits("True\n")
 
     def test_child_that_runs_the_session_stops_gracefully(self):
         script = """

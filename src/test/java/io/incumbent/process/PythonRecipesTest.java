@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the code blocks of the Python client's README in their frameworks, against one real instance. */
 @Timeout(300)
@@ -122,9 +124,10 @@ class PythonRecipesTest {
         stop(server);
     }
 
-    @Test
-    void twoLoopsShareOneTerm() throws Exception {
-        var application = start("-c", recipe("Two loops under one term"));
+    @ParameterizedTest
+    @ValueSource(strings = {"Two loops under one term", "With asyncio"})
+    void twoLoopsShareOneTerm(String heading) throws Exception {
+        var application = start("-c", recipe(heading));
 
         awaitOutput("(?s)^(?=.*ordering (\\(term \\d+\\))).*reconciling \\1");
 
