@@ -23,8 +23,14 @@ final class ClientTestInstance {
             var environment = InstanceCluster.withOverrides(
                     InstanceCluster.stableEnvironment(postgres, database, redis), InstanceCluster.FREQUENT_RENEWALS);
             try (var cluster = InstanceCluster.of(environment)) {
-                cluster.start(
-                        Map.of("INCUMBENT_APPLICATION_SOCKET", socket, "INCUMBENT_APPLICATION_STOP_TIMEOUT", "500ms"));
+                cluster.start(Map.of(
+                        "INCUMBENT_APPLICATION_SOCKET",
+                        socket,
+                        "INCUMBENT_APPLICATION_STOP_TIMEOUT",
+                        "500ms",
+                        // A stall of a virtual machine would otherwise count as a suspension, and stop the work.
+                        "INCUMBENT_ELECTION_MARGIN",
+                        "8s"));
                 System.out.println("instance " + socket + " " + database + "?user=" + postgres.user());
                 System.in.readAllBytes();
             }

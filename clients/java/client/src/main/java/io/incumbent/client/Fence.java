@@ -74,7 +74,8 @@ public final class Fence {
         if (NOT_INSTALLED.contains(state)) {
             return new SQLException(
                     "The transaction cannot be fenced, because its database has no incumbent_fence in the schema "
-                            + schema + ". Use a data source that connects to Incumbent's database.",
+                            + schema + ". Use a data source that connects to Incumbent's database. If the schema is"
+                            + " wrong, upgrade the instance, or pass the schema to Term.fenced.",
                     state,
                     error);
         }

@@ -4,9 +4,6 @@ import io.incumbent.client.LeaderGate.Task;
 import io.incumbent.client.MethodStatistics.Outcome;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -20,8 +17,7 @@ public final class GatedMethod {
     private final Method method;
     private final Options options;
     private final MethodStatistics statistics;
-    private final boolean exclusive;
-    private final Map<Object, Thread> runningOn = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Optional<OverlapGuard> guard;
     private final AtomicBoolean hasReturned = new AtomicBoolean();
 
     /**
@@ -37,7 +33,12 @@ public final class GatedMethod {
         this.options = options;
         this.statistics = gate.statistics().ofMethod(type.getName() + "." + method.getName());
         var triggers = MethodTriggers.of(type, method);
-        this.exclusive = !options.concurrent() && (options.runOnElection() || triggers.isScheduled());
+        boolean scheduled = options.runOnElection() || triggers.isScheduled();
+        // Skipping any other method would lose an argument or a result.
+        boolean couldBeJob = method.getParameterCount() == 0 && method.getReturnType() == void.class;
+        this.guard = !options.concurrent() && (scheduled || couldBeJob)
+                ? Optional.of(new OverlapGuard(scheduled))
+                : Optional.empty();
         if (triggers.isMessageListener()) {
             Log.log(
                     Level.ERROR,
@@ -59,23 +60,23 @@ public final class GatedMethod {
      * @return the value to return from the method, where empty stands for null
      */
     public <E extends Throwable> Optional<Object> call(Object bean, Task<Optional<Object>, E> body) throws E {
-        return gate.admit(statistics, () -> exclusive ? runUnlessRunning(bean, body) : run(body))
+        if (ThreadBinding.TERM.get().isEmpty()) { // Otherwise, this is a step of another job.
+            guard.ifPresent(OverlapGuard::inspectCaller);
+        }
+        return gate.admit(statistics, () -> guard.isPresent() ? runUnlessRunning(bean, body) : run(body))
                 .or(() -> LeaderOnlyMethods.skippedResult(method));
     }
 
     private <E extends Throwable> Optional<Object> runUnlessRunning(Object bean, Task<Optional<Object>, E> body)
             throws E {
-        var owner = runningOn.putIfAbsent(bean, Thread.currentThread());
-        if (owner != null && !owner.equals(Thread.currentThread())) {
+        if (!guard.orElseThrow().enter(bean)) {
             statistics.add(Outcome.SKIPPED_OVERLAP);
             return Optional.empty();
         }
         try {
             return run(body);
         } finally {
-            if (owner == null) {
-                runningOn.remove(bean);
-            }
+            guard.orElseThrow().exit(bean);
         }
     }
 
@@ -87,8 +88,8 @@ public final class GatedMethod {
         var grant = Term.current().grant();
         var fence = Fence.current().orElseGet(() -> new Fence(grant, grant.schema()));
         long earlierUses = fence.uses();
-        gate.transactions().orElseThrow().fenceSurrounding(fence);
-        var result = ThreadBinding.FENCE.run(fence, body);
+        var result =
+                gate.transactions().orElseThrow().runFencedMethod(fence, () -> ThreadBinding.FENCE.run(fence, body));
         if (!hasReturned.getAndSet(true) && fence.uses() == earlierUses) {
             Log.log(
                     Level.WARNING,

@@ -33,7 +33,7 @@ enum JdbcTransactions implements Transactions {
     }
 
     @Override
-    public void fenceSurrounding(Fence fence) {
-        // Without a transaction manager, no transaction belongs to the thread.
+    public <T, E extends Throwable> T runFencedMethod(Fence fence, LeaderGate.Task<T, E> method) throws E {
+        return method.run(); // Without a transaction manager, no transaction belongs to the thread.
     }
 }

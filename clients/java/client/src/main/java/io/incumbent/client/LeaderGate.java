@@ -42,6 +42,8 @@ public final class LeaderGate implements AutoCloseable {
     /** The terms that have started and not yet stopped. A term of a closed session may still be among them. */
     private final Map<Term, RunningTasks> terms = new HashMap<>();
 
+    private long slowStartLoggedFor = -1;
+
     public LeaderGate() {
         this(Optional.empty(), event -> {});
     }
@@ -141,15 +143,29 @@ public final class LeaderGate implements AutoCloseable {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
+            if (!terms.containsKey(term) && term.isActive() && slowStartLoggedFor != term.number()) {
+                slowStartLoggedFor = term.number();
+                Log.log(
+                        Level.WARNING,
+                        "No @LeaderOnly method can run in " + term + ", because a listener of TermStarted has not"
+                                + " returned. Give its calls a timeout, or move them to another thread.");
+            }
             return Optional.ofNullable(terms.get(term));
         }
     }
 
     private void start(Term term) {
         transactions.ifPresent(term::useTransactions);
-        publish(term, new TermStarted(term));
         var tasks = new RunningTasks(term);
         startThread("incumbent-deadline", tasks::watch);
+        boolean watched = tasks.enter(new MethodStatistics("a listener of TermStarted"));
+        try {
+            publish(term, new TermStarted(term));
+        } finally {
+            if (watched) {
+                tasks.exit();
+            }
+        }
         synchronized (terms) {
             terms.put(term, tasks);
             terms.notifyAll();

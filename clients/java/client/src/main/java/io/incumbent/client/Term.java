@@ -106,7 +106,7 @@ public final class Term {
      * <p>With the Spring Boot or Quarkus module, the transaction is the framework's own. If one is already in progress,
      * the work joins it, and a stale term makes its later commit fail with a {@link FenceException}.
      *
-     * @throws StaleTermException if the term has ended, in which case nothing was committed
+     * @throws StaleTermException if the term has ended, in which case the transaction was rolled back
      */
     public <T> T fenced(DataSource dataSource, SqlWork<T> work) throws SQLException {
         return fenced(dataSource, grant.schema(), work);

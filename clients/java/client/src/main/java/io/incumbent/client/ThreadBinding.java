@@ -7,6 +7,7 @@ final class ThreadBinding<V> {
 
     static final ThreadBinding<Term> TERM = new ThreadBinding<>();
     static final ThreadBinding<Fence> FENCE = new ThreadBinding<>();
+    static final ThreadBinding<FencedWork> WORK = new ThreadBinding<>();
 
     @SuppressWarnings("ThreadLocalUsage") // All instances are static.
     private final ThreadLocal<V> current = new ThreadLocal<>();

@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,27 @@ class DiagnosticsTest {
                         .isInstanceOf(InterruptedException.class);
                 mayStop.release();
                 assertThat(log.awaitLine("Interrupted")).contains("java.lang.Runnable.run", "outage of PostgreSQL");
+            }
+        }
+    }
+
+    @Test
+    void reportsAndInterruptsAStartListenerThatBlocks() throws Exception {
+        Consumer<Object> events = event -> {
+            while (event instanceof TermStarted && !Thread.interrupted()) {
+                LockSupport.park();
+            }
+        };
+        try (var instance = new ScriptedInstance(socket);
+                var gate = new LeaderGate(Optional.empty(), events)) {
+            gate.attach(Optional.of(socket));
+            try (var peer = instance.accept()) {
+                peer.grant(7);
+                RealInstance.awaitTerm(gate.session());
+                assertThat(gate.run(() -> "ran")).isEmpty();
+                assertThat(log.matching("a listener of TermStarted has not returned"))
+                        .hasSize(1);
+                peer.stop(7).send("STOP 7 0").expect("IDLE");
             }
         }
     }

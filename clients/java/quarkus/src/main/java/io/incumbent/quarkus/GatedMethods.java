@@ -10,6 +10,7 @@ import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Singleton;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Collection;
@@ -48,6 +49,7 @@ class GatedMethods {
             // The class of a produced bean is the class that declares the producer.
             if (((InjectableBean<?>) bean).getKind() == InjectableBean.Kind.CLASS) {
                 methodsOf(bean.getBeanClass()).forEach(method -> register(bean, method));
+                reportDefaultMethods(bean.getBeanClass());
             }
         }
     }
@@ -66,6 +68,20 @@ class GatedMethods {
             }
         } else if (onClass != null && LeaderOnlyMethods.isTriggered(type, method)) {
             get(type, method, onClass);
+        }
+    }
+
+    private static void reportDefaultMethods(Class<?> type) {
+        for (var method : type.getMethods()) {
+            if (method.isDefault()
+                    && method.isAnnotationPresent(LeaderOnly.class)
+                    && !type.isAnnotationPresent(LeaderOnly.class)) {
+                System.getLogger("io.incumbent.client")
+                        .log(
+                                Level.ERROR,
+                                type.getName() + "." + method.getName() + " runs on every replica, because Quarkus"
+                                        + " ignores @LeaderOnly in an interface. Annotate a method of the class.");
+            }
         }
     }
 

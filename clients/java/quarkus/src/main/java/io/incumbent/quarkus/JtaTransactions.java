@@ -5,6 +5,8 @@ import io.agroal.api.transaction.TransactionIntegration;
 import io.agroal.narayana.NarayanaTransactionIntegration;
 import io.incumbent.client.Fence;
 import io.incumbent.client.FenceException;
+import io.incumbent.client.FencedWork;
+import io.incumbent.client.LeaderGate;
 import io.incumbent.client.SqlWork;
 import io.incumbent.client.Transactions;
 import io.quarkus.arc.InjectableInstance;
@@ -17,9 +19,9 @@ import jakarta.inject.Singleton;
 import jakarta.transaction.Status;
 import jakarta.transaction.TransactionScoped;
 import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -32,7 +34,7 @@ class JtaTransactions implements Transactions {
     /** {@code Term.fenced} does not limit the duration of its work, but a JTA transaction must have a timeout. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(20);
 
-    /** @param dataSource the data source to fence, or empty for all that the transaction has used */
+    /** @param dataSource the data source to fence if the transaction has used it, or empty for all that it has used */
     private record Check(Fence fence, Optional<DataSource> dataSource) {}
 
     private final TransactionSynchronizationRegistry registry;
@@ -46,10 +48,16 @@ class JtaTransactions implements Transactions {
 
     void onBegin(@Observes @Initialized(TransactionScoped.class) Object transaction) {
         Fence.current().ifPresent(this::fenceSurrounding);
+        FencedWork.current().ifPresent(work -> register(new Check(work.fence(), Optional.of(work.dataSource()))));
     }
 
     @Override
-    public void fenceSurrounding(Fence fence) {
+    public <T, E extends Throwable> T runFencedMethod(Fence fence, LeaderGate.Task<T, E> method) throws E {
+        fenceSurrounding(fence);
+        return method.run();
+    }
+
+    private void fenceSurrounding(Fence fence) {
         if (registry.getTransactionStatus() == Status.STATUS_ACTIVE) {
             fence.markUsed();
             register(new Check(fence, Optional.empty()));
@@ -60,7 +68,7 @@ class JtaTransactions implements Transactions {
     public <T> T runFenced(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
         int status = registry.getTransactionStatus();
         try {
-            if (!takesPartInJta(dataSource)) {
+            if (!(integrationOf(dataSource) instanceof NarayanaTransactionIntegration)) {
                 return Transactions.plainJdbc().runFenced(dataSource, fence, work);
             }
             return switch (status) {
@@ -79,11 +87,12 @@ class JtaTransactions implements Transactions {
         }
     }
 
+    /** The work gets the driver's connection, because Agroal's wrapper rejects savepoints in a JTA transaction. */
     private <T> T begin(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
         try {
             return QuarkusTransaction.requiringNew()
                     .timeout(Math.toIntExact(NO_TIMEOUT.toSeconds()))
-                    .call(() -> join(dataSource, fence, work));
+                    .call(() -> join(dataSource, fence, wrapper -> work.run(wrapper.unwrap(Connection.class))));
         } catch (QuarkusTransactionException e) {
             throw Transactions.unwrap(e);
         }
@@ -92,7 +101,7 @@ class JtaTransactions implements Transactions {
     private <T> T join(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
         register(new Check(fence, Optional.of(dataSource)));
         try (var connection = dataSource.getConnection()) {
-            return work.run(connection);
+            return new FencedWork(fence, dataSource).run(work, connection);
         }
     }
 
@@ -106,9 +115,11 @@ class JtaTransactions implements Transactions {
     private void run(Check check) {
         try {
             for (var dataSource :
-                    check.dataSource().isPresent() ? List.of(check.dataSource().get()) : enlisted()) {
-                try (var connection = dataSource.getConnection()) {
-                    check.fence().check(connection);
+                    check.dataSource().map(List::of).orElseGet(() -> List.copyOf(dataSources.listActive()))) {
+                if (integrationOf(dataSource).getTransactionAware() != null) {
+                    try (var connection = dataSource.getConnection()) {
+                        check.fence().check(connection);
+                    }
                 }
             }
         } catch (SQLException e) {
@@ -116,25 +127,12 @@ class JtaTransactions implements Transactions {
         }
     }
 
-    private List<DataSource> enlisted() throws SQLException {
-        var enlisted = new ArrayList<DataSource>();
-        for (var dataSource : dataSources.listActive()) {
-            if (integrationOf(dataSource).getTransactionAware() != null) {
-                enlisted.add(dataSource);
-            }
-        }
-        return enlisted;
-    }
-
-    private static boolean takesPartInJta(DataSource dataSource) throws SQLException {
+    private static TransactionIntegration integrationOf(DataSource dataSource) throws SQLException {
         if (dataSource instanceof AgroalDataSource agroal) {
-            return integrationOf(agroal) instanceof NarayanaTransactionIntegration;
+            return agroal.getConfiguration().connectionPoolConfiguration().transactionIntegration();
         }
         return dataSource.isWrapperFor(AgroalDataSource.class)
-                && takesPartInJta(dataSource.unwrap(AgroalDataSource.class));
-    }
-
-    private static TransactionIntegration integrationOf(AgroalDataSource dataSource) {
-        return dataSource.getConfiguration().connectionPoolConfiguration().transactionIntegration();
+                ? integrationOf(dataSource.unwrap(AgroalDataSource.class))
+                : TransactionIntegration.none();
     }
 }

@@ -35,8 +35,8 @@ public @interface LeaderOnly {
     boolean runOnElection() default false;
 
     /**
-     * Whether a {@code @Scheduled} or {@link #runOnElection} method may overlap itself. By default, a call is skipped
-     * while another thread is running the method. Other methods may always overlap.
+     * Whether a scheduled or {@link #runOnElection} method may overlap itself. By default, a call is skipped while
+     * another thread is running the method. Other methods may always overlap.
      */
     @Nonbinding
     boolean concurrent() default false;

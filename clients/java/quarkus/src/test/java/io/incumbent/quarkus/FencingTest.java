@@ -92,6 +92,22 @@ class FencingTest {
     }
 
     @Test
+    void termCoversATransactionThatItsWorkBegins() throws Exception {
+        assertFenced(
+                work -> fencedByTerm(() -> QuarkusTransaction.requiringNew().call(work)));
+    }
+
+    @Test
+    void workCanRollBackToASavepoint() throws Exception {
+        assertFenced(work -> session.currentTerm().orElseThrow().fenced(dataSource, connection -> {
+            var savepoint = connection.setSavepoint();
+            update("INSERT INTO invoice VALUES ('undone')");
+            connection.rollback(savepoint);
+            return work.call();
+        }));
+    }
+
+    @Test
     void termThatHasEndedCommitsNothing() throws SQLException {
         var stale = RealInstance.replaceTerm(session);
         assertThatThrownBy(() -> stale.fenced(dataSource, connection -> write()))

@@ -52,7 +52,9 @@ class LeaderOnlyTest {
 
     /** Nothing injects this bean, so Quarkus would remove it. */
     @ApplicationScoped
-    static class CatchUp {
+    static class CatchUp extends CatchUpBase {}
+
+    abstract static class CatchUpBase {
         @LeaderOnly(runOnElection = true)
         void run() {
             EVENTS.add("ran " + Term.current().number());

@@ -46,9 +46,9 @@ final class GatedMethods {
         });
     }
 
-    /** Registers the methods of all singletons, without creating the lazy ones. */
+    /** Registers the methods of all beans, without creating the lazy ones. */
     void discover(ConfigurableListableBeanFactory beans) {
-        for (var name : beans.getBeanNamesForType(Object.class, false, false)) {
+        for (var name : beans.getBeanNamesForType(Object.class, true, false)) {
             var type = targetClass(beans, name);
             if (type.isEmpty() || !AnnotationUtils.isCandidateClass(type.get(), LeaderOnly.class)) {
                 continue;

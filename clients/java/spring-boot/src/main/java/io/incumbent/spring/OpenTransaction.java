@@ -48,9 +48,12 @@ final class OpenTransaction {
 
     /** Spring keeps a connection bound in the callbacks after a commit, but nothing would fence a write there. */
     boolean isJoinable() {
-        return !completing
-                && TransactionSynchronizationManager.isSynchronizationActive()
-                && connection.equals(manager.dataSource().flatMap(OpenTransaction::boundConnection));
+        return !completing && TransactionSynchronizationManager.isSynchronizationActive() && isBound();
+    }
+
+    /** Returns false while the transaction is suspended. */
+    boolean isBound() {
+        return connection.equals(manager.dataSource().flatMap(OpenTransaction::boundConnection));
     }
 
     void add(Fence fence) {

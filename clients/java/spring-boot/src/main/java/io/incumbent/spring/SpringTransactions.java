@@ -2,6 +2,8 @@ package io.incumbent.spring;
 
 import io.incumbent.client.Fence;
 import io.incumbent.client.FenceException;
+import io.incumbent.client.FencedWork;
+import io.incumbent.client.LeaderGate;
 import io.incumbent.client.SqlWork;
 import io.incumbent.client.StaleTermException;
 import io.incumbent.client.Transactions;
@@ -16,6 +18,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -46,9 +49,9 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
     }
 
     @Override
-    public void fenceSurrounding(Fence fence) {
+    public <T, E extends Throwable> T runFencedMethod(Fence fence, LeaderGate.Task<T, E> method) throws E {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-            return;
+            return method.run();
         }
         var open = TrackedManager.openTransactions();
         if (open.isEmpty()) {
@@ -56,18 +59,30 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
                     + " fenced. Declare its transaction manager as a bean.");
         }
         open.stream().filter(OpenTransaction::isJoinable).forEach(transaction -> transaction.add(fence));
+        var completed =
+                open.stream().filter(it -> it.isBound() && !it.isJoinable()).findFirst();
+        if (completed.isEmpty()) {
+            return method.run();
+        }
+        // In a callback after the commit, @Transactional would join the completed transaction unless it is suspended.
+        var manager = completed.get().manager().delegate();
+        var suspension = manager.getTransaction(
+                new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_NOT_SUPPORTED));
+        try {
+            return method.run();
+        } finally {
+            manager.commit(suspension);
+        }
     }
 
     @Override
     public <T> T runFenced(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
-        var fallback = new DataSourceTransactionManager(dataSource);
-        // The manager has unwrapped a TransactionAwareDataSourceProxy.
-        var target = Objects.requireNonNull(fallback.getDataSource());
+        var target = managedEquivalent(dataSource);
         var surrounding = transactionOn(target);
-        if (surrounding.filter(OpenTransaction::isJoinable).isPresent()) {
+        if (surrounding.filter(OpenTransaction::isJoinable).isPresent() && permitsFencedWrites()) {
             return run(surrounding.get().manager(), TransactionDefinition.PROPAGATION_MANDATORY, fence, work);
         }
-        if (surrounding.isEmpty() && isInUntrackedTransaction(target)) {
+        if (surrounding.isEmpty() && isInUntrackedTransaction(target) && permitsFencedWrites()) {
             return joinUntracked(OpenTransaction.boundConnection(target).orElseThrow(), fence, work);
         }
         var manager = surrounding
@@ -75,16 +90,40 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
                 .or(() -> managers.stream()
                         .filter(it -> it.dataSource().equals(Optional.of(target)))
                         .findFirst())
-                .orElseGet(() -> TrackedManager.track(fallback));
+                .orElseGet(() -> TrackedManager.track(new DataSourceTransactionManager(target)));
         try {
             return run(manager, TransactionDefinition.PROPAGATION_REQUIRES_NEW, fence, work);
         } catch (StaleTermException e) {
-            // A transaction on another data source would commit, because the exception is checked.
+            // A transaction that was not joined would commit, because the exception is checked.
             TrackedManager.openTransactions().stream()
                     .filter(OpenTransaction::isJoinable)
                     .forEach(it -> it.reject(e));
             throw e;
         }
+    }
+
+    /** Looks through the proxies that do not change which database a data source connects to. */
+    private DataSource managedEquivalent(DataSource dataSource) {
+        var given = Objects.requireNonNull(new DataSourceTransactionManager(dataSource).getDataSource());
+        var managed = managers.stream().flatMap(it -> it.dataSource().stream()).toList();
+        return managed.contains(given)
+                ? given
+                : managed.stream()
+                        .filter(it -> withoutLazyProxy(it).equals(withoutLazyProxy(given)))
+                        .findFirst()
+                        .orElse(given);
+    }
+
+    private static DataSource withoutLazyProxy(DataSource dataSource) {
+        return dataSource instanceof LazyConnectionDataSourceProxy proxy
+                ? Objects.requireNonNull(proxy.getTargetDataSource())
+                : dataSource;
+    }
+
+    private static boolean permitsFencedWrites() {
+        var isolation = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
+        return !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                && (isolation == null || isolation <= TransactionDefinition.ISOLATION_READ_COMMITTED);
     }
 
     private static <T> T run(TrackedManager manager, int propagation, Fence fence, SqlWork<T> work)
@@ -102,8 +141,12 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
                     .orElseThrow(() -> new SQLException(manager + " does not share its JDBC connection. Configure the"
                             + " JpaDialect of your JPA provider."))
                     .add(fence);
-            result = work.run(
-                    OpenTransaction.boundConnection(dataSource).orElseThrow().getConnection());
+            result = new FencedWork(fence, dataSource)
+                    .run(
+                            work,
+                            OpenTransaction.boundConnection(dataSource)
+                                    .orElseThrow()
+                                    .getConnection());
         } catch (Throwable failure) {
             try {
                 manager.delegate().rollback(status);

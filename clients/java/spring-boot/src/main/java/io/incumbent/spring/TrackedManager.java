@@ -1,6 +1,7 @@
 package io.incumbent.spring;
 
 import io.incumbent.client.Fence;
+import io.incumbent.client.FencedWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,9 @@ final class TrackedManager implements TransactionExecutionListener {
         if (failure == null && execution.isNewTransaction()) {
             var transaction = new OpenTransaction(this, (TransactionStatus) execution);
             Fence.current().ifPresent(transaction::add);
+            FencedWork.current()
+                    .filter(work -> dataSource.equals(Optional.of(work.dataSource())))
+                    .ifPresent(work -> transaction.add(work.fence()));
             OPEN.get().add(transaction);
         }
     }

@@ -16,6 +16,7 @@ import io.incumbent.client.testing.RealInstance;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -55,6 +57,11 @@ class FencingTest {
         @LeaderOnly(fenced = true)
         void withoutTransaction() {}
 
+        @Transactional(readOnly = true)
+        <T> T readOnly(Task<T, SQLException> work) throws SQLException {
+            return work.run();
+        }
+
         @Transactional(propagation = Propagation.REQUIRES_NEW)
         <T> T transaction(Task<T, SQLException> work) throws SQLException {
             return work.run();
@@ -66,8 +73,11 @@ class FencingTest {
         INNER_TRANSACTION,
         SECOND_TRANSACTION,
         CALLERS_TRANSACTION,
+        AFTER_COMMIT,
         TERM_ALONE,
-        TERM_IN_TRANSACTION
+        TERM_ON_LAZY_PROXY,
+        TERM_IN_TRANSACTION,
+        TRANSACTION_IN_TERM
     }
 
     private final ConfigurableApplicationContext context = TestApplication.start(Billing.class);
@@ -107,7 +117,10 @@ class FencingTest {
     @ParameterizedTest
     void termThatEndsDuringTheWorkRollsEverythingBack(Form form) {
         assertThatThrownBy(() -> run(form, () -> write() + jdbc.update(SUPERSEDE_TERM)))
-                .isInstanceOf(form == Form.TERM_ALONE ? StaleTermException.class : FenceException.class)
+                .isInstanceOf(
+                        form == Form.TERM_ALONE || form == Form.TERM_ON_LAZY_PROXY
+                                ? StaleTermException.class
+                                : FenceException.class)
                 .hasMessageContaining("is not current");
     }
 
@@ -147,17 +160,15 @@ class FencingTest {
     }
 
     @Test
-    void doesNotJoinATransactionThatHasCommitted() throws SQLException {
-        billing.transaction(() -> {
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                    assertThatThrownBy(() -> stale.fenced(dataSource, connection -> write()))
-                            .isInstanceOf(StaleTermException.class);
-                }
-            });
-            return 0;
-        });
+    void doesNotJoinATransactionThatHasCommitted() {
+        assertThatThrownBy(() -> afterCommit(() -> stale.fenced(dataSource, connection -> write())))
+                .hasCauseInstanceOf(StaleTermException.class);
+    }
+
+    @Test
+    void doesNotJoinAReadOnlyTransaction() throws SQLException {
+        billing.readOnly(() -> current.fenced(dataSource, connection -> write()));
+        assertThat(RealInstance.takeInvoices(dataSource)).hasSize(2);
     }
 
     @Test
@@ -188,9 +199,31 @@ class FencingTest {
             case INNER_TRANSACTION -> billing.fenced(() -> billing.transaction(work));
             case SECOND_TRANSACTION -> billing.fencedTransaction(() -> billing.transaction(work));
             case CALLERS_TRANSACTION -> billing.transaction(() -> billing.fenced(work));
+            case AFTER_COMMIT -> afterCommit(() -> billing.fencedTransaction(work));
+            case TERM_ON_LAZY_PROXY ->
+                current.fenced(new LazyConnectionDataSourceProxy(dataSource), connection -> work.run());
+            case TRANSACTION_IN_TERM -> current.fenced(dataSource, connection -> billing.transaction(work));
             case TERM_ALONE -> current.fenced(dataSource, connection -> work.run());
             case TERM_IN_TRANSACTION -> billing.transaction(() -> current.fenced(dataSource, connection -> work.run()));
         };
+    }
+
+    private int afterCommit(Task<Integer, SQLException> work) throws SQLException {
+        var result = new AtomicInteger();
+        billing.transaction(() -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    try {
+                        result.set(work.run());
+                    } catch (SQLException e) {
+                        throw new IllegalStateException(e);
+                    }
+                }
+            });
+            return 0;
+        });
+        return result.get();
     }
 
     private int write() {

@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,7 +28,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.Order;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.PeriodicTrigger;
 
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -52,6 +55,11 @@ class JobsTest {
         Optional<String> overlapping() {
             WORK.get().run();
             return Optional.of("ran");
+        }
+
+        @LeaderOnly
+        void scheduledInCode() {
+            WORK.get().run();
         }
 
         @LeaderOnly
@@ -120,6 +128,21 @@ class JobsTest {
             await().atMost(TIMEOUT).until(() -> skips("overlap") > skipped);
         });
         await().atMost(TIMEOUT).pollInSameThread().until(jobs::frequent, Optional::isPresent);
+    }
+
+    @Test
+    void methodThatIsScheduledInCodeDoesNotOverlap() {
+        var skips = meters.get("incumbent.method.skips")
+                .tags("method", Jobs.class.getName() + ".scheduledInCode", "reason", "overlap")
+                .functionCounter();
+        WORK.set(() -> {
+            var task = context.getBean(TaskScheduler.class)
+                    .schedule(jobs::scheduledInCode, new PeriodicTrigger(Duration.ofMillis(20)));
+            await().atMost(TIMEOUT).until(() -> skips.count() > 0);
+            Objects.requireNonNull(task).cancel(false);
+        });
+        jobs.scheduledInCode();
+        assertThat(skips.count()).isPositive();
     }
 
     @Test
