@@ -24,8 +24,8 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 class RolloutTest {
 
     private static final Pattern OPTIONAL_LIBRARY = Pattern.compile(
-            "(actuator|health|micrometer-(core|metrics)|boot-micrometer|jdbc|jpa|orm|hibernate|spring-tx|transaction|data-"
-                    + "|persistence|sql|jms|activemq)[^/]*$");
+            "(actuator|health|micrometer-(core|metrics)|boot-micrometer|jdbc|jpa|orm|hibernate|spring-tx"
+                    + "|transaction|data-|persistence|sql|jms|activemq)[^/]*$");
 
     @EnableAutoConfiguration
     static class Application {
