@@ -25,7 +25,7 @@ class ArchitectureTest {
     private static final List<Set<String>> LAYERS = List.of(
             Set.of("platform"),
             Set.of("election"),
-            Set.of("webhook", "run"),
+            Set.of("webhook", "run", "proxy"),
             Set.of("metrics", "cli"),
             Set.of("api"),
             Set.of("check"),
@@ -69,8 +69,8 @@ class ArchitectureTest {
     }
 
     @Test
-    void webhookAndRunUseOnlyPublicElectionApi() {
-        var clients = Set.of("webhook", "run");
+    void productsUseOnlyPublicElectionApi() {
+        var clients = Set.of("webhook", "run", "proxy");
 
         assertThat(findDependencies((from, to) -> clients.contains(topLevel(from)) && to.startsWith("election.")))
                 .isEmpty();
