@@ -1817,7 +1817,7 @@ components:
         heartbeatMillis: {type: [integer, "null"], format: int64, examples: [3000],
           description: The interval at which the instance renews its lease while it is the leader.}
         address: {type: [string, "null"],
-          description: The address at which the instance can be reached. Null if it does not advertise one.}
+          description: The URL of the instance's proxy. Null if the proxy is disabled.}
         role: {type: string, examples: [standby],
           description: "One of `leader`, `standby`, `suspended` (it holds the latest term but could not renew it),
             `cordoned`, `cooldown`, `ineligible`, `detached`, `unhealthy`, `backoff`, `stopped` or `no_heartbeat`. More
@@ -1862,7 +1862,7 @@ components:
         instance: {type: string, examples: [web-0-1c9e04ab], description: The leader's instance ID.}
         hostname: {type: string, examples: [web-0], description: The name of the leader's host or pod.}
         address: {type: [string, "null"],
-          description: The address at which the leader can be reached. Null if it does not advertise one.}
+          description: Always null. GET /instances lists the address of each proxy.}
         term: {type: integer, format: int64, examples: [7],
           description: "The leader's term, which is the fencing token."}
         since: {type: string, $ref: "#/components/schemas/Instant",

@@ -3,10 +3,10 @@
 -- name: register
 INSERT INTO instance_metadata AS i
     (instance, group_name, hostname, version, name, nonce, candidacy, connections_max, takes_orders,
-     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message)
+     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message, address)
 VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, :connections_max, true,
         :stale_after_ms * interval '1 ms', :ttl_ms * interval '1 ms', :margin_ms * interval '1 ms',
-        :renew_interval_ms * interval '1 ms', :priority, 0, NULL)
+        :renew_interval_ms * interval '1 ms', :priority, 0, NULL, nullif(:address, ''))
 ON CONFLICT (instance) DO NOTHING;
 -- This is a separate statement, so that it sees the row of another process that registered the same ID concurrently.
 SELECT coalesce((SELECT id FROM database_identity), '00000000-0000-0000-0000-000000000000')::text
@@ -20,10 +20,11 @@ SELECT coalesce((SELECT id FROM database_identity), '00000000-0000-0000-0000-000
 -- preserved, unless this instance is draining.
 INSERT INTO instance_metadata AS i
     (instance, group_name, hostname, version, name, nonce, candidacy, connections_max, takes_orders,
-     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message)
+     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message, address)
 VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, :connections_max, true,
         :stale_after_ms * interval '1 ms', :ttl_ms * interval '1 ms', :margin_ms * interval '1 ms',
-        :renew_interval_ms * interval '1 ms', :priority, :released_bid, nullif(:handover_message, ''))
+        :renew_interval_ms * interval '1 ms', :priority, :released_bid, nullif(:handover_message, ''),
+        nullif(:address, ''))
 ON CONFLICT (instance) DO UPDATE SET
        candidacy = CASE WHEN excluded.candidacy = 'draining'
                           OR i.candidacy IN ('standing', 'unhealthy', 'detached', 'backoff', 'ineligible')

@@ -2,35 +2,37 @@ package io.incumbent.app;
 
 import io.incumbent.election.TermWork;
 import io.incumbent.election.wiring.SessionService;
+import io.incumbent.proxy.ProxyService;
 import io.incumbent.run.ProgramLoop;
 import io.incumbent.webhook.dispatch.DispatchService;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The work to drain before a handover. Deliveries in progress finish first, in the term in which they started. The
- * program or the attached application stops afterward, because it may be their target.
+ * The work to drain before a handover. Deliveries and proxied requests finish first, in the term in which they
+ * started. The program or the attached application stops afterward, because it may be their target.
  */
-record LeaderWork(DispatchService dispatch, Optional<ProgramLoop> program, SessionService sessions)
+record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<ProgramLoop> program, SessionService sessions)
         implements TermWork {
 
     @Override
     public void drain() throws InterruptedException {
-        drainDeliveriesAndProgram();
+        drainTrafficAndProgram();
         sessions.drain();
     }
 
     /** A program is killed at its stop timeout, so only a session can be overdue. */
     @Override
     public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
-        drainDeliveriesAndProgram();
+        drainTrafficAndProgram();
         var overdue = sessions.drainWithoutLimit();
-        overdue.ifPresent(_ -> dispatch.resume());
+        overdue.ifPresent(_ -> resumeTraffic());
         return overdue;
     }
 
-    private void drainDeliveriesAndProgram() throws InterruptedException {
+    private void drainTrafficAndProgram() throws InterruptedException {
         dispatch.pause(sessions::isOver); // No replica works while the term of an ended session is held.
+        proxy.drain();
         if (program.isPresent()) {
             program.get().drain();
         }
@@ -40,6 +42,11 @@ record LeaderWork(DispatchService dispatch, Optional<ProgramLoop> program, Sessi
     public void resume() {
         sessions.resume();
         program.ifPresent(ProgramLoop::resume);
+        resumeTraffic();
+    }
+
+    private void resumeTraffic() {
+        proxy.resume();
         dispatch.resume();
     }
 }

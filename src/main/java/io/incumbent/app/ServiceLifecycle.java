@@ -17,6 +17,7 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogQueue;
 import io.incumbent.platform.loop.Housekeeping;
 import io.incumbent.platform.tls.ServerTls;
+import io.incumbent.proxy.ProxyService;
 import io.incumbent.run.ProgramLoop;
 import io.incumbent.run.ProgramService;
 import io.incumbent.run.SystemSignals;
@@ -66,6 +67,7 @@ class ServiceLifecycle {
     private final DispatchService dispatch;
     private final Optional<ProgramLoop> program;
     private final SessionService sessions;
+    private final ProxyService proxy;
     private final IntakePipeline intake;
     private final ServerConnections connections;
     private final Housekeeping housekeeping;
@@ -90,6 +92,7 @@ class ServiceLifecycle {
             DispatchService dispatch,
             ProgramService program,
             SessionService sessions,
+            ProxyService proxy,
             IntakePipeline intake,
             ServerConnections connections,
             Housekeeping housekeeping,
@@ -110,6 +113,7 @@ class ServiceLifecycle {
         this.dispatch = dispatch;
         this.program = program.loop();
         this.sessions = sessions;
+        this.proxy = proxy;
         this.intake = intake;
         this.connections = connections;
         this.housekeeping = housekeeping;
@@ -124,7 +128,10 @@ class ServiceLifecycle {
     }
 
     /** Runs after all other observers, so that an invalid configuration is rejected before anything is started. */
-    void start(@Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) StartupEvent event, ServerTls tls) {
+    void start(
+            @Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) StartupEvent event,
+            ServerTls tls,
+            ProxiedWork work) {
         if (httpEnabled) {
             tls.loadForApi();
         }
@@ -137,6 +144,7 @@ class ServiceLifecycle {
                     .with("keys", String.join(",", obsolete)));
         }
         if (runMode.joinsElection()) {
+            proxy.start(work);
             sessions.start();
             if (LaunchMode.current() == LaunchMode.NORMAL) {
                 // Not installed in tests or dev mode, which replace the log handlers while they are in use.
@@ -173,7 +181,7 @@ class ServiceLifecycle {
             }
             routing.start();
             handover.initialize(
-                    new LeaderWork(dispatch, program, sessions),
+                    new LeaderWork(dispatch, proxy, program, sessions),
                     routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay());
             coordinator.start();
             redisCheck.start();
@@ -212,9 +220,11 @@ class ServiceLifecycle {
             throws InterruptedException {
         if (markStopping()) {
             List.of("TERM", "INT").forEach(name -> SystemSignals.handle(name, this::onRepeatedShutdownSignal));
+            proxy.beginShutdown();
             boolean wasLeader = handover.shutDown(shutdown.stepDownDelay(), shutdown.awaitSuccessor());
             // Keep serving until traffic is routed to the successor.
             routing.drain(wasLeader ? shutdown.drainDelay() : Duration.ZERO);
+            proxy.finishRequests();
             // Finish the webhook requests that are still in progress.
             intake.drain();
             // Serve requests on open connections until all of them are closed.
@@ -225,6 +235,7 @@ class ServiceLifecycle {
     /** Speeds up the shutdown on a second SIGTERM or SIGINT, which the JVM would otherwise ignore. */
     private void onRepeatedShutdownSignal() {
         handover.cancelWaits();
+        proxy.cancelWaits();
         program.ifPresent(ProgramLoop::kill);
         sessions.stopWaiting();
     }
@@ -248,6 +259,7 @@ class ServiceLifecycle {
             sampler.stop();
             housekeeping.stop();
         }
+        proxy.stop();
         sessions.stop();
         database.stop();
         logQueue.ifPresent(LogQueue::beginShutdown);

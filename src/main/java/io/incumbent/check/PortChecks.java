@@ -31,6 +31,7 @@ public class PortChecks {
 
     private static final String HTTP = "quarkus.http";
     private static final String MANAGEMENT = "quarkus.management";
+    private static final String PROXY = "incumbent.proxy";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Config config;
@@ -82,6 +83,9 @@ public class PortChecks {
                 checks.add(invalidTls("port.management", e));
             }
         }
+        if (setting(PROXY + ".port").isPresent()) {
+            checks.add(checkOf(new Endpoint("port.proxy", PROXY, PROXY + ".port", 0, false)));
+        }
         return checks;
     }
 
@@ -111,6 +115,12 @@ public class PortChecks {
             socket.bind(new InetSocketAddress(host, port));
             return Result.ok(endpoint.name(), "Port " + port + " is free.");
         } catch (IOException | IllegalArgumentException e) {
+            if (endpoint.server().equals(PROXY)) { // A request to that port would reach the application.
+                return Result.warning(
+                        endpoint.name(),
+                        "The proxy cannot listen on %s:%d (%s).".formatted(host, port, e.getMessage()),
+                        "Unless this instance is already running, set incumbent.proxy.port to a free port.");
+            }
             return describeInstance(endpoint, host, port)
                     .orElseGet(() -> Result.warning(
                             endpoint.name(),

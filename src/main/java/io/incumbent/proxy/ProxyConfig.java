@@ -23,8 +23,8 @@ public interface ProxyConfig {
 
     /**
      * The host, or the host and port, at which the other instances reach this proxy. If unset, Incumbent uses
-     * {@code incumbent.proxy.host}, or the hostname if the proxy listens on all interfaces. The Helm chart sets the
-     * pod's IP address.
+     * {@code incumbent.proxy.host}, or the address of the hostname if the proxy listens on all interfaces. The Helm
+     * chart sets the pod's IP address.
      */
     Optional<String> advertisedAddress();
 

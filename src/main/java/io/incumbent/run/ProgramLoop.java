@@ -112,6 +112,10 @@ public final class ProgramLoop {
         requestAndAwaitExit(Goal.DRAIN);
     }
 
+    public Duration stopTimeout() {
+        return options.stopTimeout();
+    }
+
     public void resume() {
         submit(() -> apply(new ProgramEvent.Requested(Goal.RUN)));
     }

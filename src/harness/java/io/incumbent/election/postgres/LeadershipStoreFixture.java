@@ -98,7 +98,7 @@ public final class LeadershipStoreFixture {
                 timing,
                 TestConfig.of(InstanceHeartbeatConfig.class, settings),
                 System::nanoTime,
-                new Advertisement(new Eligibility(System::nanoTime, _ -> {}, true), 0),
+                new Advertisement(new Eligibility(System::nanoTime, _ -> {}, true), 0, Optional.empty()),
                 syncMeters);
     }
 
@@ -171,7 +171,7 @@ public final class LeadershipStoreFixture {
         }
 
         Instance(String url, InstanceIdentity identity, Duration ttl, Duration staleAfter, int priority) {
-            this.advertisement = new Advertisement(eligibility, priority);
+            this.advertisement = new Advertisement(eligibility, priority, Optional.empty());
             this.url = url;
             this.identity = identity;
             this.instanceTable = new InstanceTable(identity, timing(ttl), staleAfter, () -> 27, advertisement);

@@ -12,12 +12,14 @@ public final class Advertisement {
 
     private final Eligibility eligibility;
     private final int priority;
+    private final Optional<String> address;
     private final AtomicLong messageVersion = new AtomicLong();
     private volatile Optional<String> handoverMessage = Optional.empty();
 
-    public Advertisement(Eligibility eligibility, int priority) {
+    public Advertisement(Eligibility eligibility, int priority, Optional<String> address) {
         this.eligibility = eligibility;
         this.priority = priority;
+        this.address = address;
     }
 
     public Eligibility eligibility() {
@@ -30,6 +32,11 @@ public final class Advertisement {
 
     public int priority() {
         return priority;
+    }
+
+    /** Returns the URL of this instance's proxy, if it has one. */
+    public Optional<String> address() {
+        return address;
     }
 
     public Rank rank() {

@@ -29,7 +29,7 @@ public interface ApplicationConfig {
     /**
      * How long an attached application may take to stop its work in a handover. After this time, its deadline is no
      * longer extended, so the handover waits for at most one more leadership validity period. A failback has no
-     * such limit.
+     * such limit. With the proxy, requests in progress first get the same time to finish.
      */
     @WithDefault("10s")
     Duration stopTimeout();

@@ -102,6 +102,7 @@ public record InstanceTable(
                 .with("nonce", FREQUENT_HEARTBEATS_PREFIX + identity.nonce())
                 .with("candidacy", advertisement.candidacy())
                 .with("priority", advertisement.priority())
+                .with("address", advertisement.address().orElse(""))
                 .with("connections_max", maxConnections.getAsInt())
                 .with("stale_after_ms", staleAfter)
                 .with("ttl_ms", timing.ttl())

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Connects the {@link SessionMachine} to the election. It feeds the machine events, one at a time and together with
@@ -51,6 +52,7 @@ public final class Sessions implements TermWork, TransitionListener {
     private final Eligibility eligibility;
     private final SerialExecutor serial = new SerialExecutor();
     private final AtomicLong lastId = new AtomicLong();
+    private volatile Optional<StartConfirmation> starts = Optional.empty();
 
     /** Completes when the process must exit without waiting for the application. */
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
@@ -137,6 +139,13 @@ public final class Sessions implements TermWork, TransitionListener {
         return stopped.isDone() ? Optional.empty() : Optional.of(stopped);
     }
 
+    /** Makes each session confirm its start, and returns a test for whether one is working under a given term. */
+    public Predicate<Term> confirmStarts() {
+        var confirmation = new StartConfirmation();
+        starts = Optional.of(confirmation);
+        return term -> confirmation.isWorkingUnder(term, ticker.nanos());
+    }
+
     /** Returns whether this instance holds a term under which no session can work anymore. */
     public boolean isOver() {
         return state.grant() instanceof Grant.Spent spent
@@ -204,6 +213,7 @@ public final class Sessions implements TermWork, TransitionListener {
         state = step.state();
         machine.wakeAt(state, held).ifPresent(this::setTimer);
         step.commands().forEach(sessionExecutor::execute);
+        starts.flatMap(it -> it.onStep(event, state, ticker.nanos())).ifPresent(sessionExecutor::execute);
         eligibility.work().reportState(state.work());
         if (state.work() == WorkState.OVERDUE) {
             overdue.complete(true);

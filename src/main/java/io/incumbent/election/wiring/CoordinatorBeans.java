@@ -1,5 +1,6 @@
 package io.incumbent.election.wiring;
 
+import io.incumbent.election.AdvertisedAddress;
 import io.incumbent.election.ElectionProperties;
 import io.incumbent.election.FenceTimeout;
 import io.incumbent.election.WorkMonitor;
@@ -92,8 +93,9 @@ final class CoordinatorBeans {
 
     @Produces
     @Singleton
-    Advertisement advertisement(InstanceConfig instance, Ticker ticker, Inbox inbox) {
-        return new Advertisement(new Eligibility(ticker, inbox, instance.eligible()), instance.priority());
+    Advertisement advertisement(InstanceConfig instance, AdvertisedAddress address, Ticker ticker, Inbox inbox) {
+        return new Advertisement(
+                new Eligibility(ticker, inbox, instance.eligible()), instance.priority(), address.url());
     }
 
     @Produces

@@ -1,5 +1,6 @@
 package io.incumbent.election.wiring;
 
+import io.incumbent.election.Term;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.session.SessionSocket;
@@ -8,6 +9,7 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** The application's part in a term. It does nothing unless {@code incumbent.application.socket} is set. */
 @Singleton
@@ -37,6 +39,11 @@ public final class SessionService implements TermWork {
     @Override
     public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
         return sessions.isPresent() ? sessions.get().drainWithoutLimit() : Optional.empty();
+    }
+
+    /** See {@link Sessions#confirmStarts}. Without a socket, the test always passes. */
+    public Predicate<Term> confirmStarts() {
+        return sessions.map(Sessions::confirmStarts).orElse(_ -> true);
     }
 
     /** See {@link Sessions#isOver}. */

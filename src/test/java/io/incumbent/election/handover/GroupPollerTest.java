@@ -114,7 +114,7 @@ class GroupPollerTest {
                 ticker,
                 Threads.VIRTUAL,
                 currentRole,
-                new Advertisement(eligibility, 0),
+                new Advertisement(eligibility, 0, Optional.empty()),
                 events::add,
                 stores,
                 new ClaimPreparation(stores, Threads.VIRTUAL),

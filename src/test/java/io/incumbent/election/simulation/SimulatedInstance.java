@@ -119,7 +119,8 @@ final class SimulatedInstance {
         this.login = new SimulatedLogin(simulation.scheduler());
         this.advertisement = new Advertisement(
                 new Eligibility(this::now, this::handle, true),
-                simulation.priorities().draw(identity.name()));
+                simulation.priorities().draw(identity.name()),
+                Optional.empty());
         this.election = ElectionFactory.create(settings(), environment());
         this.program = simulation.workload().isProgram()
                 ? Optional.of(new SimulatedProgram(simulation, this, election))

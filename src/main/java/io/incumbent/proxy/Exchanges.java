@@ -1,0 +1,208 @@
+package io.incumbent.proxy;
+
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.logging.Causes;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.RateLimitedLog;
+import io.incumbent.platform.time.Deadline;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.RequestOptions;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jboss.logging.Logger.Level;
+
+/**
+ * Admits requests, and sends each one as soon as there is a route. A request waits and is tried again only if none of
+ * it was written, or if the leader's proxy has returned it.
+ */
+final class Exchanges implements Exchange.Listener {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    /** The pause after a failed attempt grows with the queue, so that retries do not starve a starting application. */
+    private static final Duration RETRY_DELAY = Duration.ofMillis(25);
+
+    /** The leader returns a forwarded request after this time, so that the sender can enforce its wait timeout. */
+    private static final Duration MAX_FORWARDED_WAIT = Duration.ofSeconds(1);
+
+    private final Vertx vertx;
+    private final HttpClient client;
+    private final Routes routes;
+    private final SentRequests sent;
+    private final ClientConnections connections;
+    private final InstanceIdentity identity;
+    private final Limits limits;
+    private final RateLimitedLog log = new RateLimitedLog(Log.of(ProxyService.class), System::nanoTime);
+
+    private final Set<Exchange> waiting = new LinkedHashSet<>();
+    private Duration waitTimeout;
+    private int open;
+    private boolean pollScheduled;
+    private long lastArrival = System.nanoTime() - Duration.ofDays(1).toNanos();
+    private Optional<Route> failedRoute = Optional.empty();
+    private Deadline retryAt = new Deadline(System.nanoTime());
+    private String lastError = "";
+
+    Exchanges(
+            Vertx vertx,
+            HttpClient client,
+            Routes routes,
+            SentRequests sent,
+            ClientConnections connections,
+            InstanceIdentity identity,
+            Limits limits,
+            Duration waitTimeout) {
+        this.vertx = vertx;
+        this.client = client;
+        this.routes = routes;
+        this.sent = sent;
+        this.connections = connections;
+        this.identity = identity;
+        this.limits = limits;
+        this.waitTimeout = waitTimeout;
+    }
+
+    void handle(HttpServerRequest request) {
+        lastArrival = System.nanoTime();
+        connections.of(request).ifPresent(connection -> {
+            var exchange = new Exchange(request, connection, this);
+            open++;
+            // Responding from a separate task keeps pipelined requests from nesting on the stack.
+            rejectionOf(request)
+                    .ifPresentOrElse(
+                            rejection -> vertx.runOnContext(_ -> exchange.fail(rejection)),
+                            () -> connectOrWait(exchange));
+        });
+    }
+
+    private Optional<Rejection> rejectionOf(HttpServerRequest request) {
+        var nonce = request.getHeader(Headers.FORWARDED);
+        if (!Headers.isSupported(request)) {
+            return Optional.of(Rejection.UNSUPPORTED);
+        } else if (nonce != null && !nonce.endsWith(identity.nonce())) {
+            return Optional.of(Rejection.RETURNED);
+        } else if (request.headers().contains(Headers.PROXY, identity.instance(), false)) {
+            return Optional.of(Rejection.LOOP);
+        }
+        return open > limits.requests() || connections.isLowOnMemory()
+                ? Optional.of(Rejection.OVERLOADED)
+                : Optional.empty();
+    }
+
+    private void connectOrWait(Exchange exchange) {
+        var route = routes.current()
+                .filter(it -> it instanceof Route.Local || !exchange.isForwarded())
+                .filter(it -> retryAt.hasPassed(System.nanoTime()) || !failedRoute.equals(Optional.of(it)));
+        route.ifPresentOrElse(it -> connect(exchange, it), () -> await(exchange));
+    }
+
+    private void connect(Exchange exchange, Route route) {
+        var address = route.address();
+        client.request(new RequestOptions()
+                        .setServer(address)
+                        .setHost(address.host())
+                        .setPort(address.port()))
+                .onComplete(
+                        outbound -> onConnected(exchange, route, outbound),
+                        error -> onAttemptFailed(exchange, route, Causes.message(error)));
+    }
+
+    /** Checks the route again, because the term may have ended or a handover may have begun in the meantime. */
+    private void onConnected(Exchange exchange, Route route, HttpClientRequest outbound) {
+        outbound.exceptionHandler(_ -> {}); // The response reports the same errors.
+        if (exchange.isAnswered()
+                || !routes.current().equals(Optional.of(route))
+                || !ProxyTransport.channelOf(outbound.connection()).isActive()) {
+            outbound.reset();
+            await(exchange);
+            return;
+        }
+        sent.add(exchange, route);
+        try {
+            exchange.send(outbound, route);
+        } catch (RuntimeException _) { // Netty accepts some request lines and headers that it refuses to send.
+            exchange.fail(Rejection.NO_RESPONSE);
+        }
+    }
+
+    @Override
+    public void onReturned(Exchange exchange) {
+        sent.remove(exchange)
+                .ifPresent(route -> onAttemptFailed(exchange, route, route.address() + " has no active application"));
+    }
+
+    private void onAttemptFailed(Exchange exchange, Route route, String error) {
+        failedRoute = Optional.of(route);
+        retryAt = Deadline.after(RETRY_DELAY.plusMillis(waiting.size() / 2), System.nanoTime());
+        lastError = error;
+        await(exchange);
+    }
+
+    private void await(Exchange exchange) {
+        if (!exchange.isAnswered()) {
+            waiting.add(exchange);
+        }
+        if (!pollScheduled) {
+            pollScheduled = true;
+            vertx.setTimer(POLL_INTERVAL.toMillis(), _ -> poll());
+        }
+    }
+
+    private void poll() {
+        pollScheduled = false;
+        var exchanges = List.copyOf(waiting);
+        waiting.clear();
+        routes.refresh();
+        for (var exchange : exchanges) {
+            if (exchange.isForwarded() && (!routes.isLeader() || exchange.isOlderThan(MAX_FORWARDED_WAIT))) {
+                exchange.fail(Rejection.RETURNED);
+            } else if (exchange.isOlderThan(waitTimeout)) {
+                exchange.fail(reasonForTimeout());
+            } else {
+                connectOrWait(exchange);
+            }
+        }
+    }
+
+    private Rejection reasonForTimeout() {
+        return switch (routes.current().orElse(null)) {
+            case Route.Local _ -> Rejection.APPLICATION_UNREACHABLE;
+            case Route.Remote _ -> Rejection.LEADER_UNREACHABLE;
+            case null -> routes.isLeader() ? Rejection.NOT_ACTIVE : Rejection.NO_LEADER;
+        };
+    }
+
+    @Override
+    public void onRejected(Rejection rejection) {
+        var message = LogMessage.of("the proxy failed a request because " + rejection.reason());
+        if (rejection == Rejection.APPLICATION_UNREACHABLE || rejection == Rejection.LEADER_UNREACHABLE) {
+            log.log(Level.WARN, rejection.name(), message.with("error", lastError), null);
+        } else if (rejection != Rejection.RETURNED) {
+            log.log(Level.WARN, rejection.name(), message, null);
+        }
+    }
+
+    @Override
+    public void onFinished(Exchange exchange) {
+        open--;
+        waiting.remove(exchange);
+        var _ = sent.remove(exchange);
+    }
+
+    /** Returns whether no request is waiting, and none has arrived for the given time. */
+    boolean isQuietFor(Duration duration) {
+        return waiting.isEmpty() && System.nanoTime() - lastArrival >= duration.toNanos();
+    }
+
+    /** Rejects all requests that are waiting or would have to wait. */
+    void stopWaiting() {
+        waitTimeout = Duration.ZERO;
+    }
+}

@@ -1,0 +1,33 @@
+package io.incumbent.proxy;
+
+import io.incumbent.platform.os.OpenFileLimit;
+
+/**
+ * Keeps the proxy's load from exhausting the memory or the file descriptors that the election needs.
+ *
+ * @param requests the number of requests, waiting or in progress, including WebSockets and event streams
+ * @param inputBytes the memory for headers, and for the parts of bodies that have been read but not sent
+ */
+record Limits(int requests, long inputBytes) {
+
+    private static final int HEAP_BYTES_PER_REQUEST = 64 * 1024;
+    private static final int MAX_REQUESTS = 16_384;
+
+    /** A request takes two descriptors. The rest covers idle connections and the other parts of the instance. */
+    private static final int FILES_PER_REQUEST = 4;
+
+    static Limits ofThisProcess() {
+        long heap = Runtime.getRuntime().maxMemory();
+        long files = "Linux".equals(System.getProperty("os.name"))
+                ? OpenFileLimit.current().soft()
+                : Long.MAX_VALUE;
+        return new Limits(
+                Math.clamp(Math.min(heap / HEAP_BYTES_PER_REQUEST, files / FILES_PER_REQUEST), 1, MAX_REQUESTS),
+                heap / 4);
+    }
+
+    /** The proxy accepts more connections than requests, so that it can tell the additional clients to retry. */
+    int connections() {
+        return requests + Math.ceilDiv(requests, 4);
+    }
+}

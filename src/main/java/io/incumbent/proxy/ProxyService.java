@@ -1,0 +1,95 @@
+package io.incumbent.proxy;
+
+import io.incumbent.election.Leadership;
+import io.incumbent.election.LeadershipEvents;
+import io.incumbent.election.TermWork;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import jakarta.inject.Singleton;
+import java.util.Optional;
+
+/** The proxy's part in the life of an instance. It does nothing unless {@code incumbent.proxy.port} is set. */
+@Singleton
+public final class ProxyService implements TermWork {
+
+    private static final Log LOG = Log.of(ProxyService.class);
+
+    private final Optional<ProxySettings> settings;
+    private final Leadership leadership;
+    private final LeadershipEvents events;
+    private final InstanceIdentity identity;
+    private final ConnectionPool pool;
+    private volatile Optional<ProxyServer> server = Optional.empty();
+
+    ProxyService(
+            ProxyBeans beans,
+            Leadership leadership,
+            LeadershipEvents events,
+            InstanceIdentity identity,
+            ConnectionPool pool) {
+        this.settings = beans.settings();
+        this.leadership = leadership;
+        this.events = events;
+        this.identity = identity;
+        this.pool = pool;
+    }
+
+    public boolean isEnabled() {
+        return settings.isPresent();
+    }
+
+    /** Starts listening. Call this before the instance joins the election, because the port may be in use. */
+    public void start(ProxyTarget target) {
+        settings.ifPresent(it -> {
+            var limits = Limits.ofThisProcess();
+            var routes = new Routes(leadership, identity, target, it.target(), new LeaderQuery(pool, identity));
+            var started = new ProxyServer(it, limits, identity, target, routes);
+            started.listen();
+            server = Optional.of(started);
+            events.subscribe(() -> server.ifPresent(ProxyServer::onLeadershipChanged));
+            LOG.info(LogMessage.of("proxy listening")
+                    .with("address", it.advertised())
+                    .with("target", it.target())
+                    .with("maxRequests", limits.requests()));
+        });
+    }
+
+    @Override
+    public void drain() throws InterruptedException {
+        var running = server;
+        if (running.isPresent()) {
+            running.get().drain();
+        }
+    }
+
+    @Override
+    public void resume() {
+        server.ifPresent(ProxyServer::resume);
+    }
+
+    /** Tells each client to close its connection after the next response. */
+    public void beginShutdown() {
+        server.ifPresent(ProxyServer::beginShutdown);
+    }
+
+    /** Blocks until the remaining requests have been forwarded. Call this after the instance has stepped down. */
+    public void finishRequests() throws InterruptedException {
+        var running = server;
+        if (running.isPresent()) {
+            running.get().finishRequests();
+        }
+    }
+
+    /** Ends every wait for requests immediately. */
+    public void cancelWaits() {
+        server.ifPresent(ProxyServer::cancelWaits);
+    }
+
+    public void stop() {
+        var running = server;
+        server = Optional.empty();
+        running.ifPresent(ProxyServer::close);
+    }
+}

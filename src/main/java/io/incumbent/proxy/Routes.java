@@ -1,0 +1,140 @@
+package io.incumbent.proxy;
+
+import io.incumbent.election.Leadership;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.logging.Causes;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.RateLimitedLog;
+import io.incumbent.platform.network.ServerAddress;
+import io.incumbent.platform.time.Deadline;
+import io.vertx.core.net.SocketAddress;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import org.jboss.logging.Logger.Level;
+
+/**
+ * Knows where requests can be sent right now. The route to another instance is only a hint, because that instance
+ * checks its own term. The latest one therefore stays in use while PostgreSQL is down.
+ */
+final class Routes {
+
+    private static final Duration MIN_QUERY_INTERVAL = Duration.ofMillis(200);
+
+    record Registration(long term, Route.Remote route) {}
+
+    interface Directory {
+        /**
+         * Returns the leader's registration, or empty if there is no leader or it has no proxy. This method blocks.
+         *
+         * @param mayRepeat whether further calls are likely to follow soon
+         */
+        Optional<Registration> findLeader(boolean mayRepeat) throws SQLException, IOException;
+    }
+
+    private final Leadership leadership;
+    private final InstanceIdentity identity;
+    private final ProxyTarget target;
+    private final SocketAddress targetAddress;
+    private final Directory directory;
+    private final RateLimitedLog log = new RateLimitedLog(Log.of(ProxyService.class), System::nanoTime);
+
+    private volatile boolean paused;
+    private volatile boolean querying;
+    private volatile Optional<Registration> registration = Optional.empty();
+    private Deadline nextQuery = new Deadline(System.nanoTime());
+    private long queriedTerm;
+    private long latestTerm;
+    private String latestLeader = "";
+
+    Routes(
+            Leadership leadership,
+            InstanceIdentity identity,
+            ProxyTarget target,
+            ServerAddress targetAddress,
+            Directory directory) {
+        this.leadership = leadership;
+        this.identity = identity;
+        this.target = target;
+        this.targetAddress = SocketAddress.inetSocketAddress(targetAddress.port(), targetAddress.host());
+        this.directory = directory;
+    }
+
+    /** Returns empty while requests have to wait. */
+    Optional<Route> current() {
+        var term = leadership.term();
+        if (term.isPresent()) {
+            return term.filter(it -> !paused && target.acceptsRequests(it))
+                    .map(it -> new Route.Local(targetAddress, it, identity.instance()));
+        }
+        var registered = registration;
+        registered.ifPresent(it -> observe(it.term(), it.route().instance()));
+        return registered
+                .map(Registration::route)
+                .filter(route -> !isOver(route) && !route.instance().equals(identity.instance()))
+                .map(route -> route);
+    }
+
+    boolean isLeader() {
+        return leadership.term().isPresent();
+    }
+
+    /** Returns whether the application at the end of the route may no longer act. */
+    boolean isOver(Route route) {
+        return switch (route) {
+            case Route.Local local -> !leadership.isLeaderFor(local.term());
+            case Route.Remote remote -> !remote.instance().equals(latestLeader);
+        };
+    }
+
+    /** Holds back or admits new requests to this instance's application. Any thread may call this. */
+    void setPaused(boolean paused) {
+        this.paused = paused;
+    }
+
+    /** Looks up a new leader right away, so that its address is known if PostgreSQL goes down later. */
+    void followElection() {
+        leadership.state().leader().ifPresent(leader -> observe(leader.term().number(), leader.instance()));
+        if (queriedTerm < latestTerm) {
+            query(false);
+        }
+    }
+
+    /** Looks up the leader because requests are waiting. */
+    void refresh() {
+        query(true);
+    }
+
+    private void observe(long term, String instance) {
+        if (term > latestTerm) {
+            latestTerm = term;
+            latestLeader = instance;
+        }
+    }
+
+    private void query(boolean mayRepeat) {
+        long now = System.nanoTime();
+        if (querying || !nextQuery.hasPassed(now) || isLeader()) {
+            return;
+        }
+        querying = true;
+        queriedTerm = latestTerm;
+        nextQuery = Deadline.after(MIN_QUERY_INTERVAL, now);
+        Thread.ofVirtual().name("proxy-lookup").start(() -> {
+            try {
+                registration = directory.findLeader(mayRepeat);
+            } catch (SQLException | IOException | RuntimeException e) {
+                log.log(
+                        Level.WARN,
+                        "lookup",
+                        LogMessage.of("cannot look up the address of the leader's proxy")
+                                .with("error", Causes.message(e)),
+                        null);
+            } finally {
+                querying = false;
+            }
+        });
+    }
+}
