@@ -1,5 +1,6 @@
 package io.incumbent.election.wiring;
 
+import io.incumbent.election.AdvertisedAddress;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.AgroalConnectionPoolConfiguration.ConnectionValidator;
 import io.agroal.api.configuration.AgroalDataSourceConfiguration.DataSourceImplementation;
@@ -110,7 +111,7 @@ public final class TestCoordinator implements AutoCloseable {
         redis = RedisClients.create(vertx, redisServer.url());
         connections = new ConnectionPool(trafficPool, poolConfig, meters);
 
-        var advertisement = beans.advertisement(instance, ticker, inbox);
+        var advertisement = beans.advertisement(instance, new AdvertisedAddress(Optional.empty()), ticker, inbox);
         var syncMeters = new SyncMeters(meters, ticker, config.leaseStore());
         var store = new LeadershipStore(
                 new ElectionConnections(
