@@ -6,7 +6,7 @@ import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ final class ClientConnections {
     private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
     private final Limits limits;
-    private final Map<HttpConnection, ClientConnection> open = new IdentityHashMap<>();
+    private final Map<HttpConnection, ClientConnection> open = new HashMap<>();
     private @Nullable Channel listener;
     private long inputBytes;
     private boolean stopping;

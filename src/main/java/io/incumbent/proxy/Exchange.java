@@ -16,6 +16,7 @@ final class Exchange {
 
     private static final int SWITCHING_PROTOCOLS = 101;
     private static final int OK = 200;
+    private static final int NOT_MODIFIED = 304;
 
     /** Vert.x reuses a connection as soon as a response has arrived, which can be before its exchange has ended. */
     private static final AttributeKey<Integer> CURRENT_STREAM = AttributeKey.valueOf("incumbent.proxy.stream");
@@ -122,7 +123,10 @@ final class Exchange {
     private void relay(HttpClientResponse from) {
         responding = true;
         stream = Headers.isEventStream(from);
-        var to = request.response().setStatusCode(from.statusCode()).setStatusMessage(from.statusMessage());
+        var to = request.response().setStatusCode(from.statusCode());
+        if (from.statusCode() != NOT_MODIFIED) { // With a custom message, Vert.x would expect a body.
+            to.setStatusMessage(from.statusMessage());
+        }
         var headers = to.headers().addAll(from.headers());
         Headers.removeHopByHop(headers);
         if (request.version() == HttpVersion.HTTP_1_0) {

@@ -8,11 +8,14 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.network.ServerAddress;
 import io.incumbent.platform.time.Deadline;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jboss.logging.Logger.Level;
 
 /**
@@ -42,8 +45,8 @@ final class Routes {
     private final RateLimitedLog log = new RateLimitedLog(Log.of(ProxyService.class), System::nanoTime);
 
     private volatile boolean paused;
-    private volatile boolean querying;
-    private volatile Optional<Registration> registration = Optional.empty();
+    private boolean querying;
+    private Optional<Registration> registration = Optional.empty();
     private Deadline nextQuery = new Deadline(System.nanoTime());
     private long queriedTerm;
     private long latestTerm;
@@ -69,9 +72,7 @@ final class Routes {
             return term.filter(it -> !paused && target.acceptsRequests(it))
                     .map(it -> new Route.Local(targetAddress, it, identity.instance()));
         }
-        var registered = registration;
-        registered.ifPresent(it -> observe(it.term(), it.route().instance()));
-        return registered
+        return registration
                 .map(Registration::route)
                 .filter(route -> !isOver(route) && !route.instance().equals(identity.instance()))
                 .map(route -> route);
@@ -122,19 +123,30 @@ final class Routes {
         querying = true;
         queriedTerm = latestTerm;
         nextQuery = Deadline.after(MIN_QUERY_INTERVAL, now);
+        var lookup = new CompletableFuture<Optional<Registration>>();
+        Future.fromCompletionStage(lookup, Vertx.currentContext())
+                .andThen(_ -> querying = false)
+                .onComplete(this::onFound, this::onLookupFailed);
         Thread.ofVirtual().name("proxy-lookup").start(() -> {
             try {
-                registration = directory.findLeader(mayRepeat);
+                lookup.complete(directory.findLeader(mayRepeat));
             } catch (SQLException | IOException | RuntimeException e) {
-                log.log(
-                        Level.WARN,
-                        "lookup",
-                        LogMessage.of("cannot look up the address of the leader's proxy")
-                                .with("error", Causes.message(e)),
-                        null);
-            } finally {
-                querying = false;
+                lookup.completeExceptionally(e);
             }
         });
+    }
+
+    private void onLookupFailed(Throwable error) {
+        var message = LogMessage.of("cannot look up the address of the leader's proxy");
+        log.log(Level.WARN, "lookup", message.with("error", Causes.message(error)), null);
+    }
+
+    private void onFound(Optional<Registration> found) {
+        registration = found;
+        if (found.isPresent() && queriedTerm == latestTerm) {
+            latestTerm =
+                    0; // No newer information has arrived, so even a lower term counts, as it does after a restore.
+        }
+        found.ifPresent(it -> observe(it.term(), it.route().instance()));
     }
 }

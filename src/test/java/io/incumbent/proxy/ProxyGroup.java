@@ -1,0 +1,150 @@
+package io.incumbent.proxy;
+
+import io.incumbent.election.LeadershipState;
+import io.incumbent.election.Term;
+import io.incumbent.election.TestLeadership;
+import io.incumbent.election.loop.LeadershipNotifier;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.network.ServerAddress;
+import io.incumbent.stores.Ports;
+import io.vertx.core.net.SocketAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** Real proxies whose leadership and applications a test scripts. */
+final class ProxyGroup implements AfterEachCallback {
+
+    static final String GET = "GET / HTTP/1.1\nHost: shop\n\n";
+    static final String POST = "POST / HTTP/1.1\nHost: shop\nContent-Length: 5\n\norder";
+    static final String OK = "HTTP/1.1 200 OK\nContent-Length: 4\nConnection: close\n\ndone";
+
+    private static final String HOST = "127.0.0.1";
+
+    Limits limits = new Limits(100, 1_000_000);
+    Duration waitTimeout = Duration.ofMinutes(10);
+    Duration stopTimeout = Duration.ofMinutes(10);
+    volatile boolean databaseDown;
+    final AtomicInteger lookups = new AtomicInteger();
+
+    private final List<AutoCloseable> resources = new ArrayList<>();
+    private volatile Optional<Routes.Registration> registration = Optional.empty();
+
+    final class Replica implements ProxyTarget {
+
+        final TestLeadership leadership = new TestLeadership(new LeadershipNotifier());
+        final ProxyServer proxy;
+        volatile boolean active = true;
+
+        private final int port = Ports.free();
+        private final int applicationPort = Ports.free();
+        private final InstanceIdentity identity = new InstanceIdentity("shop", "web-" + port, "web", "test");
+        private ServerSocket application;
+
+        private Replica() {
+            var address = new ServerAddress(HOST, port);
+            var settings = new ProxySettings(address, new ServerAddress(HOST, applicationPort), address, waitTimeout);
+            proxy = new ProxyServer(
+                    settings,
+                    limits,
+                    identity,
+                    this,
+                    new Routes(leadership, identity, this, settings.target(), _ -> lookUp()));
+            proxy.listen();
+            resources.add(proxy::close);
+        }
+
+        /** Registers as the leader, which the instance itself does not know yet. */
+        void register(long term) {
+            var route = new Route.Remote(
+                    SocketAddress.inetSocketAddress(port, HOST), identity.instance(), identity.nonce());
+            registration = Optional.of(new Routes.Registration(term, route));
+        }
+
+        void elect(long term) {
+            leadership.becomeLeader(term);
+            register(term);
+        }
+
+        void stepDown() {
+            leadership.setRole(LeadershipState.PublicRole.FOLLOWER);
+        }
+
+        Wire request(String text) throws IOException {
+            return track(new Socket(HOST, port)).send(text);
+        }
+
+        /** Accepts a connection as the application, which refuses connections until the first call. */
+        Wire accept() throws IOException {
+            if (application == null) {
+                application = new ServerSocket(applicationPort, 0, InetAddress.ofLiteral(HOST));
+                application.setSoTimeout(Wire.TIMEOUT_MILLIS);
+                resources.add(application);
+            }
+            return track(application.accept());
+        }
+
+        /** Responds to the next request as the application, and returns the client's view of the response. */
+        String respond(Wire client, String response) throws IOException {
+            var upstream = accept();
+            upstream.readHead();
+            upstream.send(response);
+            return client.readHead();
+        }
+
+        @Override
+        public boolean acceptsRequests(Term term) {
+            return active;
+        }
+
+        @Override
+        public boolean hasEnded() {
+            return false;
+        }
+
+        @Override
+        public Duration stopTimeout() {
+            return stopTimeout;
+        }
+    }
+
+    Replica standby() {
+        return new Replica();
+    }
+
+    /** Starts the leader of term 7. */
+    Replica leader() {
+        var replica = new Replica();
+        replica.elect(7);
+        return replica;
+    }
+
+    private Optional<Routes.Registration> lookUp() throws SQLException {
+        lookups.incrementAndGet();
+        if (databaseDown) {
+            throw new SQLException("the database is down");
+        }
+        return registration;
+    }
+
+    private Wire track(Socket socket) {
+        resources.add(socket);
+        return new Wire(socket);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) throws Exception {
+        for (var resource : resources.reversed()) {
+            resource.close();
+        }
+    }
+}

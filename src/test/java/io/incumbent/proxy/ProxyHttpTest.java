@@ -1,0 +1,162 @@
+package io.incumbent.proxy;
+
+import static io.incumbent.proxy.ProxyGroup.GET;
+import static io.incumbent.proxy.ProxyGroup.OK;
+import static io.incumbent.proxy.ProxyGroup.POST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests what the proxy does to messages. Most pass through both a standby and the leader. */
+@Timeout(120)
+class ProxyHttpTest {
+
+    @RegisterExtension
+    final ProxyGroup group = new ProxyGroup();
+
+    private final ProxyGroup.Replica leader = group.leader();
+    private final ProxyGroup.Replica standby = group.standby();
+
+    @Test
+    void passesRequestWithTermThatClientCannotSupplyOrRemove() throws IOException {
+        standby.request("""
+                GET /q/health/../a%2Fb?c={d|e} HTTP/1.1
+                Host: shop.example
+                Incumbent-Term: 99
+                INCUMBENT_TERM: 99
+                Connection: Incumbent-Term, X-Hop
+                X-Hop: 1
+                Upgrade: h2c
+                X-Forwarded-For: 192.0.2.1
+
+                """);
+
+        assertThat(leader.accept().readHead().strip().lines().filter(line -> !line.startsWith(Headers.PROXY)))
+                .containsExactlyInAnyOrder(
+                        "GET /q/health/../a%2Fb?c={d|e} HTTP/1.1",
+                        "Host: shop.example", "X-Forwarded-For: 192.0.2.1, 127.0.0.1", "Incumbent-Term: 7");
+    }
+
+    @Test
+    void passesResponseHeadersUnchanged() throws IOException {
+        var head =
+                "HTTP/1.1 200 Fine\nCache-Control: public\nExpires: 0\nSet-Cookie: a=1\nSet-Cookie: b=2\nContent-Length: 0\n";
+
+        assertThat(leader.respond(standby.request(GET), head + "Connection: close\nKeep-Alive: timeout=5\n\n"))
+                .isEqualTo(head + "\n");
+    }
+
+    @Test
+    void streamsBodiesInBothDirections() throws IOException {
+        var client =
+                standby.request("POST / HTTP/1.1\nHost: shop\nExpect: 100-continue\nTransfer-Encoding: Chunked\n\n");
+        var application = leader.accept();
+        assertThat(application.readHead()).doesNotContainIgnoringCase("expect");
+        assertThat(client.readHead()).startsWith("HTTP/1.1 100");
+
+        client.send("4\nping\n");
+        assertThat(application.readUntil("ping\n")).isEqualTo("4\nping\n");
+        application.send("HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n4\npong\n");
+        assertThat(client.readUntil("pong\n")).startsWith("HTTP/1.1 200");
+
+        application.socket().close();
+        assertThat(client.readAll()).as("a truncated body has no last chunk").isEmpty();
+    }
+
+    @Test
+    void doesNotCompleteBodyThatClientHasAbandoned() throws IOException {
+        var client = standby.request("POST / HTTP/1.1\nHost: shop\nTransfer-Encoding: chunked\n\n4\nping\n");
+        var application = leader.accept();
+        application.readUntil("ping\n");
+
+        client.socket().close();
+
+        assertThat(application.readAll()).isEmpty();
+    }
+
+    @Test
+    void endsResponseOfUnknownLengthByClosingForHttp10() throws IOException {
+        var client = standby.request("GET / HTTP/1.0\nConnection: keep-alive\n\n");
+
+        assertThat(leader.respond(client, "HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n4\ndone\n0\n\n"))
+                .isEqualTo("HTTP/1.0 200 OK\nConnection: close\n\n");
+        assertThat(client.readAll()).isEqualTo("done");
+    }
+
+    @Test
+    void keepsPipelinedResponsesWithoutBodiesApart() throws IOException {
+        var client = standby.request(GET.replace("GET", "HEAD") + GET + GET + GET);
+
+        for (var status : List.of("200 OK", "204 No Content", "304 Not Modified", "404 Not Found\nContent-Length: 0")) {
+            assertThat(leader.respond(client, "HTTP/1.1 " + status + "\nConnection: close\n\n"))
+                    .isEqualTo("HTTP/1.1 " + status + "\n\n");
+        }
+    }
+
+    @Test
+    void reusesClientConnectionAfterEarlyResponse() throws IOException {
+        var client = standby.request(POST.replace("order", ""));
+        assertThat(leader.respond(client, "HTTP/1.1 401 Unauthorized\nContent-Length: 0\n\n"))
+                .startsWith("HTTP/1.1 401");
+
+        assertThat(leader.respond(client.send("order" + GET), OK)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void applicationCannotMakeProxySendRequestAgain() throws IOException {
+        assertThat(leader.respond(
+                        standby.request(GET), "HTTP/1.1 421 No\nIncumbent-Returned: true\nContent-Length: 0\n\n"))
+                .startsWith("HTTP/1.1 421 No");
+    }
+
+    @Test
+    void rejectsRequestThatTargetSendsBack() throws IOException {
+        standby.request(GET);
+
+        assertThat(standby.request(leader.accept().readHead()).readHead()).startsWith("HTTP/1.1 508");
+    }
+
+    @Test
+    void rejectsUnsupportedRequestsAndRequestsMeantForAnotherProcess() throws IOException {
+        assertThat(leader.request("CONNECT shop:80 HTTP/1.1\nHost: shop\n\n").readHead())
+                .startsWith("HTTP/1.1 501");
+        assertThat(leader.request("POST / HTTP/1.1\nTransfer-Encoding: gzip, chunked\n\n")
+                        .readHead())
+                .startsWith("HTTP/1.1 501");
+        assertThat(leader.request("GET / HTTP/1.1\nIncumbent-Forwarded: other\n\n")
+                        .readHead())
+                .startsWith("HTTP/1.1 421");
+    }
+
+    @Test
+    void tunnelsWebSocketUntilTermEnds() throws IOException {
+        var client =
+                standby.request("GET / HTTP/1.1\nHost: shop\nConnection: keep-alive, Upgrade\nUpgrade: websocket\n\n");
+        var application = leader.accept();
+        assertThat(application.readHead()).contains("Upgrade: websocket", "Incumbent-Term: 7", "Host: shop");
+
+        application.send("HTTP/1.1 101 Switching Protocols\nConnection: Upgrade\nUpgrade: websocket\n\nhello");
+        assertThat(client.readUntil("\n\nhello")).startsWith("HTTP/1.1 101");
+        client.send("ping");
+        assertThat(application.readUntil("ping")).isEqualTo("ping");
+        leader.stepDown();
+
+        assertThat(client.readAll()).isEmpty();
+        assertThat(application.readAll()).isEmpty();
+    }
+
+    @Test
+    void opensEventStreamBeforeFirstEventAndClosesItInHandover() throws Exception {
+        var client = standby.request(GET);
+        assertThat(leader.respond(client, "HTTP/1.1 200 OK\nContent-Type: text/event-stream\n\n"))
+                .startsWith("HTTP/1.1 200");
+
+        leader.proxy.drain();
+
+        assertThat(client.readAll()).isEmpty();
+    }
+}

@@ -1,0 +1,185 @@
+package io.incumbent.proxy;
+
+import static io.incumbent.proxy.ProxyGroup.GET;
+import static io.incumbent.proxy.ProxyGroup.OK;
+import static io.incumbent.proxy.ProxyGroup.POST;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests when requests wait, move and fail. */
+@Timeout(120)
+class ProxyRoutingTest {
+
+    @RegisterExtension
+    final ProxyGroup group = new ProxyGroup();
+
+    @Test
+    void sendsReturnedRequestToNextLeaderWithItsWholeBody() throws IOException {
+        var former = group.standby();
+        var next = group.standby();
+        former.register(7);
+        var client = next.request(POST);
+        await("the former leader has returned the request")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> group.lookups.get() > 3);
+
+        next.elect(8);
+
+        var application = next.accept();
+        assertThat(application.readUntil("\n\norder")).contains("Incumbent-Term: 8");
+        application.send(OK);
+        assertThat(client.readHead()).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void handoverFinishesRequestsInProgressAndHoldsBackNewOnes() throws Exception {
+        var leader = group.leader();
+        var inProgress = leader.request(GET);
+        var application = leader.accept();
+        application.readHead();
+        var drained = new FutureTask<>(() -> {
+            leader.proxy.drain();
+            return true;
+        });
+        var drainer = Thread.ofPlatform().start(drained);
+        await("the handover waits")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> drainer.getState() == Thread.State.TIMED_WAITING);
+        leader.request(POST);
+        var successor = group.standby();
+
+        assertThat(drained).isNotDone();
+        application.send(OK);
+        assertThat(inProgress.readUntil("done")).startsWith("HTTP/1.1 200");
+        drained.get();
+        leader.stepDown();
+        successor.elect(8);
+
+        assertThat(successor.accept().readUntil("order")).contains("Incumbent-Term: 8");
+    }
+
+    @Test
+    void handoverStopsWaitingAtStopTimeoutAndCanBeAbandoned() throws Exception {
+        group.stopTimeout = Duration.ofMillis(50);
+        var leader = group.leader();
+        leader.request(GET);
+        leader.accept().readHead();
+
+        leader.proxy.drain();
+        var held = leader.request(GET);
+        leader.proxy.resume();
+
+        assertThat(leader.respond(held, OK)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void neverRepeatsRequestThatMayHaveReachedApplication() throws IOException {
+        var leader = group.leader();
+        var client = group.standby().request(GET);
+        var application = leader.accept();
+        application.readHead();
+
+        application.socket().close();
+
+        assertThat(client.readHead()).startsWith("HTTP/1.1 502").doesNotContain("Retry-After");
+    }
+
+    @Test
+    void givesUpOnSilentLeaderOnceAnotherIsElected() throws IOException {
+        var leader = group.leader();
+        var standby = group.standby();
+        var client = standby.request(GET);
+        leader.accept().readHead();
+
+        standby.elect(8);
+
+        assertThat(client.readHead()).startsWith("HTTP/1.1 502");
+    }
+
+    @Test
+    void keepsForwardingWhileDatabaseIsDown() throws IOException {
+        var leader = group.leader();
+        var standby = group.standby();
+        leader.respond(standby.request(GET), OK);
+        group.databaseDown = true;
+        leader.active = false;
+        int lookups = group.lookups.get();
+        var client = standby.request(GET);
+        await("a lookup has failed").atMost(Duration.ofMinutes(1)).until(() -> group.lookups.get() > lookups);
+
+        leader.active = true;
+
+        assertThat(leader.respond(client, OK)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void followsLeaderWithLowerTermAfterRestore() throws IOException {
+        var leader = group.leader();
+        var standby = group.standby();
+        leader.respond(standby.request(GET), OK);
+        var restored = group.standby();
+
+        leader.stepDown();
+        restored.elect(2);
+
+        assertThat(restored.respond(standby.request(GET), OK)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void namesCauseOfTimeout() throws IOException {
+        group.waitTimeout = Duration.ofMillis(50);
+        var replica = group.standby();
+        assertThat(replica.request(POST).readAll()).startsWith("HTTP/1.1 503").contains("Retry-After: 1", "no leader");
+
+        replica.elect(7);
+        assertThat(replica.request(POST).readAll()).contains("did not accept a connection");
+
+        replica.active = false;
+        assertThat(replica.request(POST).readAll()).contains("did not become active");
+    }
+
+    @Test
+    void rejectsRequestsBeyondLimitUntilClientsGiveUp() throws IOException {
+        group.limits = new Limits(1, 1_000_000);
+        var leader = group.leader();
+        var first = leader.request(GET);
+        var application = leader.accept();
+        application.readHead();
+
+        assertThat(leader.request(GET).readAll()).startsWith("HTTP/1.1 503").contains("Retry-After: 1", "too many");
+        first.socket().close();
+        application.readAll();
+        assertThat(leader.respond(leader.request(GET), OK)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void evictsOnlyConnectionThatUsesMostMemory() throws IOException {
+        group.limits = new Limits(100, 50_000);
+        var replica = group.standby();
+        var modest = replica.request(GET);
+
+        assertThat(replica.request(GET.repeat(40)).readHead()).startsWith("HTTP/1.1 503");
+        replica.elect(7);
+        assertThat(replica.respond(modest, OK)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void stoppingProxyClosesConnectionAfterResponse() throws Exception {
+        var leader = group.leader();
+        var standby = group.standby();
+        var client = standby.request(GET + GET);
+
+        standby.proxy.beginShutdown();
+
+        assertThat(leader.respond(client, OK)).contains("Connection: close");
+        assertThat(client.readAll()).isEqualTo("done");
+        standby.proxy.finishRequests();
+    }
+}
