@@ -1,12 +1,12 @@
 package io.incumbent.election.wiring;
 
-import io.incumbent.election.AdvertisedAddress;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.AgroalConnectionPoolConfiguration.ConnectionValidator;
 import io.agroal.api.configuration.AgroalDataSourceConfiguration.DataSourceImplementation;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.agroal.api.exceptionsorter.PostgreSQLExceptionSorter;
 import io.agroal.api.security.NamePrincipal;
+import io.incumbent.election.AdvertisedAddress;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.FencedResult;
 import io.incumbent.election.FencedWork;
