@@ -1,6 +1,15 @@
 # Default values for the Incumbent chart. `make chart-docs` copies these comments into values.schema.json.
 
-# Number of instances. One is the leader and the others are standbys. With one replica there is no failover.
+# Lets a parent chart disable this chart. The dependency must have `condition: incumbent.enabled`.
+enabled: true
+
+deployment:
+  # Creates a Deployment for the instances. Disable it if your application's chart adds Incumbent to its own workload
+  # with the `incumbent.workload` template. See docs/kubernetes-applications.md.
+  enabled: true
+
+# Number of instances. One is the leader and the others are standbys. With one replica there is no failover. Set it to
+# `null` to leave the number to an autoscaler.
 replicas: 3
 
 image:
@@ -237,9 +246,24 @@ cpu:
   # CPU limit, at least 500m. The default of no limit is recommended, because throttling can delay startup by minutes.
   limit: ""
 
+# Strategy of the Deployment, such as `{type: Recreate}` or `{rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}`. By
+# default, `maxSurge` is 100% and `maxUnavailable` is 0. With `readiness` routing, `maxUnavailable` is always 100%.
+strategy: {}
+# Seconds for which a new pod must be Ready before a rollout counts it as available.
+minReadySeconds: 0
+
+upgradeCheck:
+  # Adds a post-upgrade hook that fails unless the new version becomes the leader and its work keeps running.
+  # `helm upgrade --atomic` then rolls back a bad release.
+  enabled: false
+  # Seconds for which the new version's work must run without failing.
+  stableSeconds: 30
+  # Seconds after which the hook fails. Keep it below Helm's `--timeout`, which defaults to five minutes.
+  timeoutSeconds: 240
+
 rollout:
   # Termination grace period of the pods. By default it is computed from the `incumbent.shutdown` settings, the drain
-  # timeouts and the time that an application session may take to stop. A shorter value is rejected.
+  # timeouts and the time that an application session and the proxy may take to stop. A shorter value is rejected.
   terminationGracePeriodSeconds: null
 
 probes:
@@ -266,15 +290,33 @@ probes:
     # Service. Keep it below the lease TTL, so that a hung leader is removed before the next one is elected.
     timeoutSeconds: 3
 
+ports:
+  # Port on which the instances serve the HTTP API. Change it if your application uses the same port.
+  http: 8080
+  # Port on which the instances serve health checks and metrics.
+  management: 9000
+
 service:
   # Type of the Service that routes to the leader.
   type: ClusterIP
-  # Port of the Service. The instances listen on 8080.
+  # Port of the Service. The instances listen on `ports.http`.
   port: 80
   # Annotations for the Service.
   annotations: {}
   # `SingleStack`, `PreferDualStack` or `RequireDualStack`. If empty, the cluster's default applies.
   ipFamilyPolicy: ""
+
+applicationService:
+  # Creates a Service that routes these ports to your application in the leader's pod. Each entry has a `name`, a `port`
+  # and a numeric `targetPort`, and optionally a `protocol` and an `appProtocol`. Traffic for the port of
+  # `incumbent.proxy.target` goes through the proxy.
+  ports: []
+  # Name of the Service. Defaults to `<fullname>-application`.
+  name: ""
+  # Type of the Service.
+  type: ClusterIP
+  # Annotations for the Service.
+  annotations: {}
 
 ingress:
   # Creates an Ingress that routes to the leader. Webhooks that a standby can store, such as those from providers that
@@ -304,10 +346,11 @@ networkPolicy:
   # Restricts traffic to and from the instances to the peers listed here. Requires a network plugin that enforces
   # NetworkPolicies.
   enabled: false
-  # Peers that can connect to port 8080. If empty, any source inside or outside the cluster can connect.
+  # Peers that can connect to `ports.http`, the proxy and the ports of `applicationService`. If empty, any source inside
+  # or outside the cluster can connect.
   clients: []
-  # Peers that can scrape metrics on port 9000. Kubelet probes come from the node, which most network plugins always
-  # allow. If yours does not, add the node addresses here.
+  # Peers that can scrape metrics on `ports.management`. Kubelet probes come from the node, which most network plugins
+  # always allow. If yours does not, add the node addresses here.
   monitoring: []
   # Egress rules for your stores and delivery targets. DNS and the bundled stores are always allowed.
   egress: []

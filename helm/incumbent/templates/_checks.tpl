@@ -1,12 +1,17 @@
 {{- /* Validation that the schema cannot express. Each error names the problem and how to fix it. */ -}}
 
 {{- define "incumbent.checks" -}}
+{{- if eq (toString .Values.enabled) "false" -}}
+{{- fail (printf "enabled is false, but only a parent chart can disable this chart. Add 'condition: %s.enabled' to the dependency in its Chart.yaml." .Chart.Name) -}}
+{{- end -}}
 {{- include "incumbent.checkAliases" . -}}
 {{- include "incumbent.checkIdentity" . -}}
 {{- include "incumbent.checkStores" . -}}
 {{- include "incumbent.checkMigrate" . -}}
 {{- include "incumbent.checkTls" . -}}
 {{- include "incumbent.checkCredentials" . -}}
+{{- include "incumbent.checkProxy" . -}}
+{{- include "incumbent.checkApplicationService" . -}}
 {{- include "incumbent.checkPods" . -}}
 {{- include "incumbent.checkNetwork" . -}}
 {{- end -}}
@@ -136,7 +141,7 @@
 {{- end -}}
 {{- $minimum := include "incumbent.minGrace" . | int -}}
 {{- if lt (include "incumbent.grace" . | int) $minimum -}}
-{{- fail (printf "rollout.terminationGracePeriodSeconds is %d, but a graceful shutdown can take %d seconds (step-down-delay + await-successor + 2 x drain-delay + both drain timeouts + 15, plus application.stop-timeout + election.ttl with a session socket). Increase it or leave it empty." (include "incumbent.grace" . | int) $minimum) -}}
+{{- fail (printf "rollout.terminationGracePeriodSeconds is %d, but a graceful shutdown can take %d seconds (step-down-delay + await-successor + 2 x drain-delay + both drain timeouts + 15, plus application.stop-timeout + election.ttl with a session socket, plus application.stop-timeout + proxy.wait-timeout with the proxy). Increase it or leave it empty." (include "incumbent.grace" . | int) $minimum) -}}
 {{- end -}}
 {{- with include "incumbent.socket" . -}}
 {{- if ne (dir .) "/run/incumbent" -}}
@@ -164,7 +169,7 @@
 {{- fail "extraEnv sets INCUMBENT_ELECTION_LEASE_STORE, but the lease store also determines which resources the chart creates. Set leaseStore instead." -}}
 {{- end -}}
 {{- if has .name (list "QUARKUS_HTTP_PORT" "QUARKUS_MANAGEMENT_PORT" "QUARKUS_MANAGEMENT_ENABLED") -}}
-{{- fail (printf "extraEnv sets %s, but the Services and probes require ports 8080 and 9000. Change service.port instead." .name) -}}
+{{- fail (printf "extraEnv sets %s, but the Services and probes depend on both ports. Set ports.http or ports.management instead." .name) -}}
 {{- end -}}
 {{- if regexMatch "^incumbent\\.sources\\..+\\.(scheme|retries)$" .name -}}
 {{- fail (printf "extraEnv sets %s, which determines how the chart routes webhooks. Set it as a chart value instead." .name) -}}

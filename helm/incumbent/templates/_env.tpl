@@ -126,6 +126,7 @@
 
 {{- define "incumbent.env" -}}
 {{- include "incumbent.jvmEnv" . }}
+{{- include "incumbent.portEnv" . }}
 {{- include "incumbent.routingEnv" . }}
 {{- include "incumbent.keyEnv" . }}
 {{- include "incumbent.renamedDefaultsEnv" . }}

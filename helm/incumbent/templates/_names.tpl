@@ -17,15 +17,29 @@
 {{- end -}}
 {{- end -}}
 
-{{- /* The selector labels, which must never change. Takes a list: the root context and the component. */ -}}
+{{- /* Keeps the names of volumes and annotations apart from those in an application's pod. */ -}}
+{{- define "incumbent.prefix" -}}
+{{- if include "incumbent.embedded" . }}incumbent-{{ end -}}
+{{- end -}}
+
+{{- /* The selector labels, which must never change. Takes a list: the root context and the component. In an
+     application's pods, the standard labels belong to the application. */ -}}
 {{- define "incumbent.selector" -}}
+{{- if and (eq (index . 1) "instance") (include "incumbent.embedded" (index . 0)) -}}
+incumbent.io/name: {{ include "incumbent.fullname" (index . 0) | quote }}
+{{- else -}}
+{{- include "incumbent.componentLabels" . -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "incumbent.componentLabels" -}}
 app.kubernetes.io/name: {{ include "incumbent.name" (index . 0) | quote }}
 app.kubernetes.io/instance: {{ (index . 0).Release.Name | quote }}
 app.kubernetes.io/component: {{ index . 1 }}
 {{- end -}}
 
 {{- define "incumbent.labels" -}}
-{{ include "incumbent.selector" . }}
+{{ include "incumbent.componentLabels" . }}
 app.kubernetes.io/version: {{ (index . 0).Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ (index . 0).Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" (index . 0).Chart.Name (index . 0).Chart.Version | replace "+" "_" }}

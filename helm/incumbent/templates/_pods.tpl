@@ -124,6 +124,29 @@ resources:
 {{- end -}}
 {{- end -}}
 
+{{- /* Adds up duration settings. Takes a list: the root context and a map from their names to their defaults. */ -}}
+{{- define "incumbent.totalSeconds" -}}
+{{- $total := 0 -}}
+{{- range $name, $default := index . 1 -}}
+{{- $duration := include "incumbent.setting" (list (index $ 0) $name) | default $default -}}
+{{- if not (regexMatch "^[0-9]+(ms|s|m|h|d)$" $duration) -}}
+{{- fail (printf "incumbent.%s is '%s'. Use a whole number with a unit, such as 30s, so that the chart can compute the termination grace period." $name $duration) -}}
+{{- end -}}
+{{- $total = add $total (include "incumbent.seconds" $duration) -}}
+{{- end -}}
+{{- $total -}}
+{{- end -}}
+
+{{- /* Returns the number of instances, or nothing if an autoscaler or a parent chart determines it. */ -}}
+{{- define "incumbent.replicas" -}}
+{{- if not (or (kindIs "invalid" .Values.replicas) (include "incumbent.embedded" .)) }}{{ int .Values.replicas }}{{ end -}}
+{{- end -}}
+
+{{- /* Returns a non-empty string if the failover test runs. It needs at least two replicas. */ -}}
+{{- define "incumbent.testsFailover" -}}
+{{- if and .Values.tests.failover (not (has (include "incumbent.replicas" .) (list "0" "1"))) }}yes{{ end -}}
+{{- end -}}
+
 {{- /* The number of seconds that the startup probe allows. */ -}}
 {{- define "incumbent.startupSeconds" -}}
 {{- mul (int .Values.probes.startup.periodSeconds) (int .Values.probes.startup.failureThreshold) -}}
@@ -140,7 +163,11 @@ resources:
 {{- $deliveries := include "incumbent.seconds" (index .Values.incumbent.dispatch "drain-timeout") | int -}}
 {{- $fenced := include "incumbent.seconds" (index .Values.incumbent.election "drain-timeout") | int -}}
 {{- $session := include "incumbent.sessionStopSeconds" . | int -}}
-{{- add $stepDownDelay $successor $deliveries $session $fenced $drainDelay $drainDelay 15 -}}
+{{- $proxy := 0 -}}
+{{- if include "incumbent.proxyPort" . -}}
+{{- $proxy = include "incumbent.totalSeconds" (list . (dict "application.stop-timeout" "10s" "proxy.wait-timeout" "15s")) -}}
+{{- end -}}
+{{- add $stepDownDelay $successor $deliveries $session $proxy $fenced $drainDelay $drainDelay 15 -}}
 {{- end -}}
 
 {{- define "incumbent.grace" -}}

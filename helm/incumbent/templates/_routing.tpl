@@ -36,5 +36,34 @@ incumbent.io/routing: {{ .Values.incumbent.routing }}
 {{- include "incumbent.keyVariable" (list "incumbent.kubernetes.service" (include "incumbent.fullname" .)) }}
 {{- include "incumbent.keyVariable"
     (list "incumbent.kubernetes.pod-selector" ($selector | replace ": " "=" | replace "\"" "" | replace "\n" ",")) }}
+{{- include "incumbent.keyVariable"
+    (list "incumbent.kubernetes.application-service" (include "incumbent.applicationService" .)) }}
 {{- end }}
+{{- if eq .Values.incumbent.routing "endpointslice" }}
+{{- $ports := list }}
+{{- range include "incumbent.applicationPorts" . | fromJsonArray }}
+{{- $ports = append $ports (printf "%s=%v/%s" .name .podPort .protocol | trimSuffix "/TCP") }}
+{{- end }}
+{{- include "incumbent.keyVariable" (list "incumbent.kubernetes.application-ports" (join "," $ports)) }}
+{{- end }}
+{{- end -}}
+
+{{- /* Grants the routing Role. Takes a list: the root context and the name of the pods' ServiceAccount. */ -}}
+{{- define "incumbent.roleBinding" -}}
+{{- $root := index . 0 -}}
+{{- $name := printf "%s-routing" (include "incumbent.fullname" $root) -}}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "incumbent.labels" (list $root "instance") | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $name }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ index . 1 | quote }}
+    namespace: {{ $root.Release.Namespace | quote }}
 {{- end -}}

@@ -5,12 +5,14 @@
 {{- end -}}
 
 {{- /* Renders the application's containers as JSON, with the socket's directory and the variable that the clients read.
-     Connecting to a socket works on a read-only mount, which protects the instance's other files. */ -}}
-{{- define "incumbent.applicationContainers" -}}
-{{- $socket := include "incumbent.socket" . -}}
-{{- $containers := deepCopy (default list .Values.applicationContainers) -}}
+     Connecting to a socket works on a read-only mount, which protects the instance's other files. Takes a list: the
+     root context and the containers. */ -}}
+{{- define "incumbent.withSocket" -}}
+{{- $socket := include "incumbent.socket" (index . 0) -}}
+{{- $containers := deepCopy (default list (index . 1)) -}}
 {{- if $socket -}}
-{{- $mount := dict "name" "runtime-directory" "mountPath" "/run/incumbent" "readOnly" true -}}
+{{- $mount := dict "name" (print (include "incumbent.prefix" (index . 0)) "runtime-directory")
+    "mountPath" "/run/incumbent" "readOnly" true -}}
 {{- $variable := dict "name" "INCUMBENT_APPLICATION_SOCKET" "value" $socket -}}
 {{- range $container := $containers -}}
 {{- $_ := set $container "volumeMounts" (append (default list $container.volumeMounts) $mount) -}}
@@ -26,22 +28,14 @@
      assigns the user, as OpenShift does, it also assigns this group. */ -}}
 {{- define "incumbent.socketGroup" -}}
 {{- if and (include "incumbent.socket" .) .Values.podSecurity.runAsUser -}}
-fsGroup: {{ int64 .Values.podSecurity.runAsUser }}
+{{ int64 .Values.podSecurity.runAsUser }}
 {{- end -}}
 {{- end -}}
 
 {{- /* The longest that a handover waits for a session, in seconds: the stop timeout plus one validity period, which is
      shorter than the TTL. */ -}}
 {{- define "incumbent.sessionStopSeconds" -}}
-{{- $total := 0 -}}
 {{- if include "incumbent.socket" . -}}
-{{- range $name, $default := dict "application.stop-timeout" "10s" "election.ttl" "9s" -}}
-{{- $duration := include "incumbent.setting" (list $ $name) | default $default -}}
-{{- if not (regexMatch "^[0-9]+(ms|s|m|h|d)$" $duration) -}}
-{{- fail (printf "incumbent.%s is '%s'. Use a whole number with a unit, such as 30s, so that the chart can compute the termination grace period." $name $duration) -}}
+{{- include "incumbent.totalSeconds" (list . (dict "application.stop-timeout" "10s" "election.ttl" "9s")) -}}
 {{- end -}}
-{{- $total = add $total (include "incumbent.seconds" $duration) -}}
-{{- end -}}
-{{- end -}}
-{{- $total -}}
 {{- end -}}

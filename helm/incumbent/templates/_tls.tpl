@@ -109,12 +109,14 @@
 {{- /* Takes a list: the root context, the files and, for an instance, the volume that survives container restarts.
      Never uses subPath, because such a file would not be updated when its Secret changes. */ -}}
 {{- define "incumbent.mounts" -}}
+{{- $prefix := include "incumbent.prefix" (index . 0) -}}
 {{- $mounts := list -}}
 {{- range $name, $_ := index . 1 -}}
-{{- $mounts = append $mounts (dict "name" (printf "%s-tls" $name) "mountPath" (printf "/etc/incumbent/tls/%s" $name)
+{{- $mounts = append $mounts (dict "name" (print $prefix $name "-tls") "mountPath" (printf "/etc/incumbent/tls/%s" $name)
     "readOnly" true) -}}
 {{- end -}}
-{{- range slice . 2 -}}{{- $mounts = append $mounts (dict "name" . "mountPath" "/run/incumbent") -}}{{- end -}}
+{{- range slice . 2 -}}{{- $mounts = append $mounts
+    (dict "name" (print $prefix .) "mountPath" "/run/incumbent") -}}{{- end -}}
 {{- with concat $mounts (default list (index . 0).Values.extraVolumeMounts) }}
 volumeMounts:
   {{- toYaml . | nindent 2 }}
@@ -122,15 +124,16 @@ volumeMounts:
 {{- end -}}
 
 {{- define "incumbent.volumes" -}}
+{{- $prefix := include "incumbent.prefix" (index . 0) -}}
 {{- $volumes := list -}}
 {{- range $name, $from := index . 1 -}}
 {{- $items := list -}}
 {{- range $file, $key := $from.items -}}{{- $items = append $items (dict "key" $key "path" $file) -}}{{- end -}}
-{{- $volumes = append $volumes (dict "name" (printf "%s-tls" $name)
+{{- $volumes = append $volumes (dict "name" (print $prefix $name "-tls")
     "secret" (dict "secretName" $from.secret "items" $items)) -}}
 {{- end -}}
 {{- range slice . 2 -}}{{- $volumes = append $volumes
-    (dict "name" . "emptyDir" (dict "medium" "Memory" "sizeLimit" "1Mi")) -}}{{- end -}}
+    (dict "name" (print $prefix .) "emptyDir" (dict "medium" "Memory" "sizeLimit" "1Mi")) -}}{{- end -}}
 {{- with concat $volumes (default list (index . 0).Values.extraVolumes) }}
 volumes:
   {{- toYaml . | nindent 2 }}

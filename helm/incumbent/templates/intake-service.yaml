@@ -19,7 +19,7 @@ spec:
   ports:
     - name: http
       port: {{ int .Values.service.port }}
-      targetPort: http
+      targetPort: {{ include "incumbent.portName" (list . "http") }}
       protocol: TCP
       appProtocol: http
   selector:

@@ -12,7 +12,7 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     - ports:
-        - port: http
+        - port: {{ include "incumbent.portName" (list . "http") }}
           protocol: TCP
       {{- with .Values.networkPolicy.clients }}
       from:
@@ -24,13 +24,45 @@ spec:
       {{- end }}
     {{- with .Values.networkPolicy.monitoring }}
     - ports:
-        - port: management
+        - port: {{ include "incumbent.portName" (list $ "management") }}
           protocol: TCP
       from:
         {{- toYaml . | nindent 8 }}
     {{- end }}
+    {{- with include "incumbent.trafficPorts" . | fromJsonArray }}
+    # The application's traffic. The proxy's target stays closed, so that clients cannot forge the term header.
+    - ports:
+        {{- range . }}
+        - port: {{ .name }}
+          protocol: {{ .protocol }}
+        {{- end }}
+      {{- with $.Values.networkPolicy.clients }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
+    {{- with include "incumbent.proxyPort" . }}
+    # A standby forwards the application's requests to the leader.
+    - ports:
+        - port: {{ . }}
+          protocol: TCP
+      from:
+        - podSelector:
+            matchLabels:
+              {{- include "incumbent.selector" (list $ "instance") | nindent 14 }}
+    {{- end }}
   egress:
     {{- include "incumbent.dnsEgress" . | nindent 4 }}
+    {{- with include "incumbent.proxyPort" . }}
+    # A standby forwards the application's requests to the leader.
+    - ports:
+        - port: {{ . }}
+          protocol: TCP
+      to:
+        - podSelector:
+            matchLabels:
+              {{- include "incumbent.selector" (list $ "instance") | nindent 14 }}
+    {{- end }}
     {{- if include "incumbent.writesRoute" . }}
     # The Kubernetes API server. It cannot be selected by pod, and the chart does not know its addresses.
     - ports:

@@ -14,7 +14,7 @@ spec:
     matchLabels:
       {{- include "incumbent.selector" (list . "instance") | nindent 6 }}
   podMetricsEndpoints:
-    - port: management
+    - port: {{ include "incumbent.portName" (list . "management") }}
       path: /q/metrics
       interval: {{ .Values.podMonitor.interval }}
 {{- end }}

@@ -1,8 +1,11 @@
 {{- if include "incumbent.writesRoute" . }}
 {{- $name := printf "%s-routing" (include "incumbent.fullname" .) }}
-{{- $slices := list (printf "%s-leader-ipv4" (include "incumbent.fullname" .))
-    (printf "%s-leader-ipv6" (include "incumbent.fullname" .)) }}
-# The minimum permissions that the leader needs to route the Service to itself.
+{{- $services := compact (list (include "incumbent.fullname" .) (include "incumbent.applicationService" .)) }}
+{{- $slices := list }}
+{{- range $services }}
+{{- $slices = concat $slices (list (printf "%s-leader-ipv4" .) (printf "%s-leader-ipv6" .)) }}
+{{- end }}
+# The minimum permissions that the leader needs to route the Services to itself.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -30,19 +33,16 @@ rules:
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create]
+  # The remaining rules let an instance warn about a Service that cannot work.
+  - apiGroups: [""]
+    resources: [services]
+    resourceNames: {{ toJson $services }}
+    verbs: [get]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+{{- if not (include "incumbent.embedded" .) }}
 ---
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  name: {{ $name }}
-  labels:
-    {{- include "incumbent.labels" (list . "instance") | nindent 4 }}
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: Role
-  name: {{ $name }}
-subjects:
-  - kind: ServiceAccount
-    name: {{ include "incumbent.fullname" . | quote }}
-    namespace: {{ .Release.Namespace | quote }}
+{{ include "incumbent.roleBinding" (list . (include "incumbent.fullname" .)) }}
+{{- end }}
 {{- end }}

@@ -17,7 +17,7 @@ spec:
   ports:
     - name: http
       port: {{ int .Values.service.port }}
-      targetPort: http
+      targetPort: {{ include "incumbent.portName" (list . "http") }}
       protocol: TCP
       appProtocol: http
   selector:
@@ -39,8 +39,8 @@ spec:
   {{- end }}
   ports:
     - name: http
-      port: 8080
-      targetPort: http
+      port: {{ include "incumbent.port" (list . "http") }}
+      targetPort: {{ include "incumbent.portName" (list . "http") }}
       protocol: TCP
       appProtocol: http
   selector:

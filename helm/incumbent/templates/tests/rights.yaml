@@ -1,7 +1,7 @@
 {{- if .Values.tests.enabled }}
 {{- $rules := dict "one-endpoint" (dict "apiGroups" (list "discovery.k8s.io") "resources" (list "endpointslices")
     "verbs" (list "list")) }}
-{{- if and .Values.tests.failover (gt (int .Values.replicas) 1) }}
+{{- if include "incumbent.testsFailover" . }}
 {{- $_ := set $rules "failover" (dict "apiGroups" (list "") "resources" (list "pods") "verbs" (list "delete")) }}
 {{- end }}
 {{- range $test, $rule := $rules }}

@@ -8,8 +8,7 @@
 {{- $tests = concat $tests (list (dict "name" "signed-signal" "sends" true)
     (dict "name" "unsigned-signal" "sends" true)) }}
 {{- end }}
-{{- /* A failover needs at least two replicas. */}}
-{{- if and .Values.tests.failover (gt (int .Values.replicas) 1) }}
+{{- if include "incumbent.testsFailover" . }}
 {{- $tests = append $tests (dict "name" "failover" "needsRbac" true) }}
 {{- end }}
 {{- range $index, $test := $tests }}

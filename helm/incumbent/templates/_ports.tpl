@@ -1,0 +1,159 @@
+{{- /* The ports of Incumbent, its proxy and the application. */ -}}
+
+{{- /* Takes a list: the root context and "http" or "management". The defaults are repeated here, because
+     `helm upgrade --reuse-values` does not add new values. */ -}}
+{{- define "incumbent.port" -}}
+{{- $defaults := dict "http" 8080 "management" 9000 -}}
+{{- get (default dict (index . 0).Values.ports) (index . 1) | default (get $defaults (index . 1)) | int -}}
+{{- end -}}
+
+{{- /* The name of a container port, at most 15 characters long. Takes the same list as incumbent.port. In an
+     application's pod, the prefix keeps a Service with `targetPort: http` from reaching Incumbent. */ -}}
+{{- define "incumbent.portName" -}}
+{{- if include "incumbent.embedded" (index . 0) -}}
+{{- get (dict "http" "incumbent-http" "management" "incumbent-mgmt") (index . 1) -}}
+{{- else -}}
+{{- index . 1 -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "incumbent.portEnv" -}}
+{{- range $name, $default := dict "http" "8080" "management" "9000" }}
+{{- $port := include "incumbent.port" (list $ $name) }}
+{{- if ne $port $default }}{{ include "incumbent.keyVariable" (list (printf "quarkus.%s.port" $name) $port) }}{{ end }}
+{{- end }}
+{{- end -}}
+
+{{- /* Returns nothing if the proxy is disabled. */ -}}
+{{- define "incumbent.proxyPort" -}}
+{{- include "incumbent.setting" (list . "proxy.port") -}}
+{{- end -}}
+
+{{- define "incumbent.proxyTargetPort" -}}
+{{- with include "incumbent.setting" (list . "proxy.target") -}}
+{{- regexFind "^http://[^/]+" . | regexFind ":[0-9]+$" | trimPrefix ":" | default "80" -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Advertises the pod's IP address to the other proxies, unless the user has chosen an address. */ -}}
+{{- define "incumbent.proxyAddressEnv" -}}
+{{- $variable := "INCUMBENT_PROXY_ADVERTISED_ADDRESS" -}}
+{{- $chosen := include "incumbent.setting" (list . "proxy.advertised-address") -}}
+{{- range .Values.extraEnv -}}
+{{- if eq (include "incumbent.variable" .name) $variable }}{{ $chosen = true }}{{ end -}}
+{{- end -}}
+{{- if and (include "incumbent.proxyPort" .) (not $chosen) }}
+- name: {{ $variable }}
+  valueFrom:
+    fieldRef:
+      fieldPath: status.podIP
+{{- end }}
+{{- end -}}
+
+{{- /* Returns the name of the application's Service, or nothing if there is none. */ -}}
+{{- define "incumbent.applicationService" -}}
+{{- if (.Values.applicationService).ports -}}
+{{- .Values.applicationService.name | default (printf "%s-application" (include "incumbent.fullname" .)) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Returns applicationService.ports as JSON, each with its protocol, and with the number (podPort) and name
+     (podPortName) of the port that receives its traffic. The name is the same with and without the proxy, so the
+     Service reaches both old and new pods during an upgrade that enables or disables the proxy. */ -}}
+{{- define "incumbent.applicationPorts" -}}
+{{- $ports := list -}}
+{{- range (.Values.applicationService).ports -}}
+{{- $protocol := default "TCP" .protocol -}}
+{{- $target := int .targetPort -}}
+{{- $proxied := and (eq $protocol "TCP") (eq $target (include "incumbent.proxyTargetPort" $ | int)) -}}
+{{- $ports = append $ports (merge (dict "protocol" $protocol "podPortName" (printf "app-%s-%d" (lower $protocol) $target)
+    "podPort" (ternary (include "incumbent.proxyPort" $ | int) $target $proxied)) .) -}}
+{{- end -}}
+{{- toJson $ports -}}
+{{- end -}}
+
+{{- /* Returns the container ports that receive the application's traffic, as JSON. Incumbent's container declares
+     them, because older versions of Kubernetes do not resolve the port names of native sidecars. */ -}}
+{{- define "incumbent.trafficPorts" -}}
+{{- $ports := dict -}}
+{{- with include "incumbent.proxyPort" . -}}
+{{- $_ := set $ports (printf "%s/TCP" .) (dict "name" "incumbent-proxy" "containerPort" (int .) "protocol" "TCP") -}}
+{{- end -}}
+{{- range include "incumbent.applicationPorts" . | fromJsonArray -}}
+{{- $_ := set $ports (printf "%v/%s" .podPort .protocol)
+    (dict "name" .podPortName "containerPort" .podPort "protocol" .protocol) -}}
+{{- end -}}
+{{- $sorted := list -}}
+{{- range $ports }}{{ $sorted = append $sorted . }}{{ end -}}
+{{- toJson $sorted -}}
+{{- end -}}
+
+{{- define "incumbent.checkProxy" -}}
+{{- $port := include "incumbent.proxyPort" . -}}
+{{- $target := include "incumbent.setting" (list . "proxy.target") -}}
+{{- range .Values.extraEnv -}}
+{{- if has (include "incumbent.variable" .name) (list "INCUMBENT_PROXY_PORT" "INCUMBENT_PROXY_TARGET") -}}
+{{- fail (printf "extraEnv sets %s, which determines how the chart routes the application's traffic. Set it as a chart value instead." .name) -}}
+{{- end -}}
+{{- end -}}
+{{- if ne (empty $port) (empty $target) -}}
+{{- fail "incumbent.proxy.port and incumbent.proxy.target must be set together, for example to 8081 and http://localhost:3000." -}}
+{{- end -}}
+{{- if and $port (not (and (regexMatch "^[1-9][0-9]{0,4}$" $port) (le (int $port) 65535))) -}}
+{{- fail (printf "incumbent.proxy.port is '%s'. Use a port number from 1 to 65535." $port) -}}
+{{- end -}}
+{{- if and $target (not (regexMatch "^http://[^/?#@]+/?$" $target)) -}}
+{{- fail "incumbent.proxy.target must be an http:// URL with only a host and a port, such as http://localhost:3000." -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "incumbent.checkApplicationService" -}}
+{{- $name := include "incumbent.applicationService" . -}}
+{{- if and (.Values.applicationService).name (not $name) -}}
+{{- fail "applicationService.name is set without applicationService.ports. List the application's ports." -}}
+{{- end -}}
+{{- range list "" "-instances" "-intake" -}}
+{{- if eq $name (print (include "incumbent.fullname" $) .) -}}
+{{- fail (printf "applicationService.name is '%s', which is the name of one of Incumbent's Services. Choose another name, or set fullnameOverride." $name) -}}
+{{- end -}}
+{{- end -}}
+{{- $seen := list -}}
+{{- range include "incumbent.applicationPorts" . | fromJsonArray -}}
+{{- range list (printf "the name '%s'" .name) (printf "the port %v/%s" .port .protocol) -}}
+{{- if has . $seen -}}
+{{- fail (printf "applicationService.ports contains %s twice. Give each entry its own name and port." .) -}}
+{{- end -}}
+{{- $seen = append $seen . -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Fails if two listeners in the pod need the same TCP port. Takes a list: the root context and the containers that
+     run next to Incumbent. */ -}}
+{{- define "incumbent.checkPortCollisions" -}}
+{{- $root := index . 0 -}}
+{{- $users := dict -}}
+{{- if regexMatch "^http://(localhost|127\\.0\\.0\\.1|\\[::1])([:/]|$)" (include "incumbent.setting" (list $root "proxy.target")) -}}
+{{- $_ := set $users (include "incumbent.proxyTargetPort" $root) "incumbent.proxy.target" -}}
+{{- end -}}
+{{- range include "incumbent.applicationPorts" $root | fromJsonArray -}}
+{{- if eq .protocol "TCP" -}}
+{{- $_ := set $users (toString .targetPort) "the application (a targetPort in applicationService.ports)" -}}
+{{- end -}}
+{{- end -}}
+{{- range $container := index . 1 -}}
+{{- range .ports -}}
+{{- if eq (default "TCP" .protocol) "TCP" -}}
+{{- $_ := set $users (toString .containerPort) (printf "the container '%s'" $container.name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- range list (list "ports.http" (include "incumbent.port" (list $root "http")))
+    (list "ports.management" (include "incumbent.port" (list $root "management")))
+    (list "incumbent.proxy.port" (include "incumbent.proxyPort" $root)) -}}
+{{- if hasKey $users (last .) -}}
+{{- fail (printf "%[1]s is %[2]s, but %[3]s also uses that port. Set %[1]s to a free port in Incumbent's values." (first .) (last .) (get $users (last .))) -}}
+{{- end -}}
+{{- $_ := set $users (last .) (first .) -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,153 @@
+{{- /* Adds Incumbent to a Deployment or StatefulSet: this chart's own, or that of an application's chart. */ -}}
+
+{{- /* Returns a non-empty string if the instances run in the workload of a parent chart. */ -}}
+{{- define "incumbent.embedded" -}}
+{{- if eq (toString (.Values.deployment).enabled) "false" }}yes{{ end -}}
+{{- end -}}
+
+{{- /* The public template for an application's chart; see docs/kubernetes-applications.md. Takes a list: this chart's
+     context (.Subcharts.incumbent) and the workload as YAML. Renders the workload and its RoleBinding. */ -}}
+{{- define "incumbent.workload" -}}
+{{- include "incumbent.checkWorkloadArguments" . -}}
+{{- $root := index . 0 -}}
+{{- /* The manifest is empty if a condition in the application's template has disabled it. */ -}}
+{{- with $workload := index . 1 | fromYaml -}}
+{{- include "incumbent.checks" $root -}}
+{{- include "incumbent.checkWorkload" (list $root $workload) -}}
+{{- $pod := $workload.spec.template.spec -}}
+{{- include "incumbent.addMetadata" (list $workload.spec.template "annotations"
+    (dict "kubectl.kubernetes.io/default-container" (first $pod.containers).name)) -}}
+{{- /* The application keeps the time to stop that Kubernetes gives it by default. */ -}}
+{{- if kindIs "invalid" $pod.terminationGracePeriodSeconds -}}
+{{- $_ := set $pod "terminationGracePeriodSeconds" 30 -}}
+{{- end -}}
+{{- range $root.Values.image.pullSecrets -}}
+{{- $_ := set $pod "imagePullSecrets" (append (default list $pod.imagePullSecrets) (dict "name" .) | uniq) -}}
+{{- end -}}
+{{- if include "incumbent.writesRoute" $root -}}
+{{- /* Binding the default ServiceAccount would grant the permissions to unrelated pods. */ -}}
+{{- $account := coalesce $pod.serviceAccountName $pod.serviceAccount "default" -}}
+{{- if eq $account "default" }}{{ $account = include "incumbent.fullname" $root }}{{ end -}}
+{{- $_ := set (unset $pod "serviceAccount") "serviceAccountName" $account -}}
+{{- include "incumbent.roleBinding" (list $root $account) }}
+---
+{{ end -}}
+{{- include "incumbent.inject" (list $root $workload) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Renders a workload with Incumbent in it. Takes a list: the root context and the parsed workload. */ -}}
+{{- define "incumbent.inject" -}}
+{{- $root := index . 0 -}}
+{{- $workload := index . 1 -}}
+{{- $template := $workload.spec.template -}}
+{{- $selector := include "incumbent.selector" (list $root "instance") | fromYaml -}}
+{{- include "incumbent.addMetadata" (list $workload "labels" $selector) -}}
+{{- $labels := merge (dict) (default dict $root.Values.podLabels) $selector
+    (include "incumbent.routingLabel" $root | fromYaml) -}}
+{{- if not (include "incumbent.writesRoute" $root) -}}
+{{- $labels = merge $labels (include "incumbent.routedLabel" $root | fromYaml) -}}
+{{- end -}}
+{{- include "incumbent.addMetadata" (list $template "labels" $labels) -}}
+{{- include "incumbent.addMetadata" (list $template "annotations" (default dict $root.Values.podAnnotations)) -}}
+{{- /* Restarts the pods when the chart's Secret changes. An existing Secret needs `kubectl rollout restart`. */ -}}
+{{- include "incumbent.addMetadata" (list $template "annotations"
+    (dict (printf "checksum/%svalues" (include "incumbent.prefix" $root))
+    (include "incumbent.ownSecretData" $root | sha256sum))) -}}
+{{- include "incumbent.injectPod" (list $root $template.spec) -}}
+{{- include "incumbent.injectRollout" . -}}
+{{- include "incumbent.checkInjectedPod" . -}}
+{{- toYaml $workload -}}
+{{- end -}}
+
+{{- /* Adds entries without overwriting any. Takes a list: the object, "labels" or "annotations", and the entries. */ -}}
+{{- define "incumbent.addMetadata" -}}
+{{- $metadata := default dict (index . 0).metadata -}}
+{{- $_ := set $metadata (index . 1) (merge (default dict (get $metadata (index . 1))) (index . 2)) -}}
+{{- $_ := set (index . 0) "metadata" $metadata -}}
+{{- end -}}
+
+{{- /* Makes Incumbent the pod's only regular container. The others become native sidecars, which Kubernetes stops only
+     after Incumbent has handed over and exited. Takes a list: the root context and the pod spec. */ -}}
+{{- define "incumbent.injectPod" -}}
+{{- $root := index . 0 -}}
+{{- $pod := index . 1 -}}
+{{- $application := include "incumbent.withSocket"
+    (list $root (concat (default list $pod.containers) (default list $root.Values.applicationContainers))) -}}
+{{- $sidecars := concat (default list $root.Values.extraContainers) (fromJsonArray $application) -}}
+{{- with (include "incumbent.sidecars" $sidecars | fromYaml).initContainers -}}
+{{- $_ := set $pod "initContainers" (concat (default list $pod.initContainers) .) -}}
+{{- end -}}
+{{- $container := include "incumbent.instanceContainer" $root | fromYaml -}}
+{{- with $container.Error }}{{ fail (printf "The values result in an invalid Incumbent container: %s" .) }}{{ end -}}
+{{- $volumes := (include "incumbent.volumes"
+    (list $root (include "incumbent.instanceTlsFiles" $root | fromJson) "runtime-directory") | fromYaml).volumes -}}
+{{- if include "incumbent.embedded" $root -}}
+{{- /* The pod's security context and token setting belong to the application, so the container gets its own. */ -}}
+{{- $_ := merge $container.securityContext
+    (include "incumbent.podSecurity" $root.Values.podSecurity.runAsUser | fromYaml) -}}
+{{- if include "incumbent.writesRoute" $root -}}
+{{- $token := include "incumbent.tokenVolume" $root | fromYaml -}}
+{{- $volumes = append $volumes $token -}}
+{{- $_ := set $container "volumeMounts" (append $container.volumeMounts
+    (dict "name" $token.name "mountPath" "/var/run/secrets/kubernetes.io/serviceaccount" "readOnly" true)) -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set $pod "containers" (list $container) -}}
+{{- $_ := set $pod "volumes" (concat (default list $pod.volumes) $volumes) -}}
+{{- $group := include "incumbent.socketGroup" $root -}}
+{{- if and $group (kindIs "invalid" ($pod.securityContext).fsGroup) -}}
+{{- $_ := set $pod "securityContext" (set (default dict $pod.securityContext) "fsGroup" (int64 $group)) -}}
+{{- end -}}
+{{- $_ := set $pod "terminationGracePeriodSeconds"
+    (add (include "incumbent.grace" $root) (default 0 $pod.terminationGracePeriodSeconds)) -}}
+{{- end -}}
+
+{{- /* The same files that automountServiceAccountToken provides. */ -}}
+{{- define "incumbent.tokenVolume" -}}
+name: incumbent-token
+projected:
+  sources:
+    - serviceAccountToken: {path: token}
+    - configMap:
+        name: kube-root-ca.crt
+        items: [{key: ca.crt, path: ca.crt}]
+    - downwardAPI:
+        items: [{path: namespace, fieldRef: {apiVersion: v1, fieldPath: metadata.namespace}}]
+{{- end -}}
+
+{{- define "incumbent.instanceContainer" -}}
+{{- $management := include "incumbent.portName" (list . "management") -}}
+name: incumbent
+{{ include "incumbent.container" (list . (list)) }}
+env:
+  {{- print (include "incumbent.proxyAddressEnv" .) (include "incumbent.env" .) | trim | nindent 2 }}
+ports:
+  {{- range list "http" "management" }}
+  - name: {{ include "incumbent.portName" (list $ .) }}
+    containerPort: {{ include "incumbent.port" (list $ .) }}
+  {{- end }}
+  {{- with include "incumbent.trafficPorts" . | fromJsonArray }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+# Uses the liveness endpoint, because /q/health/started requires the database. That endpoint would restart an instance
+# during a long migration, and all instances while the database is unavailable.
+startupProbe:
+  httpGet:
+    path: /q/health/live
+    port: {{ $management }}
+  {{- toYaml .Values.probes.startup | nindent 2 }}
+livenessProbe:
+  httpGet:
+    path: /q/health/live
+    port: {{ $management }}
+  {{- toYaml .Values.probes.liveness | nindent 2 }}
+readinessProbe:
+  httpGet:
+    # With readiness routing, this check passes only on the verified leader. Otherwise, it passes on every healthy
+    # instance. It keeps its result on a terminating pod, so the old leader serves until the new one does.
+    path: /q/health/group/serving
+    port: {{ $management }}
+  {{- toYaml .Values.probes.readiness | nindent 2 }}
+{{- include "incumbent.mounts" (list . (include "incumbent.instanceTlsFiles" . | fromJson) "runtime-directory") }}
+{{- end -}}

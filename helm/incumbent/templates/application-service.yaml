@@ -1,0 +1,31 @@
+{{- if include "incumbent.applicationService" . }}
+# Routes the application's traffic to the leader's pod. See _routing.tpl and _ports.tpl.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "incumbent.applicationService" . | quote }}
+  labels:
+    {{- include "incumbent.labels" (list . "application") | nindent 4 }}
+  {{- with .Values.applicationService.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ default "ClusterIP" .Values.applicationService.type }}
+  {{- with .Values.service.ipFamilyPolicy }}
+  ipFamilyPolicy: {{ . }}
+  {{- end }}
+  ports:
+    {{- range include "incumbent.applicationPorts" . | fromJsonArray }}
+    - name: {{ .name | quote }}
+      port: {{ int .port }}
+      targetPort: {{ .podPortName }}
+      protocol: {{ .protocol }}
+      {{- with .appProtocol }}
+      appProtocol: {{ . | quote }}
+      {{- end }}
+    {{- end }}
+  selector:
+    {{- include "incumbent.selector" (list . "instance") | nindent 4 }}
+    {{- include "incumbent.routedLabel" . | nindent 4 }}
+{{- end }}
