@@ -418,7 +418,7 @@ class ChartOptionsTest {
     void acceptsValuesExamplesFromManual(@TempDir Path directory) throws Exception {
         var examples = new ArrayList<JsonNode>();
         for (var block : Document.read(Path.of("docs/kubernetes.md")).blocks()) {
-            if (block.text().startsWith("# values.yaml")) {
+            if (block.text().matches("(?s)# [a-z-]+\\.yaml\n.*")) {
                 examples.add(YAML.readTree(block.text()));
             }
         }

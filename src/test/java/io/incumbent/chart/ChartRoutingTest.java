@@ -124,12 +124,19 @@ class ChartRoutingTest {
     void grantsOnlyPermissionsNeededForRouting() throws Exception {
         var slices = "demo-incumbent-leader-ipv4 demo-incumbent-leader-ipv6";
 
-        assertThat(render("label").permissions("")).containsExactly("pods [get, list, patch]", "events [create]");
+        assertThat(render("label").permissions(""))
+                .containsExactly(
+                        "pods [get, list, patch]",
+                        "events [create]",
+                        "services demo-incumbent [get]",
+                        "endpointslices [list]");
         assertThat(render("endpointslice").permissions(""))
                 .containsExactly(
                         "endpointslices " + slices + " [get, update, delete]",
                         "endpointslices endpointslices/restricted [create]",
-                        "events [create]");
+                        "events [create]",
+                        "services demo-incumbent [get]",
+                        "endpointslices [list]");
     }
 
     @Test

@@ -51,7 +51,7 @@ class ChartValidationTest {
             extraEnv[0].name=INCUMBENT_ELECTION_INSTANCE_ID | each process generates its own ID
             extraEnv[0].name=INCUMBENT_REDIS_HOSTS | already set. Remove the duplicate
             extraEnv[0].name=JAVA_TOOL_OPTIONS | already set. Remove the duplicate
-            extraEnv[0].name=QUARKUS_HTTP_PORT | Services and probes require ports 8080 and 9000
+            extraEnv[0].name=QUARKUS_HTTP_PORT | Set ports.http or ports.management instead
             extraEnv[0].name=A,extraEnv[1].name=A | extraEnv sets A, which is already set
             extraEnv[0].name=incumbent.sources.a-b.scheme | Set it as a chart value
             extraEnv[0].name=incumbent.sources.a-b.id,incumbent.sources.a-b.id=/id | already set. Remove the duplicate

@@ -40,7 +40,7 @@ final class HelmChart {
         return template(ChartValues.CHART, arguments);
     }
 
-    private static Outcome template(Path chart, List<String> arguments) throws IOException, InterruptedException {
+    static Outcome template(Path chart, List<String> arguments) throws IOException, InterruptedException {
         return template(chart, "demo", "web", arguments);
     }
 
@@ -85,14 +85,7 @@ final class HelmChart {
      * into a regular template.
      */
     static String notes(Path chartCopy, List<String> arguments) throws IOException, InterruptedException {
-        try (var files = Files.walk(ChartValues.CHART)) {
-            for (var file : files.filter(Files::isRegularFile).toList()) {
-                var target =
-                        chartCopy.resolve(ChartValues.CHART.relativize(file).toString());
-                Files.createDirectories(target.getParent());
-                Files.copy(file, target);
-            }
-        }
+        copyTo(chartCopy);
         var notes = chartCopy.resolve("templates/NOTES.txt");
         Files.writeString(
                 chartCopy.resolve("templates/notes.yaml"),
@@ -107,14 +100,34 @@ final class HelmChart {
                 .asText();
     }
 
-    private static List<JsonNode> parseObjects(Outcome outcome) throws IOException {
-        if (outcome.exitCode() != 0) {
-            throw new AssertionError(outcome.output());
+    static void copyTo(Path chartCopy) throws IOException {
+        try (var files = Files.walk(ChartValues.CHART)) {
+            for (var file : files.filter(Files::isRegularFile).toList()) {
+                var target =
+                        chartCopy.resolve(ChartValues.CHART.relativize(file).toString());
+                Files.createDirectories(target.getParent());
+                Files.copy(file, target);
+            }
         }
+    }
+
+    /** Generates a new chart with {@code helm create}. */
+    static void create(Path directory) throws IOException, InterruptedException {
+        requireSuccess(run(Stream.of("create", directory.toString())));
+    }
+
+    static List<JsonNode> parseObjects(Outcome outcome) throws IOException {
+        requireSuccess(outcome);
         var parser = YAML.getFactory().createParser(outcome.output());
         return YAML.readValues(parser, JsonNode.class).readAll().stream()
                 .filter(JsonNode::isObject)
                 .toList();
+    }
+
+    private static void requireSuccess(Outcome outcome) {
+        if (outcome.exitCode() != 0) {
+            throw new AssertionError(outcome.output());
+        }
     }
 
     private static Outcome run(Stream<String> arguments) throws IOException, InterruptedException {

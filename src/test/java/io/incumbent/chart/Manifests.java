@@ -35,11 +35,14 @@ record Manifests(List<JsonNode> objects) {
 
     /** Returns the object of the given kind named {@code demo-incumbent<suffix>}. Fails unless there is exactly one. */
     JsonNode findOne(String kind, String suffix) {
-        var found = all(kind).stream()
-                .filter(object -> name(object).equals("demo-incumbent" + suffix))
-                .toList();
+        return named(kind, "demo-incumbent" + suffix);
+    }
+
+    JsonNode named(String kind, String name) {
+        var found =
+                all(kind).stream().filter(object -> name(object).equals(name)).toList();
         if (found.size() != 1) {
-            throw new AssertionError("expected one " + kind + " demo-incumbent" + suffix + ", found " + found.size());
+            throw new AssertionError("expected one " + kind + " " + name + ", found " + found.size());
         }
         return found.getFirst();
     }

@@ -1,0 +1,56 @@
+package io.incumbent.chart;
+
+import io.incumbent.documentation.Document;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** The output of {@code helm create orders}, changed as the guide for applications describes. */
+record ApplicationChart(Path directory) {
+
+    static final String DEPLOYMENT = "templates/deployment.yaml";
+
+    static ApplicationChart create(Path parent) throws IOException, InterruptedException {
+        var chart = new ApplicationChart(parent.resolve("orders"));
+        HelmChart.create(chart.directory);
+        HelmChart.copyTo(chart.directory.resolve("charts/incumbent"));
+        var dependency = guideBlock("# Chart.yaml");
+        var wrapper = guideBlock("# " + DEPLOYMENT);
+        chart.edit("Chart.yaml", text -> text + dependency);
+        chart.edit(DEPLOYMENT, text -> wrapper.replace("# ... your template, unchanged ...", text));
+        Files.delete(chart.directory.resolve("templates/service.yaml"));
+        Files.writeString(chart.directory.resolve("guide.yaml"), guideBlock("# values.yaml"));
+        return chart;
+    }
+
+    /** Returns the code block of the guide that starts with the given text. */
+    static String guideBlock(String start) throws IOException {
+        return Document.read(Path.of("docs/kubernetes-applications.md")).blocks().stream()
+                .map(block -> block.text())
+                .filter(text -> text.startsWith(start))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    void edit(String file, UnaryOperator<String> change) throws IOException {
+        var path = directory.resolve(file);
+        Files.writeString(path, change.apply(Files.readString(path)));
+    }
+
+    /** Renders the release {@code demo} with the guide's values, overridden by the given {@code --set} values. */
+    HelmChart.Outcome template(String... values) throws IOException, InterruptedException {
+        var arguments = new ArrayList<>(
+                List.of("--values", directory.resolve("guide.yaml").toString()));
+        for (var value : values) {
+            arguments.addAll(List.of("--set", value));
+        }
+        return HelmChart.template(directory, arguments);
+    }
+
+    Manifests render(String... values) throws IOException, InterruptedException {
+        return new Manifests(HelmChart.parseObjects(template(values)));
+    }
+}

@@ -1,0 +1,186 @@
+package io.incumbent.chart;
+
+import static io.incumbent.chart.Manifests.environment;
+import static io.incumbent.chart.Manifests.toStringMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.stores.NeedsServers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the application's Service, the proxy, and the values that fit the Deployment to an application. */
+@NeedsServers
+@Tag("helm")
+class ChartApplicationTest {
+
+    private static final String NO_PROXY = "incumbent.proxy.port=,incumbent.proxy.target=";
+
+    private static List<String> arguments(String values) {
+        return List.of("--values", "helm/incumbent/ci/application-values.yaml", "--set", values);
+    }
+
+    private static Manifests render(String values) throws Exception {
+        return HelmChart.render(arguments(values));
+    }
+
+    private static JsonNode service(Manifests manifests) {
+        return manifests.findOne("Service", "-application").path("spec");
+    }
+
+    /** Resolves the Service's named target ports, as Kubernetes does. */
+    private static Stream<Integer> podPorts(Manifests manifests) {
+        var ports = manifests.instance().container().path("ports");
+        return service(manifests).findValues("targetPort").stream()
+                .flatMap(name ->
+                        ports.valueStream().filter(port -> port.path("name").equals(name)))
+                .map(port -> port.path("containerPort").asInt());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            readiness | |
+            label | demo-incumbent-application |
+            endpointslice | demo-incumbent-application | http=8081,alternate=8081,dns=5353/UDP
+            """)
+    void serviceFollowsLeader(String routing, String service, String ports) throws Exception {
+        var manifests = render("incumbent.routing=" + routing);
+        var environment = environment(manifests.instance().container());
+
+        assertThat(service(manifests).path("selector"))
+                .isEqualTo(manifests.findOne("Service", "").at("/spec/selector"));
+        assertThat(environment.get("INCUMBENT_KUBERNETES_APPLICATION_SERVICE")).isEqualTo(service);
+        assertThat(environment.get("INCUMBENT_KUBERNETES_APPLICATION_PORTS")).isEqualTo(ports);
+    }
+
+    @Test
+    void roleCoversApplicationService() throws Exception {
+        assertThat(render("applicationService.name=orders").permissions(""))
+                .contains("services demo-incumbent orders [get]")
+                .anyMatch(rule -> rule.endsWith("orders-leader-ipv4 orders-leader-ipv6 [get, update, delete]"));
+    }
+
+    @Test
+    void proxyChangesPodsButNotService() throws Exception {
+        var proxied = render("incumbent.proxy.wait-timeout=1m");
+        var direct = render(NO_PROXY);
+
+        assertThat(service(proxied)).isEqualTo(service(direct));
+        assertThat(podPorts(proxied)).containsExactly(8081, 8081, 5353);
+        assertThat(podPorts(direct)).containsExactly(8080, 8080, 5353);
+        assertThat(proxied.instance()
+                        .spec()
+                        .path("terminationGracePeriodSeconds")
+                        .asInt())
+                .isEqualTo(direct.instance()
+                                .spec()
+                                .path("terminationGracePeriodSeconds")
+                                .asInt()
+                        + 10
+                        + 60);
+        assertThat(proxied.instance().container().findValuesAsText("fieldPath")).contains("status.podIP");
+        assertThat(environment(direct.instance().container()).keySet()).noneMatch(name -> name.contains("PROXY"));
+    }
+
+    @Test
+    void keepsConfiguredAdvertisedAddress() throws Exception {
+        var variable = "INCUMBENT_PROXY_ADVERTISED_ADDRESS";
+        for (var values :
+                List.of("incumbent.proxy.advertised-address=a", "extraEnv[0].value=a,extraEnv[0].name=" + variable)) {
+            assertThat(environment(render(values).instance().container())).containsEntry(variable, "a");
+        }
+    }
+
+    @Test
+    void networkPolicyAdmitsClientsAndOtherProxies() throws Exception {
+        var manifests = render("networkPolicy.clients[0].podSelector.matchLabels.app=shop");
+        var policy = manifests.findOne("NetworkPolicy", "").path("spec");
+
+        assertThat(policy.path("ingress").findValuesAsText("port"))
+                .containsExactly("http", "app-udp-5353", "app-tcp-8080", "8081");
+        assertThat(policy.at("/ingress/1/from").findValuesAsText("app")).containsExactly("shop");
+        for (var rule : List.of(policy.at("/ingress/2"), policy.at("/egress/1"))) {
+            assertThat(rule.findValuesAsText("port")).containsExactly("8081");
+            assertThat(rule.findValues("podSelector")).containsExactly(policy.path("podSelector"));
+        }
+    }
+
+    @Test
+    void movesIncumbentsPorts() throws Exception {
+        var manifests = render("ports.management=9001");
+        var container = manifests.instance().container();
+
+        assertThat(environment(container))
+                .containsAllEntriesOf(Map.of("QUARKUS_HTTP_PORT", "8090", "QUARKUS_MANAGEMENT_PORT", "9001"));
+        assertThat(container.findValuesAsText("containerPort")).startsWith("8090", "9001");
+        assertThat(manifests.findOne("Service", "-instances").findValuesAsText("port"))
+                .containsExactly("8090");
+    }
+
+    @Test
+    void appliesRolloutValues() throws Exception {
+        var spec = render("replicas=null,minReadySeconds=700,"
+                        + "strategy.rollingUpdate.maxSurge=0,strategy.rollingUpdate.maxUnavailable=1")
+                .deployment()
+                .path("spec");
+
+        assertThat(toStringMap(spec))
+                .doesNotContainKey("replicas")
+                .containsEntry("minReadySeconds", "700")
+                .containsEntry("progressDeadlineSeconds", "1300");
+        assertThat(toStringMap(spec.at("/strategy/rollingUpdate")))
+                .isEqualTo(Map.of("maxSurge", "0", "maxUnavailable", "1"));
+    }
+
+    /** {@code helm upgrade --reuse-values} omits the values that the installed chart did not have. */
+    @Test
+    void rendersWithValuesOfOlderChart() throws Exception {
+        var stores = "stores.existingSecret=stores";
+        var missing = "enabled=null,deployment=null,ports=null,applicationService=null,upgradeCheck=null,strategy=null";
+
+        assertThat(HelmChart.render(List.of("--set", stores, "--set", missing)))
+                .isEqualTo(HelmChart.render(List.of("--set", stores)));
+    }
+
+    @Test
+    void notesWarnAboutPortNameCollision(@TempDir Path directory) throws Exception {
+        assertThat(HelmChart.notes(directory, arguments("applicationContainers[0].ports[0].name=http")))
+                .contains("`targetPort: http` reaches Incumbent", "localhost:8090/leadership");
+    }
+
+    @Test
+    void acceptsApplicationContainersFromGuide(@TempDir Path directory) throws Exception {
+        var values = ApplicationChart.guideBlock("# application.yaml") + "\nstores: {existingSecret: stores}";
+
+        var manifests = HelmChart.render(Files.writeString(directory.resolve("values.yaml"), values));
+
+        assertThat(manifests.podsSelectedBy(manifests.named("Service", "orders").path("spec")))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ports.http=8080 | Set ports.http to a free port
+            incumbent.proxy.port=9000 | ports.management also uses that port
+            incumbent.proxy.port=0 | from 1 to 65535
+            incumbent.proxy.target= | must be set together
+            incumbent.proxy.target=localhost:3000 | must be an http:// URL
+            extraEnv[0].name=INCUMBENT_PROXY_PORT | Set it as a chart value
+            applicationService.ports[1].name=http | its own name and port
+            applicationService.name=demo-incumbent | Choose another name
+            strategy.rollingUpdate.maxSurge=0 | are both 0
+            strategy.rollingUpdate.maxUnavailable=1,incumbent.routing=readiness | a rollout can wait forever
+            enabled=false | condition: incumbent.enabled
+            """)
+    void rejectsValuesThatCannotWork(String values, String message) throws Exception {
+        assertThat(HelmChart.template(arguments(values)).output()).contains(message);
+    }
+}
