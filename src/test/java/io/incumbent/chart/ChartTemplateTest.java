@@ -105,7 +105,7 @@ class ChartTemplateTest {
     @MethodSource("values")
     void podsRunWithLeastPrivilege(Path values) throws Exception {
         var manifests = HelmChart.render(values);
-        var tokenOwnerPattern = "Pod .*-test-(one-endpoint|failover)"
+        var tokenOwnerPattern = "Job .*-upgrade-check|Pod .*-test-(one-endpoint|failover)"
                 + (manifests.routing().equals("readiness") ? "" : "|Deployment .*");
         for (var pod : manifests.pods()) {
             assertThat(pod.spec().at("/securityContext/runAsNonRoot").asBoolean())
@@ -190,7 +190,8 @@ class ChartTemplateTest {
                 .filter(object -> hook(object).equals("pre-install,pre-upgrade"))
                 .map(object -> object.path("kind").asText() + " " + name(object))
                 .collect(Collectors.toSet());
-        for (var job : manifests.all("Job")) {
+        var jobs = manifests.all("Job").stream().filter(job -> !hook(job).equals("post-upgrade"));
+        for (var job : jobs.toList()) {
             var pod = job.at("/spec/template/spec");
             assertThat(hooks)
                     .contains(
