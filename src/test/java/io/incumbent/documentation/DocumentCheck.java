@@ -31,6 +31,10 @@ final class DocumentCheck {
     private static final Pattern CLASS_NAME =
             Pattern.compile("[A-Z][A-Za-z0-9]*[a-z0-9](?:[.#][a-zA-Z]+(?:\\*|\\(\\))?)?");
 
+    /** The template and the values that a parent chart uses, which look like configuration keys. */
+    private static final Set<String> SUBCHART_NAMES =
+            Set.of("incumbent.workload", "incumbent.enabled", "incumbent.strategy.type");
+
     private final Project project;
     private final Set<String> keys;
 
@@ -69,6 +73,7 @@ final class DocumentCheck {
     Stream<String> unknownKeys(Document document) {
         return findAll(DOTTED_NAME, document.text())
                 .map(MatchResult::group)
+                .filter(name -> !SUBCHART_NAMES.contains(name))
                 .filter(name -> !isKey(name) && !isKeyPrefix(name) && !project.hasLiteral(name));
     }
 
