@@ -31,10 +31,26 @@ public interface KubernetesConfig {
     Optional<String> nodeName();
 
     /**
-     * For {@code endpointslice} routing, the name of the Service that sends traffic to the leader. The Service must not
-     * select any pods.
+     * The name of the Service that sends API requests and webhooks to the leader. It is required for
+     * {@code endpointslice} routing, and only checked with {@code label} routing. In both modes, add
+     * {@code incumbent.io/service=leader} to its selector. Do not remove the selector of an existing Service, because
+     * Kubernetes then keeps its old endpoints.
      */
     Optional<String> service();
+
+    /**
+     * The name of a second Service, which sends your application's traffic to the leader's pod. It needs the same
+     * selector as {@code incumbent.kubernetes.service}. With {@code endpointslice} routing, the leader writes its
+     * EndpointSlices. With {@code label} routing, the Service is only checked.
+     */
+    Optional<String> applicationService();
+
+    /**
+     * For {@code endpointslice} routing, the pod port for each port of the application's Service, as in
+     * {@code http=8081,dns=53/UDP}. Each name and protocol must match a port of the Service. The default protocol is
+     * TCP. If the Service's only port has no name, specify just the number.
+     */
+    Optional<List<String>> applicationPorts();
 
     /**
      * For {@code label} routing, the label selector that matches all pods that can become the leader. An example is
