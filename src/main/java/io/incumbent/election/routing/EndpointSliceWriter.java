@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Makes the leader the only endpoint of a Service without a selector, using one EndpointSlice per address family.
+ * Makes the leader the only endpoint of a Service, using one EndpointSlice per address family.
  *
  * <p>Every update is conditional on the resource version that was read, and a slice from a higher term is replaced only
  * if PostgreSQL confirms this instance's term. A former leader that resumes after a pause therefore cannot take the
@@ -32,6 +32,7 @@ final class EndpointSliceWriter implements RoutingWriter {
     private final ApiServer api;
     private final Leadership leadership;
     private final List<LeaderSlice> slices;
+    private final boolean keepOnShutdown;
 
     /** The last term in which every slice was reconciled, including those for which this pod has no address. */
     private Term fullyReconciledTerm = Term.NONE;
@@ -41,11 +42,18 @@ final class EndpointSliceWriter implements RoutingWriter {
      *
      * @param slices one slice per address family. Families in which this pod has no address are included, because an
      *     earlier leader may have had one.
+     * @param keepOnShutdown whether only the next leader removes this pod. A stopping proxy still accepts requests and
+     *     holds them for that leader, whereas an empty slice would reject them.
      */
-    EndpointSliceWriter(ApiServer api, Leadership leadership, List<LeaderSlice> slices) {
+    EndpointSliceWriter(ApiServer api, Leadership leadership, List<LeaderSlice> slices, boolean keepOnShutdown) {
         this.api = api;
         this.leadership = leadership;
         this.slices = slices;
+        this.keepOnShutdown = keepOnShutdown;
+    }
+
+    EndpointSliceWriter(ApiServer api, Leadership leadership, List<LeaderSlice> slices) {
+        this(api, leadership, slices, false);
     }
 
     @Override
@@ -129,6 +137,9 @@ final class EndpointSliceWriter implements RoutingWriter {
 
     @Override
     public void withdraw() throws ApiException, InterruptedException {
+        if (keepOnShutdown) {
+            return;
+        }
         for (var slice : slices) {
             var existing = api.get(Resource.ENDPOINT_SLICES, slice.name()).filter(slice::containsThisPod);
             if (existing.isPresent()) {

@@ -7,7 +7,12 @@ import io.incumbent.platform.kubernetes.ApiServer;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Creates the clients of the Kubernetes API that the configured routing mode needs. */
@@ -17,26 +22,40 @@ final class KubernetesWriters {
     private final Mode mode;
     private final KubernetesConfig kubernetes;
     private final int httpPort;
+    private final boolean hasProxy;
+    private final Map<Integer, String> ownPorts = new HashMap<>();
     private final InstanceIdentity identity;
     private final Vertx vertx;
 
-    record Pair(RoutingWriter routing, EventRecorder events) {}
+    /** Each of these has its own connection, so that none of them can delay another. */
+    record Clients(List<RoutingWriter> writers, EventRecorder events, List<ServiceInspector> inspectors) {}
 
     KubernetesWriters(
             RoutingConfig routing,
             KubernetesConfig kubernetes,
             @ConfigProperty(name = "quarkus.http.port", defaultValue = "8080") int httpPort,
+            @ConfigProperty(name = "quarkus.http.host-enabled", defaultValue = "true") boolean httpEnabled,
+            @ConfigProperty(name = "quarkus.management.port", defaultValue = "9000") int managementPort,
+            @ConfigProperty(name = "quarkus.management.host-enabled", defaultValue = "true") boolean managementEnabled,
+            @ConfigProperty(name = "incumbent.proxy.port") OptionalInt proxyPort,
             InstanceIdentity identity,
             Vertx vertx) {
         this.mode = routing.mode();
         this.kubernetes = kubernetes;
         this.httpPort = httpPort;
+        this.hasProxy = proxyPort.isPresent();
         this.identity = identity;
         this.vertx = vertx;
+        if (httpEnabled) {
+            ownPorts.put(httpPort, "API");
+        }
+        if (managementEnabled) {
+            ownPorts.put(managementPort, "management");
+        }
     }
 
     /** Returns empty if traffic is routed by readiness. */
-    Optional<Pair> create(Leadership leadership) {
+    Optional<Clients> create(Leadership leadership) {
         if (mode == Mode.READINESS) {
             return Optional.empty();
         }
@@ -45,14 +64,17 @@ final class KubernetesWriters {
         var pod = settings.pod();
         var account = new ServiceAccount(kubernetes.credentials());
         var url = settings.apiUrl();
-        var api = new ApiServer(vertx, url, pod.namespace(), account, ApiServer.DEFAULT_TIMEOUT);
-        return Optional.of(new Pair(
-                mode == Mode.LABEL
-                        ? new PodLabelWriter(api, leadership, pod, settings.podSelector())
-                        : new EndpointSliceWriter(api, leadership, settings.slices()),
-                new EventRecorder(
-                        new ApiServer(vertx, url, pod.namespace(), account, ApiServer.DEFAULT_TIMEOUT),
-                        pod,
-                        identity)));
+        Supplier<ApiServer> api = () -> new ApiServer(vertx, url, pod.namespace(), account, ApiServer.DEFAULT_TIMEOUT);
+        var services = settings.services();
+        List<RoutingWriter> writers = mode == Mode.LABEL
+                ? List.of(new PodLabelWriter(api.get(), leadership, pod, settings.podSelector()))
+                : services.stream()
+                        .<RoutingWriter>map(service -> new EndpointSliceWriter(
+                                api.get(), leadership, settings.slices(service), hasProxy && service.forApplication()))
+                        .toList();
+        var inspectors = services.stream()
+                .map(service -> new ServiceInspector(api.get(), mode, pod, service, ownPorts))
+                .toList();
+        return Optional.of(new Clients(writers, new EventRecorder(api.get(), pod, identity), inspectors));
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.election.Term;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -14,16 +15,25 @@ import java.util.regex.Pattern;
  * @param address this pod's address, or empty if it has none in this family, in which case the slice has no endpoints
  */
 record LeaderSlice(
-        String service, AddressFamily family, PodIdentity pod, String node, Optional<String> address, int port) {
+        String service,
+        AddressFamily family,
+        PodIdentity pod,
+        String node,
+        Optional<String> address,
+        List<SlicePort> ports) {
 
     static final String TERM_ANNOTATION = "incumbent.io/term";
 
-    private static final String MANAGED_BY_LABEL = "endpointslice.kubernetes.io/managed-by";
-    private static final String SERVICE_NAME_LABEL = "kubernetes.io/service-name";
+    static final String MANAGED_BY_LABEL = "endpointslice.kubernetes.io/managed-by";
+    static final String SERVICE_NAME_LABEL = "kubernetes.io/service-name";
 
     private static final Pattern TERM_PATTERN = Pattern.compile("[0-9]{1,18}");
 
     String name() {
+        return name(service, family);
+    }
+
+    static String name(String service, AddressFamily family) {
         return service + "-leader-" + family.name().toLowerCase(Locale.ROOT);
     }
 
@@ -84,11 +94,12 @@ record LeaderSlice(
         metadata.withObject("/annotations").put(TERM_ANNOTATION, term.toString());
         var endpoints = slice.putArray("endpoints");
         address.ifPresent(ip -> populateEndpoint(endpoints.addObject(), ip));
-        slice.putArray("ports")
+        var slicePorts = slice.putArray("ports");
+        ports.forEach(port -> slicePorts
                 .addObject()
-                .put("name", "http")
-                .put("protocol", "TCP")
-                .put("port", port);
+                .put("name", port.name())
+                .put("protocol", port.protocol())
+                .put("port", port.number()));
     }
 
     private void populateEndpoint(ObjectNode endpoint, String ip) {

@@ -10,13 +10,20 @@ import io.incumbent.platform.time.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
-/** Starts and stops the {@link RoutingLoop}, if the configured routing mode needs one. */
+/**
+ * Starts and stops the loops that the configured routing mode needs. With EndpointSlices, each Service has its own
+ * {@link RoutingLoop}, so that a slow or failing write to one Service never delays the other.
+ */
 @Singleton
 public class Routing {
 
-    private final Optional<RoutingLoop> routingLoop;
+    private final List<RoutingLoop> routingLoops = new ArrayList<>();
+    private final Optional<ServiceMonitor> serviceMonitor;
+    private final Ticker ticker;
 
     /** @throws io.quarkus.runtime.configuration.ConfigurationException if a setting required by the mode is missing */
     Routing(
@@ -29,26 +36,34 @@ public class Routing {
             Loops loops,
             MeterRegistry registry) {
         var configured =
-                runMode.joinsElection() ? writers.create(leadership) : Optional.<KubernetesWriters.Pair>empty();
-        var meters = new RoutingMeters(registry, leadership, configured.isPresent());
-        routingLoop = configured.map(pair -> new RoutingLoop(
-                leadership,
-                notifier,
-                pair.routing(),
-                pair.events(),
-                meters,
-                loops.create("routing", Work.CALLS_STORES),
-                ticker,
-                timing.renewInterval()));
+                runMode.joinsElection() ? writers.create(leadership) : Optional.<KubernetesWriters.Clients>empty();
+        var routingWriters = configured.map(KubernetesWriters.Clients::writers).orElse(List.of());
+        var meters = new RoutingMeters(registry, leadership, routingWriters);
+        for (var writer : routingWriters) {
+            boolean isFirst = routingLoops.isEmpty();
+            routingLoops.add(new RoutingLoop(
+                    leadership,
+                    notifier,
+                    writer,
+                    configured.filter(_ -> isFirst).map(KubernetesWriters.Clients::events),
+                    meters,
+                    loops.create(isFirst ? "routing" : "application-routing", Work.CALLS_STORES),
+                    ticker,
+                    timing.renewInterval()));
+        }
+        this.serviceMonitor = configured.map(clients -> new ServiceMonitor(
+                clients.inspectors(), leadership, loops.create("service-monitor", Work.CALLS_STORES), ticker));
+        this.ticker = ticker;
     }
 
     /** Returns whether this instance updates the routing itself. If not, routing is based on the readiness probe. */
     public boolean writesRouting() {
-        return routingLoop.isPresent();
+        return !routingLoops.isEmpty();
     }
 
     public void start() {
-        routingLoop.ifPresent(RoutingLoop::start);
+        routingLoops.forEach(RoutingLoop::start);
+        serviceMonitor.ifPresent(ServiceMonitor::start);
     }
 
     /**
@@ -58,8 +73,9 @@ public class Routing {
      * @param drainDelay how long to wait with readiness routing, where the instance cannot observe the change
      */
     public void drain(Duration drainDelay) throws InterruptedException {
-        if (routingLoop.isPresent()) {
-            routingLoop.get().stop();
+        serviceMonitor.ifPresent(ServiceMonitor::stop);
+        if (writesRouting()) {
+            RoutingLoop.stopAll(routingLoops, ticker);
         } else {
             Thread.sleep(drainDelay);
         }

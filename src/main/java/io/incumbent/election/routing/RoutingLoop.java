@@ -13,6 +13,7 @@ import io.incumbent.platform.time.Backoff;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -58,7 +59,7 @@ final class RoutingLoop {
     private final Leadership leadership;
     private final LeadershipNotifier notifier;
     private final RoutingWriter writer;
-    private final EventRecorder eventRecorder;
+    private final Optional<EventRecorder> eventRecorder;
     private final RoutingMeters meters;
     private final Loop loop;
     private final Ticker ticker;
@@ -89,7 +90,7 @@ final class RoutingLoop {
             Leadership leadership,
             LeadershipNotifier notifier,
             RoutingWriter writer,
-            EventRecorder eventRecorder,
+            Optional<EventRecorder> eventRecorder,
             RoutingMeters meters,
             Loop loop,
             Ticker ticker,
@@ -118,18 +119,24 @@ final class RoutingLoop {
     }
 
     /**
-     * Stops the loop after this instance has stepped down. Blocks until a successor has taken over the routing and the
+     * Stops the loops after this instance has stepped down. Blocks until a successor has taken over the routing and the
      * proxies have applied the change, for at most {@link #STOP_TIMEOUT}.
      *
      * <p>This pod stays in the routing in the meantime and keeps serving requests as a standby would. If it removed
      * itself immediately, no pod would serve requests, and proxies might apply the empty routing first and pick up the
      * successor only a second later.
      */
-    void stop() throws InterruptedException {
-        stopping = true;
-        loop.wake();
-        if (thread.isAlive() && !thread.join(STOP_TIMEOUT)) {
-            thread.interrupt();
+    static void stopAll(List<RoutingLoop> routingLoops, Ticker ticker) throws InterruptedException {
+        var deadline = Deadline.after(STOP_TIMEOUT, ticker.nanos());
+        for (var routingLoop : routingLoops) {
+            routingLoop.stopping = true;
+            routingLoop.loop.wake();
+        }
+        for (var routingLoop : routingLoops) {
+            var thread = routingLoop.thread;
+            if (thread.isAlive() && !thread.join(deadline.remaining(ticker.nanos()))) {
+                thread.interrupt();
+            }
         }
     }
 
@@ -161,7 +168,7 @@ final class RoutingLoop {
                 // Set the flag before writing, because a failed write may still have taken effect.
                 writeAttempted = true;
                 writer.write(term.get());
-                meters.recordSuccess(term.get());
+                meters.recordSuccess(writer, term.get());
             } else {
                 writer.prepareAsStandby();
             }
@@ -170,7 +177,7 @@ final class RoutingLoop {
             return term.isPresent() ? interval : CHECK_INTERVAL;
         } catch (ApiException e) {
             consecutiveFailures++;
-            meters.recordFailure(e.kind());
+            meters.recordFailure(writer, e.kind());
             if (e.kind() != KubernetesFailure.CONFLICT || consecutiveFailures >= CONFLICT_LOG_THRESHOLD) {
                 outageLog.recordFailure(e);
             }
@@ -182,38 +189,39 @@ final class RoutingLoop {
         if (!term.equals(lastRecordedTerm)) {
             lastRecordedTerm.ifPresent(lostTerm -> {
                 recentLeaderDeadline = Optional.of(Deadline.after(RECENT_LEADER_WINDOW, ticker.nanos()));
-                eventRecorder.recordLost(lostTerm);
+                eventRecorder.ifPresent(recorder -> recorder.recordLost(lostTerm));
             });
-            term.ifPresent(eventRecorder::recordGained);
+            eventRecorder.ifPresent(recorder -> term.ifPresent(recorder::recordGained));
             lastRecordedTerm = term;
         }
     }
 
     /**
      * Waits for a successor to take over the routing, or removes this pod from it if none does in time. Failed requests
-     * are retried until {@link #stop} interrupts the thread.
+     * are retried until {@link #stopAll} interrupts the thread.
      */
     private void handOver() throws InterruptedException {
         long now = ticker.nanos();
         var withdrawDeadline = Deadline.after(HANDOVER_TIMEOUT, now);
-        boolean wasRecentLeader = recentLeaderDeadline
+        boolean wasRecentlyRouted = recentLeaderDeadline
                 .filter(deadline -> !deadline.hasPassed(now))
                 .isPresent();
         while (true) {
             try {
                 if (!writer.routesToThisPod()) {
-                    if (wasRecentLeader) {
+                    if (wasRecentlyRouted) {
                         Thread.sleep(PROPAGATION_DELAY);
                     }
                     return;
                 }
+                wasRecentlyRouted = true;
                 if (withdrawDeadline.hasPassed(ticker.nanos())) {
                     writer.withdraw();
                     return;
                 }
                 Thread.sleep(HANDOVER_POLL_INTERVAL);
             } catch (ApiException e) {
-                meters.recordFailure(e.kind());
+                meters.recordFailure(writer, e.kind());
                 outageLog.recordFailure(e);
                 Thread.sleep(e.retryDelay(HANDOVER_POLL_INTERVAL));
             }

@@ -7,41 +7,42 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Reports whether the Kubernetes routing points to the current leader, and counts failed updates by cause. */
 final class RoutingMeters {
 
     private final Leadership leadership;
-    private final boolean writesRouting;
+    private final List<RoutingWriter> writers;
     private final MeterRegistry registry;
-    private volatile Optional<Term> routedTerm = Optional.empty();
+    private final Map<RoutingWriter, Term> routedTerms = new ConcurrentHashMap<>();
 
-    /** @param writesRouting whether the routing mode requires writes to the Kubernetes API */
-    RoutingMeters(MeterRegistry registry, Leadership leadership, boolean writesRouting) {
+    /** @param writers the writers that must all be up to date, or none with readiness routing */
+    RoutingMeters(MeterRegistry registry, Leadership leadership, List<RoutingWriter> writers) {
         this.leadership = leadership;
-        this.writesRouting = writesRouting;
+        this.writers = writers;
         Gauge.builder("incumbent.routing.current", this::gaugeValue).register(registry);
         this.registry = registry;
         List.of(KubernetesFailure.values()).forEach(this::failureCounter);
     }
 
     /** Records that the routing is up to date for the given term. */
-    void recordSuccess(Term term) {
-        routedTerm = Optional.of(term);
+    void recordSuccess(RoutingWriter writer, Term term) {
+        routedTerms.put(writer, term);
     }
 
-    void recordFailure(KubernetesFailure kind) {
-        routedTerm = Optional.empty();
+    void recordFailure(RoutingWriter writer, KubernetesFailure kind) {
+        routedTerms.remove(writer);
         failureCounter(kind).increment();
     }
 
     private double gaugeValue() {
         var term = leadership.term();
-        if (!writesRouting || term.isEmpty()) {
+        if (writers.isEmpty() || term.isEmpty()) {
             return Double.NaN;
         }
-        return term.equals(routedTerm) ? 1 : 0;
+        return writers.stream().map(routedTerms::get).allMatch(term.get()::equals) ? 1 : 0;
     }
 
     private Counter failureCounter(KubernetesFailure kind) {

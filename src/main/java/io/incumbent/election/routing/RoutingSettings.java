@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,6 @@ public record RoutingSettings(
         Mode mode, KubernetesConfig config, int httpPort, UnaryOperator<@Nullable String> environment) {
 
     private static final String KEY_PREFIX = "incumbent.kubernetes.";
-    private static final int MAX_PORT = 65_535;
     private static final int EXAMPLE_PORT = 8080;
 
     /**
@@ -35,7 +35,8 @@ public record RoutingSettings(
     public void validate() {
         var _ = apiUrl();
         var _ = pod();
-        var _ = mode == Mode.LABEL ? podSelector() : slices();
+        var services = services();
+        var _ = mode == Mode.LABEL ? podSelector() : slices(services.getFirst());
     }
 
     PodIdentity pod() {
@@ -49,15 +50,46 @@ public record RoutingSettings(
         return required("pod-selector", config.podSelector());
     }
 
-    List<LeaderSlice> slices() {
-        var service = required("service", config.service());
+    /** Returns the configured Services, starting with Incumbent's own. */
+    List<RoutedService> services() {
+        return Stream.concat(ownService().stream(), applicationService().stream())
+                .toList();
+    }
+
+    private Optional<RoutedService> ownService() {
+        if (mode == Mode.LABEL) {
+            return config.service().map(name -> new RoutedService(name, false, List.of()));
+        }
+        int port = config.port().orElse(httpPort);
+        ConfigRules.requireBetween(KEY_PREFIX + "port", port, 1, SlicePort.MAX_NUMBER, EXAMPLE_PORT);
+        return Optional.of(new RoutedService(required("service", config.service()), false, SlicePort.http(port)));
+    }
+
+    private Optional<RoutedService> applicationService() {
+        var nameKey = KEY_PREFIX + "application-service";
+        var portsKey = KEY_PREFIX + "application-ports";
+        var name = config.applicationService();
+        if (name.isPresent() && (!name.get().matches(SlicePort.DNS_LABEL) || name.equals(config.service()))) {
+            throw new ConfigurationException(nameKey + " is " + LogText.quoted(name.get())
+                    + ": it must be a Service name (up to 63 lowercase letters, digits and hyphens) that differs from "
+                    + KEY_PREFIX + "service, for example orders-application");
+        }
+        var entries = config.applicationPorts().filter(_ -> mode != Mode.LABEL);
+        if (mode != Mode.LABEL && name.isPresent() != entries.isPresent()) {
+            throw new ConfigurationException(errorMessagePrefix() + " both " + nameKey + " and " + portsKey
+                    + " to route your application's traffic. Set " + (name.isPresent() ? portsKey : nameKey) + " too");
+        }
+        var ports = SlicePort.parseAll(portsKey, entries.orElse(List.of()));
+        return name.map(service -> new RoutedService(service, true, ports));
+    }
+
+    List<LeaderSlice> slices(RoutedService service) {
         var node = required("node-name", config.nodeName());
         var addresses = required("pod-ips", config.podIps());
-        int port = config.port().orElse(httpPort);
-        ConfigRules.requireBetween(KEY_PREFIX + "port", port, 1, MAX_PORT, EXAMPLE_PORT);
         var pod = pod();
         return Arrays.stream(AddressFamily.values())
-                .map(family -> new LeaderSlice(service, family, pod, node, family.firstAddress(addresses), port))
+                .map(family -> new LeaderSlice(
+                        service.name(), family, pod, node, family.firstAddress(addresses), service.ports()))
                 .toList();
     }
 

@@ -17,6 +17,9 @@
  * Service. It runs on its own thread, so that it never delays a lease renewal.
  *
  * <p>Only the verified leader adds itself to the routing or removes other pods from it. Nothing is written while there
- * is no leader. The former leader stays reachable, so it can still respond that it is not the leader, or store signals.
+ * is no leader. The former leader stays reachable, so it can still respond that it is not the leader, store signals,
+ * or forward the application's requests. It removes itself only at the end of a shutdown without a successor.
+ *
+ * <p>{@link io.incumbent.election.routing.ServiceMonitor} warns about a Service that cannot work.
  */
 package io.incumbent.election.routing;

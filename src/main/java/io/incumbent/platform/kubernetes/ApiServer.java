@@ -84,9 +84,17 @@ public final class ApiServer {
 
     /** Returns the metadata of all objects that match the label selector. */
     public JsonNode listMetadata(Resource resource, String selector) throws ApiException, InterruptedException {
+        return list(resource, selector, METADATA_LIST_TYPE);
+    }
+
+    /** Returns all objects that match the label selector. */
+    public JsonNode list(Resource resource, String selector) throws ApiException, InterruptedException {
+        return list(resource, selector, "application/json");
+    }
+
+    private JsonNode list(Resource resource, String selector, String accept) throws ApiException, InterruptedException {
         var query = "?labelSelector=" + URLEncoder.encode(selector, UTF_8);
-        return requireSuccess(send(Verb.LIST, resource, query, METADATA_LIST_TYPE, ""))
-                .path("items");
+        return requireSuccess(send(Verb.LIST, resource, query, accept, "")).path("items");
     }
 
     /** Returns the metadata of an object, or empty if the object does not exist. */

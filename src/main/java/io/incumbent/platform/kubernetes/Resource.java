@@ -3,6 +3,7 @@ package io.incumbent.platform.kubernetes;
 /** The resource types that Incumbent reads or writes. All of them are namespaced and have API version v1. */
 public enum Resource {
     PODS("", "pods"),
+    SERVICES("", "services"),
     ENDPOINT_SLICES("discovery.k8s.io", "endpointslices"),
     EVENTS("events.k8s.io", "events");
 

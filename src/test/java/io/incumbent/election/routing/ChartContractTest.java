@@ -23,7 +23,8 @@ class ChartContractTest {
     void roleListsLeaderSliceNames() throws IOException {
         var role = Files.readString(TEMPLATES.resolve("role.yaml"));
         for (var family : AddressFamily.values()) {
-            var slice = new LeaderSlice("%s", family, new PodIdentity("web", "a", "1"), "node", Optional.empty(), 8080);
+            var slice = new LeaderSlice(
+                    "%s", family, new PodIdentity("web", "a", "1"), "node", Optional.empty(), SlicePort.http(8080));
             assertThat(role).contains("\"" + slice.name() + "\"");
         }
     }

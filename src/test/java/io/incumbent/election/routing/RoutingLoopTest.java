@@ -57,7 +57,7 @@ class RoutingLoopTest {
     void stop() throws InterruptedException {
         if (loop.isPresent()) {
             api.delete("endpointslices", SLICE_NAME); // Otherwise the loop would wait for a successor.
-            loop.get().stop();
+            stopLoop(loop.get());
         }
         api.close();
     }
@@ -68,13 +68,16 @@ class RoutingLoopTest {
 
     private RoutingLoop startLoop(Duration interval, ApiServer client) {
         var pod = api.createPod("a");
-        var slice = new LeaderSlice("web", AddressFamily.IPv4, pod, "node-1", Optional.of("198.18.1.1"), 8080);
+        var slice = new LeaderSlice(
+                "web", AddressFamily.IPv4, pod, "node-1", Optional.of("198.18.1.1"), SlicePort.http(8080));
+        var writer = new EndpointSliceWriter(client, leadership, List.of(slice));
         var started = new RoutingLoop(
                 leadership,
                 notifier,
-                new EndpointSliceWriter(client, leadership, List.of(slice)),
-                new EventRecorder(api.client(), pod, new InstanceIdentity("orders", "a-1c9e04ab", "a", "1.0")),
-                new RoutingMeters(meters, leadership, true),
+                writer,
+                Optional.of(
+                        new EventRecorder(api.client(), pod, new InstanceIdentity("orders", "a-1c9e04ab", "a", "1.0"))),
+                new RoutingMeters(meters, leadership, List.of(writer)),
                 new Loops(System::nanoTime, meters).create("routing", Work.CALLS_STORES),
                 System::nanoTime,
                 interval);
@@ -83,6 +86,10 @@ class RoutingLoopTest {
         // Wait for the initial read of the slice, so that injected faults affect only later requests.
         await().until(() -> !api.requests().isEmpty());
         return started;
+    }
+
+    private static void stopLoop(RoutingLoop running) throws InterruptedException {
+        RoutingLoop.stopAll(List.of(running), System::nanoTime);
     }
 
     private void awaitRouted(long term) {
@@ -178,7 +185,7 @@ class RoutingLoopTest {
         api.delete("endpointslices", SLICE_NAME);
         var delay = injectOverload();
 
-        stopping.stop();
+        stopLoop(stopping);
 
         // On a stalled machine, the shutdown can time out before the retry.
         assertThat(delay.getNow(TIMEOUT)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
@@ -276,13 +283,14 @@ class RoutingLoopTest {
         awaitRouted(7);
         var successor = new PausableLeadership(8);
         var pod = api.createPod("b");
-        var slice = new LeaderSlice("web", AddressFamily.IPv4, pod, "node-2", Optional.of("198.18.1.2"), 8080);
+        var slice = new LeaderSlice(
+                "web", AddressFamily.IPv4, pod, "node-2", Optional.of("198.18.1.2"), SlicePort.http(8080));
         new EndpointSliceWriter(api.client(), successor, List.of(slice))
                 .write(successor.term().orElseThrow());
         leadership.becomeStandby("web-1-0badcafe", "web-1", 8);
         long startNanos = System.nanoTime();
 
-        stopping.stop();
+        stopLoop(stopping);
 
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
                 .as("proxies may still route requests to this instance")
@@ -304,7 +312,7 @@ class RoutingLoopTest {
         awaitRouted(7);
         leadership.becomeStandby("web-1-0badcafe", "web-1", 8);
 
-        stopping.stop();
+        stopLoop(stopping);
 
         assertThat(api.find("endpointslices", SLICE_NAME).orElseThrow().path("endpoints"))
                 .isEmpty();

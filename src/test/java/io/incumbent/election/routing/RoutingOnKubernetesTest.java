@@ -104,7 +104,12 @@ class RoutingOnKubernetesTest extends RoutingWriterContract {
     @Test
     void sliceIsGarbageCollectedWithLeaderPod() throws Exception {
         var slice = new LeaderSlice(
-                "web", AddressFamily.IPv4, cluster.createPod("a"), "node", Optional.of("198.18.1.1"), 8080);
+                "web",
+                AddressFamily.IPv4,
+                cluster.createPod("a"),
+                "node",
+                Optional.of("198.18.1.1"),
+                SlicePort.http(8080));
         new EndpointSliceWriter(cluster.client(), new PausableLeadership(5), List.of(slice)).write(new Term(5));
         assertThat(cluster.find("endpointslices", slice.name())).isPresent();
 

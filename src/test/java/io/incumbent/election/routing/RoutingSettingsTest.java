@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,15 @@ class RoutingSettingsTest {
     private static RoutingSettings settings(Map<String, String> values, Map<String, String> environment) {
         return new RoutingSettings(
                 Mode.ENDPOINTSLICE, TestConfig.of(KubernetesConfig.class, values), 8080, environment::get);
+    }
+
+    private static List<LeaderSlice> slices(RoutingSettings settings) {
+        return settings.slices(settings.services().getLast());
+    }
+
+    private RoutingSettings withApplication(String service, String ports) throws IOException {
+        var prefix = "incumbent.kubernetes.application-";
+        return settings(withMountedToken(prefix + "service", service, prefix + "ports", ports), Map.of());
     }
 
     private static Map<String, String> chartSettingsWithout(String key) {
@@ -64,14 +74,14 @@ class RoutingSettingsTest {
 
     @Test
     void alwaysCreatesIpv4AndIpv6Slices() {
-        assertThat(settings(CHART_SETTINGS, Map.of()).slices())
+        assertThat(slices(settings(CHART_SETTINGS, Map.of())))
                 .extracting(LeaderSlice::name, LeaderSlice::address)
                 .containsExactly(
                         tuple("web-leader-ipv4", Optional.of("198.18.1.7")),
                         tuple("web-leader-ipv6", Optional.of("2001:db8::7")));
         var ipv4Only = new HashMap<>(CHART_SETTINGS);
         ipv4Only.put("incumbent.kubernetes.pod-ips", "198.18.1.7");
-        assertThat(settings(ipv4Only, Map.of()).slices().getLast().address()).isEmpty();
+        assertThat(slices(settings(ipv4Only, Map.of())).getLast().address()).isEmpty();
     }
 
     @ParameterizedTest
@@ -79,10 +89,32 @@ class RoutingSettingsTest {
     void reportsMissingKey(String key) {
         var settings = settings(chartSettingsWithout(key), Map.of());
 
-        assertThatThrownBy(settings::slices)
+        assertThatThrownBy(() -> slices(settings))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageStartingWith("incumbent.routing is endpointslice, which requires incumbent.kubernetes." + key
                         + ", but that setting is missing");
+    }
+
+    @Test
+    void acceptsSingleUnnamedApplicationPort() throws IOException {
+        assertThat(slices(withApplication("orders", "3000")).getFirst().ports())
+                .containsExactly(new SlicePort("", 3000, "TCP"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            orders | ''           | Set incumbent.kubernetes.application-ports too
+            ''     | http=80      | Set incumbent.kubernetes.application-service too
+            web    | http=80      | differs from incumbent.kubernetes.service
+            a/b    | http=80      | must be a Service name
+            orders | http=0       | contains 'http=0'
+            orders | http=65536   | contains 'http=65536'
+            orders | http=80/HTTP | TCP, UDP or SCTP
+            orders | a=80,a=81    | unique name
+            orders | a=80,81      | unique name
+            """)
+    void rejectsInvalidApplicationService(String service, String ports, String message) throws IOException {
+        assertThatThrownBy(withApplication(service, ports)::services).hasMessageContaining(message);
     }
 
     @Test
@@ -112,7 +144,7 @@ class RoutingSettingsTest {
                 .hasMessageContaining("Run this instance in a pod");
         assertThatThrownBy(settings(withMountedToken("incumbent.kubernetes.api-url", "kube:443"), Map.of())::apiUrl)
                 .hasMessageContaining("'kube:443': it must be an http or https URL with a host");
-        assertThatThrownBy(settings(withMountedToken("incumbent.kubernetes.port", "0"), Map.of())::slices)
+        assertThatThrownBy(settings(withMountedToken("incumbent.kubernetes.port", "0"), Map.of())::services)
                 .hasMessageContaining("incumbent.kubernetes.port is 0");
     }
 }

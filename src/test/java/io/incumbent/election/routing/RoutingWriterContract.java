@@ -27,7 +27,12 @@ abstract class RoutingWriterContract {
                 leadership,
                 Arrays.stream(AddressFamily.values())
                         .map(family -> new LeaderSlice(
-                                "web", family, pod, "node-1", family.firstAddress(List.of(addresses)), 8080))
+                                "web",
+                                family,
+                                pod,
+                                "node-1",
+                                family.firstAddress(List.of(addresses)),
+                                SlicePort.http(8080)))
                         .toList());
     }
 

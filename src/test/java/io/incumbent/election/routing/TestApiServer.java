@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -37,7 +38,7 @@ import java.util.function.Consumer;
 public final class TestApiServer implements TestNamespace {
 
     /** An injected failure that replaces the normal response to one request. */
-    interface Fault {
+    public interface Fault {
         void apply(HttpExchange exchange) throws IOException, InterruptedException;
     }
 
@@ -47,6 +48,7 @@ public final class TestApiServer implements TestNamespace {
     private final TestObjects objects = new TestObjects();
     private final ObjectMapper objectMapper = new ObjectMapper();
     private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
+    private final Map<String, Fault> permanentFaults = new ConcurrentHashMap<>();
     private final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile String token = "first";
@@ -68,7 +70,7 @@ public final class TestApiServer implements TestNamespace {
         return api;
     }
 
-    private URI url() {
+    public URI url() {
         return URI.create("https://127.0.0.1:" + server.getAddress().getPort());
     }
 
@@ -108,11 +110,24 @@ public final class TestApiServer implements TestNamespace {
      * Queues faults, each of which replaces the response to one request. Requests that create Kubernetes Events are
      * never affected, because their timing is unpredictable.
      */
-    void injectFaults(Fault... newFaults) {
+    public void injectFaults(Fault... newFaults) {
         faults.addAll(List.of(newFaults));
     }
 
-    static Fault status(int status, String message) {
+    /** Applies a fault to every request for a path, such as {@code services/web}. */
+    void injectPermanentFault(String path, Fault fault) {
+        permanentFaults.put(path, fault);
+    }
+
+    /** Creates or replaces an object. For readability, the JSON uses single quotes. */
+    public void put(String resourceType, String name, String json) throws IOException {
+        var content = (ObjectNode) objectMapper.readTree(json.replace('\'', '"'));
+        var uid = content.at("/metadata/uid").asText(name);
+        objects.create(resourceType, name, object -> object.setAll(content));
+        edit(resourceType, name, object -> object.withObject("/metadata").put("uid", uid));
+    }
+
+    public static Fault status(int status, String message) {
         return exchange -> send(exchange, status, TestObjects.status(status, message));
     }
 
@@ -176,6 +191,8 @@ public final class TestApiServer implements TestNamespace {
             requests.add(exchange.getRequestMethod() + " " + path);
             if (fault.isPresent()) {
                 fault.get().apply(exchange);
+            } else if (permanentFaults.containsKey(path)) {
+                permanentFaults.get(path).apply(exchange);
             } else if (!("Bearer " + token).equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
                 send(exchange, 401, TestObjects.status(401, "Unauthorized"));
             } else {

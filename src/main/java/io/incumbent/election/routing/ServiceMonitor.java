@@ -1,0 +1,96 @@
+package io.incumbent.election.routing;
+
+import io.incumbent.election.Leadership;
+import io.incumbent.platform.kubernetes.ApiException;
+import io.incumbent.platform.kubernetes.KubernetesFailure;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.loop.Loop;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Inspects the Services periodically, and logs each problem once. The inspection is advisory: it has its own thread,
+ * its permissions are optional, and its failed requests are not routing failures.
+ */
+final class ServiceMonitor {
+
+    private static final Log LOG = Log.of(ServiceMonitor.class);
+
+    static final Duration INTERVAL = Duration.ofSeconds(30);
+
+    /** Keeps a Role without the optional permissions from filling the API server's audit log. */
+    static final Duration FORBIDDEN_INTERVAL = Duration.ofMinutes(10);
+
+    private static final Duration MAX_ITERATION_TIME = Duration.ofMinutes(5);
+
+    private final List<ServiceInspector> inspectors;
+    private final Leadership leadership;
+    private final Loop loop;
+    private final Ticker ticker;
+    private final Map<ServiceProblem, Deadline> graceDeadlines = new HashMap<>();
+    private final Set<ServiceProblem> logged = new HashSet<>();
+    private volatile boolean stopping;
+
+    ServiceMonitor(List<ServiceInspector> inspectors, Leadership leadership, Loop loop, Ticker ticker) {
+        this.inspectors = inspectors;
+        this.leadership = leadership;
+        this.loop = loop;
+        this.ticker = ticker;
+    }
+
+    void start() {
+        Thread.ofVirtual().name("service-monitor").start(this::run);
+    }
+
+    void stop() {
+        stopping = true;
+        loop.wake();
+    }
+
+    private void run() {
+        loop.run(() -> !stopping, () -> {
+            loop.expectProgressWithin(MAX_ITERATION_TIME);
+            loop.await(inspectAll());
+        });
+    }
+
+    /** Inspects every Service, and returns the delay before the next inspection. */
+    Duration inspectAll() throws InterruptedException {
+        int forbidden = 0;
+        for (var inspector : inspectors) {
+            try {
+                report(
+                        inspector.service().name(),
+                        inspector.inspect(leadership.term().isPresent()));
+            } catch (ApiException e) {
+                LOG.debug("cannot inspect Service " + inspector.service().name(), e);
+                forbidden += e.kind() == KubernetesFailure.RIGHTS_MISSING ? 1 : 0;
+            }
+        }
+        if (forbidden == inspectors.size()) {
+            return FORBIDDEN_INTERVAL;
+        }
+        return logged.containsAll(graceDeadlines.keySet()) ? INTERVAL : ServiceProblem.APPLY_GRACE;
+    }
+
+    private void report(String service, List<ServiceProblem> problems) {
+        long now = ticker.nanos();
+        graceDeadlines.keySet().removeIf(known -> known.service().equals(service) && !problems.contains(known));
+        logged.retainAll(graceDeadlines.keySet());
+        for (var problem : problems) {
+            var deadline = graceDeadlines.computeIfAbsent(problem, _ -> Deadline.after(problem.gracePeriod(), now));
+            if (deadline.hasPassed(now) && logged.add(problem)) {
+                LOG.warn(LogMessage.of("Kubernetes Service is misconfigured")
+                        .with("service", service)
+                        .append(": " + problem.description()));
+            }
+        }
+    }
+}
