@@ -121,7 +121,7 @@ enum Command {
             incumbent retry --status dead --source github --received-after 2h
             incumbent retry --status completed --source shop --completed-after 1h"""),
     SMOKE_TEST(Group.OTHER, "Test a Helm release from inside the Kubernetes cluster.", """
-            'helm test' runs this command in its own pod. NAME is one of:
+            The Helm chart runs this command in its own pod. NAME is one of:
 
               one-endpoint     The Service routes to exactly one pod, the leader.
                                Requires permission to list EndpointSlices.
@@ -129,6 +129,8 @@ enum Command {
               unsigned-signal  An unauthenticated webhook is rejected and not stored.
               failover         Deletes the leader's pod and waits for a new leader.
                                Requires permission to delete pods.
+              upgrade          The new version's work runs without failing. Requires
+                               permission to list pods and their controllers.
 
             Each webhook test stores one signal with a key that starts with 'smoke-test-'. It is delivered like any \
             other signal.
@@ -140,6 +142,11 @@ enum Command {
               SMOKE_TEST_TIMEOUT        The time limit, at most 1h. Default: 60s.
               SMOKE_TEST_SECRETS        The release's webhook signing secrets.
               SMOKE_TEST_BEARER_TOKENS  The release's webhook bearer tokens.
+              SMOKE_TEST_SELECTOR       For upgrade, the labels of the workload and pods.
+              SMOKE_TEST_STABLE_TIME    For upgrade, how long the work must run.
+                                        Default: 30s.
+
+            The upgrade test needs no Service, and connects to SMOKE_TEST_PORT on each pod.
 
             The webhook tests require either the secrets or the tokens, but not both. The file that --config \
             specifies can also set these variables.""", """

@@ -3,6 +3,7 @@ package io.incumbent.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.cli.http.InstanceTls;
+import io.incumbent.cli.smoke.SmokeTestCommand;
 import io.incumbent.platform.config.ConfigOption;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.logging.LogText;

@@ -1,4 +1,4 @@
-package io.incumbent.cli;
+package io.incumbent.cli.smoke;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -232,6 +232,10 @@ class SmokeTestCommandTest {
                 "SMOKE_TEST_PORT", Integer.toString(fakeRelease.port()),
                 "SMOKE_TEST_TIMEOUT", "60s"));
         environment.putAll(settings);
+        return execute(test, environment, account);
+    }
+
+    static String execute(String test, Map<String, String> environment, Path account) {
         var output = new ByteArrayOutputStream();
         var stream = new PrintStream(output, true, UTF_8);
         int code = new SmokeTestCommand(environment, new ServiceAccount(account), stream, stream).run(List.of(test));

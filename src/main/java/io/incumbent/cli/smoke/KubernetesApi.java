@@ -1,7 +1,8 @@
-package io.incumbent.cli;
+package io.incumbent.cli.smoke;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.incumbent.cli.SmokeTestCommand.SmokeTestFailure;
 import io.incumbent.cli.http.HttpConnector;
 import io.incumbent.cli.http.HttpResult;
 import io.incumbent.platform.kubernetes.ApiException;
@@ -12,9 +13,11 @@ import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,7 +25,7 @@ import java.util.TreeSet;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Sends the two Kubernetes API requests that the smoke tests need, using the service account of their pod.
+ * Sends the Kubernetes API requests that the smoke tests need, using the service account of their pod.
  *
  * <p>This class does not use {@link io.incumbent.platform.kubernetes.ApiServer}, because that client needs the Vert.x
  * instance that Quarkus creates, and smoke tests run without Quarkus. Its error messages are also written for routing
@@ -67,12 +70,8 @@ record KubernetesApi(URI base, String namespace, ServiceAccount account, HttpCon
      * has separate slices for each address family.
      */
     Set<String> readyEndpoints(String service) throws IOException, SmokeTestFailure {
-        var response = send(
-                "GET",
-                "/apis/discovery.k8s.io/v1/namespaces/" + namespace
-                        + "/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3D" + service);
         var ready = new TreeSet<String>();
-        for (var slice : response.json().path("items")) {
+        for (var slice : list("/apis/discovery.k8s.io", "endpointslices", "kubernetes.io/service-name=" + service)) {
             for (var endpoint : slice.path("endpoints")) {
                 // The API specifies that an unknown state counts as ready.
                 if (endpoint.path("conditions").path("ready").asBoolean(true)) {
@@ -81,6 +80,21 @@ record KubernetesApi(URI base, String namespace, ServiceAccount account, HttpCon
             }
         }
         return ready;
+    }
+
+    /**
+     * Returns the objects that match a label selector.
+     *
+     * @param group the path of the API group, such as {@code /apis/apps}
+     */
+    List<JsonNode> list(String group, String resource, String selector) throws IOException, SmokeTestFailure {
+        var path = group + "/v1/namespaces/" + namespace + "/" + resource;
+        var response = send("GET", path + "?labelSelector=" + URLEncoder.encode(selector, UTF_8));
+        var items = response.json().path("items");
+        if (items.isMissingNode()) {
+            throw new IOException("GET " + path + " did not return a list: HTTP " + response.excerpt());
+        }
+        return items.valueStream().toList();
     }
 
     private static String podName(JsonNode endpoint) {

@@ -1,9 +1,10 @@
-package io.incumbent.cli;
+package io.incumbent.cli.smoke;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.auth.BearerTokens;
 import io.incumbent.platform.auth.StandardWebhooks;
+import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.configuration.DurationConverter;
@@ -47,20 +48,42 @@ record SmokeTestSettings(Map<String, String> environment) {
     /** Returns the URL of the release's Service, which is in this pod's namespace unless another one is configured. */
     URI serviceUrl() {
         var host = service() + namespace().map("."::concat).orElse("");
-        return URI.create("http://" + host + ":" + port("SMOKE_TEST_PORT", "8080") + "/");
+        return URI.create("http://" + host + ":" + httpPort() + "/");
+    }
+
+    int httpPort() {
+        return port("SMOKE_TEST_PORT", "8080");
+    }
+
+    String selector() {
+        return requiredVariable(
+                "SMOKE_TEST_SELECTOR", "Set it to the labels of the workload and its pods, such as app=orders.");
     }
 
     Duration timeout() {
-        var text = optionalVariable("SMOKE_TEST_TIMEOUT").orElse("60s");
+        return duration("SMOKE_TEST_TIMEOUT", "60s");
+    }
+
+    Duration stableTime() {
+        var stableTime = duration("SMOKE_TEST_STABLE_TIME", "30s");
+        if (stableTime.compareTo(timeout()) >= 0) {
+            throw new ConfigurationException("SMOKE_TEST_STABLE_TIME is " + DurationText.of(stableTime)
+                    + ". It must be shorter than SMOKE_TEST_TIMEOUT, which is " + DurationText.of(timeout()) + ".");
+        }
+        return stableTime;
+    }
+
+    private Duration duration(String variable, String defaultValue) {
+        var text = optionalVariable(variable).orElse(defaultValue);
         try {
-            var timeout = DurationConverter.parseDuration(text);
-            if (timeout.isPositive() && timeout.compareTo(MAX_TIMEOUT) <= 0) {
-                return timeout;
+            var duration = DurationConverter.parseDuration(text);
+            if (duration.isPositive() && duration.compareTo(MAX_TIMEOUT) <= 0) {
+                return duration;
             }
         } catch (IllegalArgumentException e) {
             // Fall through to report the same error as for a value that is out of range.
         }
-        throw new ConfigurationException("SMOKE_TEST_TIMEOUT is " + LogText.quoted(text)
+        throw new ConfigurationException(variable + " is " + LogText.quoted(text)
                 + ". It must be a positive duration of at most 1h, such as 60s.");
     }
 

@@ -1,0 +1,87 @@
+package io.incumbent.cli.smoke;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.platform.logging.LogText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Collects the failures of the new version's work, from the leadership history and from container restarts. */
+final class NewVersionFailures {
+
+    private static final Set<String> FAILURE_REASONS = Set.of("failed", "detached", "unhealthy", "exited", "crashed");
+
+    /** Covers the time between the start of a rollout and the start of the check, which Helm spends waiting. */
+    private static final Duration RECENT = Duration.ofMinutes(10);
+
+    /** The pod of each instance that was seen. Names would be ambiguous, because a StatefulSet reuses them. */
+    private final Map<String, String> podUidByInstance = new HashMap<>();
+
+    private final Map<Long, Integer> restartsByTerm = new HashMap<>();
+    private final Set<String> duringCheck = new LinkedHashSet<>();
+    private final Set<String> recent = new LinkedHashSet<>();
+    private OptionalLong lastTermEndedBeforeCheck = OptionalLong.empty();
+
+    /** Records a restart in the leader's pod. Without a session, a crash of the application does not end the term. */
+    void observe(Replica replica) {
+        var pod = replica.pod();
+        podUidByInstance.put(replica.instance(), pod.uid());
+        if (replica.isLeader()) {
+            var before = restartsByTerm.put(replica.leaderTerm(), pod.restarts());
+            if (before != null && before < pod.restarts()) {
+                duringCheck.add("a container of pod " + pod.name() + " restarted (restart " + pod.restarts() + ")");
+            }
+        }
+    }
+
+    /** Records failed terms. Pods that are being deleted do not count, because their applications detach on purpose. */
+    void observeHistory(JsonNode history, List<ReleasePod> newPods, Instant now) {
+        var ended = history.valueStream()
+                .filter(entry -> entry.hasNonNull("whyLost"))
+                .toList();
+        long baseline = lastTermEndedBeforeCheck.orElseGet(() -> ended.stream()
+                .mapToLong(entry -> entry.path("term").asLong())
+                .max()
+                .orElse(0));
+        lastTermEndedBeforeCheck = OptionalLong.of(baseline);
+        for (var entry : ended.reversed()) {
+            var podUid = podUidByInstance.get(entry.path("instance").asText());
+            if (FAILURE_REASONS.contains(entry.path("whyLost").asText())
+                    && newPods.stream().anyMatch(pod -> pod.uid().equals(podUid))) {
+                if (entry.path("term").asLong() > baseline) {
+                    duringCheck.add(describe(entry));
+                }
+                if (Instant.parse(entry.path("to").asText()).plus(RECENT).isAfter(now)) {
+                    recent.add(describe(entry));
+                }
+            }
+        }
+    }
+
+    boolean isNewInstance(String instance) {
+        return podUidByInstance.containsKey(instance);
+    }
+
+    List<String> duringCheck() {
+        return List.copyOf(duringCheck);
+    }
+
+    /** Returns the terms that failed during the check or shortly before it. */
+    List<String> recentTerms() {
+        return List.copyOf(recent);
+    }
+
+    private static String describe(JsonNode entry) {
+        var detail =
+                entry.hasNonNull("lostDetail") ? ": " + entry.path("lostDetail").asText() : "";
+        return LogText.excerpt("term " + entry.path("term").asText() + " on "
+                + entry.path("hostname").asText() + " ended after "
+                + entry.path("seconds").asLong() + " s ("
+                + entry.path("whyLost").asText() + detail + ")");
+    }
+}

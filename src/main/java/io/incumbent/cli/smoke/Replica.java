@@ -1,0 +1,107 @@
+package io.incumbent.cli.smoke;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.incumbent.cli.http.HttpConnector;
+import io.incumbent.platform.logging.LogText;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * A pod of the new version, and what its instance reports.
+ *
+ * @param status the leadership status, or a missing node if the request failed
+ * @param canTakeOver whether the instance is an available standby
+ */
+record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<String> requestError) {
+
+    static Replica query(ReleasePod pod, HttpConnector http, int port) {
+        try {
+            var url = pod.url(port, "/follower");
+            var response = http.get(url);
+            var status = response.json();
+            if (!status.has("role")) {
+                throw new IOException("GET " + url + " returned HTTP " + response.excerpt());
+            }
+            return new Replica(pod, status, response.status() == 200, Optional.empty());
+        } catch (IOException e) {
+            return new Replica(pod, MissingNode.getInstance(), false, Optional.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    boolean responded() {
+        return requestError.isEmpty();
+    }
+
+    String instance() {
+        return status.path("instance").asText();
+    }
+
+    boolean isLeader() {
+        return status.hasNonNull("term");
+    }
+
+    /** Returns the term of the leader that this instance knows of, or 0 if there is none. */
+    long leaderTerm() {
+        return status.path("term").asLong(status.at("/leader/term").asLong());
+    }
+
+    String leaderInstance() {
+        return LogText.sanitizeValue(status.at("/leader/instance").asText());
+    }
+
+    boolean isWorking() {
+        return isLeader() && healthProblem().isEmpty() && pod.unreadyContainer().isEmpty();
+    }
+
+    /** A Ready pod counts even if it cannot take over, because an operator may have made its instance ineligible. */
+    boolean isHealthyStandby() {
+        return responded()
+                && !isLeader()
+                && !isFailing()
+                && (canTakeOver || pod.unreadyContainer().isEmpty());
+    }
+
+    /** An unhealthy standby is not failing, because its application may still be starting. */
+    boolean isFailing() {
+        return pod.containerError().isPresent()
+                || (isLeader() && healthProblem().isPresent());
+    }
+
+    /** Returns a value that changes if a container restarts or the application is unhealthy between two polls. */
+    String incarnation() {
+        return instance() + " " + pod.restarts() + " "
+                + status.at("/application/since").asText();
+    }
+
+    /** The detail shows the first failed check, whereas {@code healthy} stays true until several have failed. */
+    private Optional<String> healthProblem() {
+        return Optional.of(status.at("/application/detail").asText("healthy"))
+                .filter(detail -> !detail.equals("healthy"))
+                .map(detail -> "the application's health check fails (" + LogText.excerpt(detail) + ")");
+    }
+
+    /** Explains why this replica is not working. */
+    String describe() {
+        return "pod " + pod.name() + ": "
+                + pod.containerError()
+                        .or(() -> requestError)
+                        .or(this::healthProblem)
+                        .orElseGet(this::describeRole);
+    }
+
+    private String describeRole() {
+        if (isLeader()) {
+            return pod.unreadyContainer()
+                    .map(name -> "container " + name + " is not ready")
+                    .orElse("it is the leader");
+        }
+        if (status.hasNonNull("waitingFor")) {
+            return LogText.excerpt(status.at("/waitingFor/detail").asText());
+        }
+        if (!canTakeOver) {
+            return "it cannot take over (check that the application has attached and that the instance is eligible)";
+        }
+        return leaderTerm() == 0 ? "there is no leader" : "the leader is still " + leaderInstance();
+    }
+}
