@@ -165,7 +165,7 @@ resources:
 {{- $session := include "incumbent.sessionStopSeconds" . | int -}}
 {{- $proxy := 0 -}}
 {{- if include "incumbent.proxyPort" . -}}
-{{- $proxy = include "incumbent.totalSeconds" (list . (dict "application.stop-timeout" "10s" "proxy.wait-timeout" "15s")) -}}
+{{- $proxy = include "incumbent.totalSeconds" (list . (dict "application.stop-timeout" "10s" "proxy.wait-timeout" "30s")) -}}
 {{- end -}}
 {{- add $stepDownDelay $successor $deliveries $session $proxy $fenced $drainDelay $drainDelay 15 -}}
 {{- end -}}

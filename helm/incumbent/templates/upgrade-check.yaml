@@ -1,7 +1,7 @@
-{{- if .Values.upgradeCheck.enabled }}
+{{- if (.Values.upgradeCheck).enabled }}
 {{- $name := printf "%s-upgrade-check" (include "incumbent.fullname" .) }}
-{{- $stable := int .Values.upgradeCheck.stableSeconds }}
-{{- $timeout := int .Values.upgradeCheck.timeoutSeconds }}
+{{- $stable := int (default 30 .Values.upgradeCheck.stableSeconds) }}
+{{- $timeout := int (default 240 .Values.upgradeCheck.timeoutSeconds) }}
 {{- if or (lt $stable 1) (ge $stable $timeout) (gt $timeout 3600) }}
 {{- fail (printf "upgradeCheck.stableSeconds is %d and upgradeCheck.timeoutSeconds is %d. Both must be from 1 to 3600, and the timeout must be longer, because it also covers the rollout." $stable $timeout) }}
 {{- end }}
@@ -21,7 +21,7 @@ rules:
     resources: [pods]
     verbs: [list]
   - apiGroups: [apps]
-    resources: [deployments, replicasets{{ if not .Values.deployment.enabled }}, statefulsets{{ end }}]
+    resources: [deployments, replicasets{{ if include "incumbent.embedded" . }}, statefulsets{{ end }}]
     verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -80,7 +80,7 @@ spec:
             - name: SMOKE_TEST_NAMESPACE
               value: {{ .Release.Namespace | quote }}
             - name: SMOKE_TEST_PORT
-              value: {{ int .Values.ports.http | quote }}
+              value: {{ include "incumbent.port" (list . "http") | quote }}
             - name: SMOKE_TEST_STABLE_TIME
               value: {{ $stable }}s
             - name: SMOKE_TEST_TIMEOUT

@@ -46,7 +46,7 @@ final class ProxyServer {
     private static final int SWEEP_MILLIS = 200;
     private static final int POLL_MILLIS = 10;
 
-    /** A stopping proxy listens until the load balancer has sent no request for this long, up to {@link #MAX_LINGER}. */
+    /** A stopping proxy listens until no request has arrived for this long, up to {@link #MAX_LINGER}. */
     private static final Duration QUIET_TIME = Duration.ofSeconds(1);
 
     private static final Duration MAX_LINGER = Duration.ofSeconds(3);

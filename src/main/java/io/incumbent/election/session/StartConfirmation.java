@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tells when a session has started its work. Sending {@link Response.Run} does not show that, because the client may not
- * have read it yet. Only {@link #isWorkingUnder} may be called outside the serial executor of {@link Sessions}.
+ * Tells when a session has started its work. Sending {@link Response.Run} does not show that, because the client may
+ * not have read it yet. Only {@link #isWorkingUnder} may be called from other threads.
  */
 final class StartConfirmation {
 
