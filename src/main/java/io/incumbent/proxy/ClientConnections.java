@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the accepted connections, and keeps them within the {@link Limits}. */
@@ -20,10 +21,13 @@ final class ClientConnections {
      */
     private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
+    private static final int RECLAIM_MILLIS = 5;
+
     private final Limits limits;
     private final Map<HttpConnection, ClientConnection> open = new HashMap<>();
     private @Nullable Channel listener;
     private long inputBytes;
+    private long unreclaimedBytes;
     private boolean stopping;
     private boolean accepting = true;
 
@@ -48,7 +52,14 @@ final class ClientConnections {
     private void remove(HttpConnection http) {
         var connection = open.remove(http);
         if (connection != null) {
-            inputBytes -= connection.inputBytes();
+            long bytes = connection.inputBytes();
+            inputBytes -= bytes;
+            if (bytes > 0) {
+                unreclaimedBytes += bytes;
+                var _ = ProxyTransport.channelOf(http)
+                        .eventLoop()
+                        .schedule(() -> unreclaimedBytes -= bytes, RECLAIM_MILLIS, TimeUnit.MILLISECONDS);
+            }
             connection.onClosed();
             updateListener();
         }
@@ -76,9 +87,14 @@ final class ClientConnections {
         }
     }
 
-    /** Returns whether another request would risk the eviction of one that has already been accepted. */
+    /** Returns whether another upload would risk the eviction of a request that has already been accepted. */
     boolean isLowOnMemory() {
         return inputBytes > limits.inputBytes() / 4 * 3;
+    }
+
+    /** Netty releases a closed connection only after it has read from all others, which could fill the heap first. */
+    boolean isReclaimingMemory() {
+        return unreclaimedBytes > limits.inputBytes() / 4;
     }
 
     private boolean isShedding() {

@@ -32,6 +32,9 @@ final class Exchanges implements Exchange.Listener {
     /** The leader returns a forwarded request after this time, so that the sender can enforce its wait timeout. */
     private static final Duration MAX_FORWARDED_WAIT = Duration.ofSeconds(1);
 
+    /** Requests up to this size are admitted even while stalled uploads hold most of the memory. */
+    private static final int SMALL_BODY_BYTES = 4096;
+
     private final Vertx vertx;
     private final HttpClient client;
     private final Routes routes;
@@ -91,7 +94,7 @@ final class Exchanges implements Exchange.Listener {
         } else if (request.headers().contains(Headers.PROXY, identity.instance(), false)) {
             return Optional.of(Rejection.LOOP);
         }
-        return open > limits.requests() || connections.isLowOnMemory()
+        return open > limits.requests() || (connections.isLowOnMemory() && Headers.mayExceed(request, SMALL_BODY_BYTES))
                 ? Optional.of(Rejection.OVERLOADED)
                 : Optional.empty();
     }

@@ -48,8 +48,13 @@ final class Headers {
     }
 
     static boolean hasBody(HttpServerRequest request) {
+        return mayExceed(request, 0);
+    }
+
+    /** Returns whether the body is longer than the given size, or has an unknown length. */
+    static boolean mayExceed(HttpServerRequest request, int bytes) {
         var length = request.getHeader(HttpHeaders.CONTENT_LENGTH); // Netty has validated the value.
-        return (length != null && Long.parseLong(length) > 0)
+        return (length != null && Long.parseLong(length) > bytes)
                 || request.headers().contains(HttpHeaders.TRANSFER_ENCODING);
     }
 

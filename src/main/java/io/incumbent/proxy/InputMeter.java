@@ -73,6 +73,12 @@ final class InputMeter extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(message);
     }
 
+    /** Vert.x would report a reset connection to a pipelined request that has no response yet, and fail. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        ProxyTransport.abort(context.channel());
+    }
+
     void onRequestFinished() {
         headBytes -= Objects.requireNonNullElse(heads.poll(), 0L);
         if (heads.isEmpty()) {

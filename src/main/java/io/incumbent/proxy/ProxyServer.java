@@ -2,6 +2,9 @@ package io.incumbent.proxy;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.Causes;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.time.Deadline;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.vertx.core.Context;
@@ -23,6 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jboss.logging.Logger.Level;
 
 /**
  * Runs the proxy on a Vert.x instance of its own, with one event loop. It shares no thread with the Redis client or the
@@ -70,16 +74,19 @@ final class ProxyServer {
                 .setMaxEventLoopExecuteTime(Long.MAX_VALUE) // A paused process is no reason to log stack traces.
                 .setFileSystemOptions(
                         new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false));
+        this.connections = new ClientConnections(limits);
         this.vertx = new VertxBuilder(options)
-                .findTransport(new ProxyTransport())
+                .findTransport(new ProxyTransport(connections))
                 .init()
                 .vertx();
+        var log = new RateLimitedLog(Log.of(ProxyService.class), System::nanoTime);
+        vertx.exceptionHandler(e -> log.log(Level.WARN, "error", LogMessage.of("unexpected error in the proxy"), e));
         this.loop = ((VertxInternal) vertx).createEventLoopContext();
         this.settings = settings;
         this.target = target;
         this.routes = routes;
         this.sent = new SentRequests(routes);
-        this.connections = new ClientConnections(limits);
+
         this.exchanges = new Exchanges(
                 vertx,
                 createClient(vertx, limits),

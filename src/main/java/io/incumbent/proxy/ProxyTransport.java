@@ -2,10 +2,8 @@ package io.incumbent.proxy;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpConnection;
@@ -25,13 +23,14 @@ public final class ProxyTransport extends JDKTransport {
     static final String VERTX_HANDLER = "handler";
 
     private static final AttributeKey<Boolean> OWNED = AttributeKey.valueOf("incumbent.proxy");
-    private static final int MAX_READ_BYTES = 16 * 1024;
 
     private final WriteBufferWaterMark waterMark = new WriteBufferWaterMark(4 * 1024, 8 * 1024);
-    private final RecvByteBufAllocator reads =
-            new AdaptiveRecvByteBufAllocator(512, 2048, MAX_READ_BYTES).maxMessagesPerRead(1);
+    private final ReadSize upstreamReads = new ReadSize(() -> false);
+    private final ReadSize clientReads;
 
-    ProxyTransport() {}
+    ProxyTransport(ClientConnections connections) {
+        this.clientReads = new ReadSize(connections::isReclaimingMemory);
+    }
 
     /** Returns whether the channel is the proxy's listener, or a connection that the proxy has accepted. */
     public static boolean owns(Channel channel) {
@@ -55,7 +54,7 @@ public final class ProxyTransport extends JDKTransport {
         super.configure(options, domainSocket, bootstrap);
         bootstrap
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark)
-                .option(ChannelOption.RCVBUF_ALLOCATOR, reads);
+                .option(ChannelOption.RCVBUF_ALLOCATOR, upstreamReads);
     }
 
     @Override
@@ -64,6 +63,6 @@ public final class ProxyTransport extends JDKTransport {
         bootstrap
                 .attr(OWNED, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark)
-                .childOption(ChannelOption.RCVBUF_ALLOCATOR, reads);
+                .childOption(ChannelOption.RCVBUF_ALLOCATOR, clientReads);
     }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.Extended;
 import io.incumbent.api.access.Endpoints;
 import io.incumbent.stores.NeedsProcesses;
+import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,6 +64,7 @@ class BoundedMemoryTest {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+    private final int proxyPort = Ports.free();
     private InstanceCluster cluster;
     private InstanceProcess leader;
 
@@ -92,6 +95,15 @@ class BoundedMemoryTest {
             var prefix = "INCUMBENT_SOURCES_" + scheme.toUpperCase(Locale.ROOT);
             environment.putAll(Map.of(prefix + "_SCHEME", scheme, prefix + "_SECRET", SECRET));
         }
+        environment.putAll(Map.of(
+                "INCUMBENT_PROXY_HOST",
+                "127.0.0.1",
+                "INCUMBENT_PROXY_PORT",
+                String.valueOf(proxyPort),
+                "INCUMBENT_PROXY_TARGET",
+                "http://127.0.0.1:" + Ports.free(),
+                "INCUMBENT_PROXY_WAIT_TIMEOUT",
+                "1s"));
         cluster = InstanceCluster.of(environment);
         leader = NATIVE ? cluster.run(Map.of(), "-Xmx64m") : cluster.start();
         await("a leader").atMost(TIMEOUT).until(() -> cluster.isLeader(leader));
@@ -103,6 +115,33 @@ class BoundedMemoryTest {
             assertThat(leader.isAlive()).as(() -> leader.logTail(5)).isTrue();
             var _ = awaitSuccess(request("POST", "/signals", "{}"));
             assertThat(cluster.log(leader)).doesNotContain("OutOfDirectMemoryError");
+        }
+    }
+
+    /** The instance is paused while the clients write, so that all of their input is ready at once. */
+    @Test
+    void proxyShedsPipelinedRequestsTinyHeadersAndTinyChunks() throws IOException {
+        var inputs = List.of(
+                "GET / HTTP/1.1\r\n\r\n".repeat(1500),
+                "GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(6000) + "\r\n",
+                "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + "1\r\na\r\n".repeat(5000));
+        var clients = new ArrayList<Socket>();
+        for (int i = 0; i < 600; i++) {
+            clients.add(new Socket(InetAddress.getLoopbackAddress(), proxyPort));
+        }
+        leader.pause();
+        for (int i = 0; i < clients.size(); i++) {
+            clients.get(i).getOutputStream().write(inputs.get(i % inputs.size()).getBytes(StandardCharsets.US_ASCII));
+        }
+        leader.resume();
+
+        for (var client : clients) {
+            try (client) {
+                assertThat(new String(client.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
+                        .isIn("HTTP/1.1 503", "");
+            } catch (SocketException _) {
+                // The proxy has evicted the connection.
+            }
         }
     }
 
