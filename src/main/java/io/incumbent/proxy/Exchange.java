@@ -1,6 +1,7 @@
 package io.incumbent.proxy;
 
 import io.netty.util.AttributeKey;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
@@ -59,7 +60,7 @@ final class Exchange {
 
         outbound = next;
         ProxyTransport.channelOf(next.connection()).attr(CURRENT_STREAM).set(next.streamId());
-        var proxied = ProxyRequest.reverseProxy(request);
+        var proxied = ProxyRequest.reverseProxy(request).setURI(Headers.requestTarget(request));
         Headers.prepare(proxied, next, route);
         if (bodyHeldBack) {
             next.continueHandler(_ -> releaseBody());
@@ -76,12 +77,19 @@ final class Exchange {
                     }
                 })
                 .onFailure(_ -> fail(Rejection.NO_RESPONSE));
-        if (bodyHeldBack) {
+        if (bodyHeldBack && route instanceof Route.Remote) {
             request.pause();
             next.sendHead();
-            if (route instanceof Route.Local) {
-                releaseBody();
-            }
+        } else if (bodyHeldBack) {
+            releaseBody();
+            Vertx.currentContext().runOnContext(_ -> sendHeadUnlessSent());
+        }
+    }
+
+    /** Vert.x writes the headers together with the first chunk, which saves a packet unless that chunk is late. */
+    private void sendHeadUnlessSent() {
+        if (outbound != null && request.bytesRead() == 0 && !request.isEnded()) {
+            outbound.sendHead();
         }
     }
 

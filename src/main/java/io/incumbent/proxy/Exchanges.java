@@ -6,16 +6,15 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.time.Deadline;
+import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.RequestOptions;
+import java.net.ConnectException;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jboss.logging.Logger.Level;
 
 /**
@@ -26,7 +25,6 @@ final class Exchanges implements Exchange.Listener {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    /** The pause after a failed attempt grows with the queue, so that retries do not starve a starting application. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(25);
 
     /** The leader returns a forwarded request after this time, so that the sender can enforce its wait timeout. */
@@ -44,7 +42,7 @@ final class Exchanges implements Exchange.Listener {
     private final Limits limits;
     private final RateLimitedLog log = new RateLimitedLog(Log.of(ProxyService.class), System::nanoTime);
 
-    private final Set<Exchange> waiting = new LinkedHashSet<>();
+    private final WaitQueue<Exchange> queue = new WaitQueue<>();
     private Duration waitTimeout;
     private int open;
     private boolean pollScheduled;
@@ -100,10 +98,14 @@ final class Exchanges implements Exchange.Listener {
     }
 
     private void connectOrWait(Exchange exchange) {
-        var route = routes.current()
-                .filter(it -> it instanceof Route.Local || !exchange.isForwarded())
+        usableRoute()
+                .filter(route -> route instanceof Route.Local || !exchange.isForwarded())
+                .ifPresentOrElse(route -> connect(exchange, route), () -> await(exchange));
+    }
+
+    private Optional<Route> usableRoute() {
+        return routes.current()
                 .filter(it -> retryAt.hasPassed(System.nanoTime()) || !failedRoute.equals(Optional.of(it)));
-        route.ifPresentOrElse(it -> connect(exchange, it), () -> await(exchange));
     }
 
     private void connect(Exchange exchange, Route route) {
@@ -114,7 +116,16 @@ final class Exchanges implements Exchange.Listener {
                         .setPort(address.port()))
                 .onComplete(
                         outbound -> onConnected(exchange, route, outbound),
-                        error -> onAttemptFailed(exchange, route, Causes.message(error)));
+                        error -> onConnectFailed(exchange, route, error));
+    }
+
+    private void onConnectFailed(Exchange exchange, Route route, Throwable error) {
+        if (route instanceof Route.Local
+                && error instanceof ConnectException
+                && !(error instanceof ConnectTimeoutException)) {
+            sent.closeStreams(); // A server that has closed its port waits for them, and keeps the term meanwhile.
+        }
+        onAttemptFailed(exchange, route, Causes.message(error));
     }
 
     /** Checks the route again, because the term may have ended or a handover may have begun in the meantime. */
@@ -143,16 +154,20 @@ final class Exchanges implements Exchange.Listener {
 
     private void onAttemptFailed(Exchange exchange, Route route, String error) {
         failedRoute = Optional.of(route);
-        retryAt = Deadline.after(RETRY_DELAY.plusMillis(waiting.size() / 2), System.nanoTime());
+        retryAt = Deadline.after(RETRY_DELAY, System.nanoTime());
         lastError = error;
         await(exchange);
     }
 
     private void await(Exchange exchange) {
         if (!exchange.isAnswered()) {
-            waiting.add(exchange);
+            queue.add(exchange);
+            schedulePoll();
         }
-        if (!pollScheduled) {
+    }
+
+    private void schedulePoll() {
+        if (!pollScheduled && !queue.isEmpty()) {
             pollScheduled = true;
             vertx.setTimer(POLL_INTERVAL.toMillis(), _ -> poll());
         }
@@ -160,17 +175,22 @@ final class Exchanges implements Exchange.Listener {
 
     private void poll() {
         pollScheduled = false;
-        var exchanges = List.copyOf(waiting);
-        waiting.clear();
+
         routes.refresh();
-        for (var exchange : exchanges) {
+        for (var exchange : queue.waiting()) {
             if (exchange.isForwarded() && (!routes.isLeader() || exchange.isOlderThan(MAX_FORWARDED_WAIT))) {
                 exchange.fail(Rejection.RETURNED);
             } else if (exchange.isOlderThan(waitTimeout)) {
                 exchange.fail(reasonForTimeout());
-            } else {
-                connectOrWait(exchange);
             }
+        }
+        release();
+        schedulePoll();
+    }
+
+    private void release() {
+        if (usableRoute().isPresent()) {
+            queue.release(System.nanoTime()).forEach(this::connectOrWait);
         }
     }
 
@@ -195,13 +215,15 @@ final class Exchanges implements Exchange.Listener {
     @Override
     public void onFinished(Exchange exchange) {
         open--;
-        waiting.remove(exchange);
+        if (queue.remove(exchange)) {
+            vertx.runOnContext(_ -> release());
+        }
         var _ = sent.remove(exchange);
     }
 
     /** Returns whether no request is waiting, and none has arrived for the given time. */
     boolean isQuietFor(Duration duration) {
-        return waiting.isEmpty() && System.nanoTime() - lastArrival >= duration.toNanos();
+        return queue.isEmpty() && System.nanoTime() - lastArrival >= duration.toNanos();
     }
 
     /** Rejects all requests that are waiting or would have to wait. */

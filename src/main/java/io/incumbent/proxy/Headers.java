@@ -16,24 +16,28 @@ import java.util.stream.Stream;
 /** The rules for the headers that the proxy adds and removes. */
 final class Headers {
 
-    static final String TERM = "Incumbent-Term";
+    static final CharSequence TERM = HttpHeaders.createOptimized("Incumbent-Term");
 
     /** Names the instance that has passed a request to its target, so that it recognizes a loop. */
-    static final String PROXY = "Incumbent-Proxy";
+    static final CharSequence PROXY = HttpHeaders.createOptimized("Incumbent-Proxy");
 
     /** Marks a request from another proxy. Its value is {@link Route.Remote#nonce}. */
-    static final String FORWARDED = "Incumbent-Forwarded";
+    static final CharSequence FORWARDED = HttpHeaders.createOptimized("Incumbent-Forwarded");
 
     /** Marks {@link Rejection#RETURNED}. */
-    static final String RETURNED = "Incumbent-Returned";
+    static final CharSequence RETURNED = HttpHeaders.createOptimized("Incumbent-Returned");
 
-    private static final String FORWARDED_FOR = "X-Forwarded-For";
+    private static final CharSequence FORWARDED_FOR = HttpHeaders.createOptimized("X-Forwarded-For");
 
     /** CGI, WSGI and PHP do not distinguish a hyphen from other punctuation in a header's name. */
     private static final Pattern RESERVED = Pattern.compile("(?i)incumbent.(term|proxy|forwarded)");
 
-    private static final List<String> HOP_BY_HOP =
-            List.of("Connection", "Keep-Alive", "Proxy-Connection", "Trailer", "Upgrade");
+    private static final List<CharSequence> HOP_BY_HOP = Stream.of(
+                    "Connection", "Keep-Alive", "Proxy-Connection", "Trailer", "Upgrade")
+            .map(HttpHeaders::createOptimized)
+            .toList();
+
+    private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}");
 
     private Headers() {}
 
@@ -101,12 +105,18 @@ final class Headers {
             case Route.Local local -> headers.add(TERM, local.term().toString()).add(PROXY, local.instance());
             case Route.Remote remote -> {
                 headers.add(FORWARDED, remote.nonce())
-                        .add(PROXY, request.headers().getAll(PROXY));
+                        .add(PROXY.toString(), request.headers().getAll(PROXY));
                 if (hasBody(request)) {
                     headers.add(HttpHeaders.EXPECT, HttpHeaders.CONTINUE);
                 }
             }
         }
+    }
+
+    /** Percent-encodes any bytes outside ASCII, which Netty reads as ISO 8859-1 but would write as UTF-8. */
+    static String requestTarget(HttpServerRequest request) {
+        return NON_ASCII.matcher(request.uri()).replaceAll(match -> "%%%02X"
+                .formatted(match.group().charAt(0) & 0xff));
     }
 
     static void removeHopByHop(MultiMap headers) {

@@ -110,7 +110,7 @@ final class ProxyServer {
                         .setHttp1MaxSize(limits.connections())
                         .setHttp2MaxSize(1)
                         .setCleanerPeriod(SWEEP_MILLIS))
-                .withConnectHandler(connection -> connection.exceptionHandler(_ -> {}))
+                .withConnectHandler(UpstreamHandler::install)
                 .build();
     }
 

@@ -46,8 +46,9 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
                 Duration.ofSeconds(30));
         var listener = new ServerAddress(config.host(), port);
         var target = parseUrl(config.target().orElseThrow().toString())
-                .orElseThrow(() -> new ConfigurationException("incumbent.proxy.target must be an http:// URL with only"
-                        + " a host and a port, such as http://localhost:3000. The proxy does not support TLS."));
+                .orElseThrow(
+                        () -> new ConfigurationException("incumbent.proxy.target is not a supported URL. Use plain HTTP"
+                                + " with only a host and a port, such as http://localhost:3000."));
         ownPorts.forEach((key, ownPort) -> {
             if (ownPort == port) {
                 throw new ConfigurationException(
@@ -55,7 +56,8 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
             }
             requireOtherPort(target, key, ownPort);
         });
-        if (isWildcard(listener.host()) || listener.equals(target)) {
+        if (isWildcard(listener.host())
+                || (target.port() == port && resolve(listener.host()).equals(resolve(target.host())))) {
             requireOtherPort(target, "incumbent.proxy.port", port);
         }
         var advertised = config.advertisedAddress()
@@ -112,11 +114,17 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
      * resolve their own name to a loopback address, and then only the name is useful to others.
      */
     private static String ownAddress(String hostname) {
+        return resolve(hostname)
+                .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                .map(InetAddress::getHostAddress)
+                .orElse(hostname);
+    }
+
+    private static Optional<InetAddress> resolve(String host) {
         try {
-            var address = InetAddress.getByName(hostname);
-            return address.isLoopbackAddress() || address.isLinkLocalAddress() ? hostname : address.getHostAddress();
+            return Optional.of(InetAddress.getByName(host));
         } catch (IOException _) {
-            return hostname;
+            return Optional.empty();
         }
     }
 }

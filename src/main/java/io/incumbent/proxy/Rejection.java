@@ -6,7 +6,7 @@ import io.vertx.core.http.HttpServerResponse;
 
 /** A response that the proxy generates itself. HTTP 503 always means that no application has seen the request. */
 enum Rejection {
-    NO_LEADER(503, "no leader with a proxy became available in time"),
+    NO_LEADER(503, "this instance found no leader with a proxy in time"),
     LEADER_UNREACHABLE(503, "the leader's proxy did not accept the request in time"),
     NOT_ACTIVE(503, "the leader's application did not become active in time"),
     APPLICATION_UNREACHABLE(503, "the leader's application did not accept a connection in time"),

@@ -93,6 +93,10 @@ final class ProxyGroup implements AfterEachCallback {
             return track(application.accept());
         }
 
+        void closeApplicationPort() throws IOException {
+            application.close();
+        }
+
         /** Responds to the next request as the application, and returns the client's view of the response. */
         String respond(Wire client, String response) throws IOException {
             var upstream = accept();

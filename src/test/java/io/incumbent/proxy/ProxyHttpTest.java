@@ -35,7 +35,7 @@ class ProxyHttpTest {
 
                 """);
 
-        assertThat(leader.accept().readHead().strip().lines().filter(line -> !line.startsWith(Headers.PROXY)))
+        assertThat(leader.accept().readHead().strip().lines().filter(line -> !line.startsWith("Incumbent-Proxy")))
                 .containsExactlyInAnyOrder(
                         "GET /q/health/../a%2Fb?c={d|e} HTTP/1.1",
                         "Host: shop.example", "X-Forwarded-For: 192.0.2.1, 127.0.0.1", "Incumbent-Term: 7");
@@ -104,6 +104,30 @@ class ProxyHttpTest {
                 .startsWith("HTTP/1.1 401");
 
         assertThat(leader.respond(client.send("order" + GET), OK)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void encodesRawBytesInUrl() throws IOException {
+        standby.request("GET /caf\303\251 HTTP/1.1\nHost: shop\n\n");
+
+        assertThat(leader.accept().readHead()).startsWith("GET /caf%C3%A9 ");
+    }
+
+    @Test
+    void skipsInterimResponses() throws IOException {
+        assertThat(leader.respond(standby.request(GET), "HTTP/1.1 102 Processing\n\nHTTP/1.1 103 Early Hints\n\n" + OK))
+                .startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void closesEventStreamThatKeepsStoppingApplicationAlive() throws IOException {
+        var client = standby.request(GET);
+        leader.respond(client, "HTTP/1.1 200 OK\nContent-Type: text/event-stream\n\n");
+
+        leader.closeApplicationPort();
+        standby.request(GET);
+
+        assertThat(client.readAll()).isEmpty();
     }
 
     @Test

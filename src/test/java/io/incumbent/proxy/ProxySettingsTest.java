@@ -30,7 +30,7 @@ class ProxySettingsTest {
         "port, '', Set both",
         "port, 0, from 1 to 65535",
         "port, 8080, two different ports",
-        "target, https://localhost:3000, does not support TLS",
+        "target, https://localhost:3000, Use plain HTTP",
         "target, http://localhost:3000/api, only a host and a port",
         "target, http://localhost:8080, because quarkus.http.port is 8080",
         "target, http://127.0.0.1:8081, because incumbent.proxy.port is 8081",

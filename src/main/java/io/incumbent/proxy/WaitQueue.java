@@ -1,0 +1,65 @@
+package io.incumbent.proxy;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Holds the waiting requests, and releases them gradually. All at once, they would overflow the listen backlog of a
+ * small server, whose kernel would then stall or reset connections that already carry a request.
+ */
+final class WaitQueue<T> {
+
+    /** How many released requests may be in progress at first. Python's servers have a default backlog of 5. */
+    private static final int INITIAL_WINDOW = 4;
+
+    /** The window keeps doubling, because an application with slow responses needs more of them at once. */
+    private static final Duration DOUBLING_TIME = Duration.ofMillis(500);
+
+    private static final int MAX_DOUBLINGS = 16;
+
+    private final LinkedHashSet<T> waiting = new LinkedHashSet<>();
+    private final Set<T> released = new HashSet<>();
+    private OptionalLong releasingSince = OptionalLong.empty();
+
+    /** Adds a request. One that could not be sent after its release keeps its place at the front. */
+    void add(T request) {
+        releasingSince = OptionalLong.empty();
+        if (released.remove(request)) {
+            waiting.addFirst(request);
+        } else {
+            waiting.add(request);
+        }
+    }
+
+    /** Forgets a request, and returns whether another one can be released in its place. */
+    boolean remove(T request) {
+        waiting.remove(request);
+        return released.remove(request) && !waiting.isEmpty();
+    }
+
+    /** Removes and returns the requests that may be sent now. */
+    List<T> release(long now) {
+        if (releasingSince.isEmpty()) {
+            releasingSince = OptionalLong.of(now);
+            released.clear();
+        }
+        int window = INITIAL_WINDOW
+                << Math.clamp((now - releasingSince.getAsLong()) / DOUBLING_TIME.toNanos(), 0, MAX_DOUBLINGS);
+        var next = waiting.stream().limit(Math.max(0, window - released.size())).toList();
+        next.forEach(waiting::remove);
+        released.addAll(next);
+        return next;
+    }
+
+    List<T> waiting() {
+        return List.copyOf(waiting);
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+}
