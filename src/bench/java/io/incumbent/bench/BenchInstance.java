@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
-/** A single instance that is the leader of its own election group. */
+/** A single instance, which has its own election group unless its environment names one. */
 record BenchInstance(Process process, int port, int managementPort, String group) implements AutoCloseable {
 
     private static final String JAR = System.getProperty("incumbent.jar", "target/quarkus-app/quarkus-run.jar");
@@ -46,6 +46,12 @@ record BenchInstance(Process process, int port, int managementPort, String group
     /** Starts an instance with the given command and waits until it is the leader. */
     static BenchInstance start(ProcessGroup processes, Map<String, String> environment, List<String> command)
             throws IOException, InterruptedException {
+        return start(processes, environment, command, "/leader");
+    }
+
+    private static BenchInstance start(
+            ProcessGroup processes, Map<String, String> environment, List<String> command, String readyPath)
+            throws IOException, InterruptedException {
         var group = environment.getOrDefault("INCUMBENT_ELECTION_GROUP", "bench-" + UUID.randomUUID());
         int port = Ports.free();
         int management = Ports.free();
@@ -55,24 +61,27 @@ record BenchInstance(Process process, int port, int managementPort, String group
         variables.put("QUARKUS_HTTP_PORT", Integer.toString(port));
         variables.put("QUARKUS_MANAGEMENT_HOST", "127.0.0.1");
         variables.put("QUARKUS_MANAGEMENT_PORT", Integer.toString(management));
-        var instance = new BenchInstance(
-                processes.start(command, variables, processes.directory().resolve(group + ".log")),
-                port,
-                management,
-                group);
-        instance.awaitLeader(processes.directory().resolve(group + ".log"));
+        var log = processes.directory().resolve(group + "-" + port + ".log");
+        var instance = new BenchInstance(processes.start(command, variables, log), port, management, group);
+        instance.awaitReady(readyPath, log);
         return instance;
     }
 
-    private void awaitLeader(Path log) throws IOException, InterruptedException {
-        var leader = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/leader"))
+    /** Starts an instance in a group that already has a leader, and waits until it has connected to the database. */
+    static BenchInstance startStandby(ProcessGroup processes, Map<String, String> environment, List<String> command)
+            throws IOException, InterruptedException {
+        return start(processes, environment, command, "/health/db");
+    }
+
+    private void awaitReady(String path, Path log) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .timeout(Duration.ofSeconds(1))
                 .build();
         long deadline = System.nanoTime() + STARTUP_TIMEOUT.toNanos();
         try (var http = HttpClient.newHttpClient()) {
             while (System.nanoTime() - deadline < 0) {
                 try {
-                    if (http.send(leader, BodyHandlers.discarding()).statusCode() == 200) {
+                    if (http.send(request, BodyHandlers.discarding()).statusCode() == 200) {
                         return;
                     }
                 } catch (IOException notListening) {
@@ -81,7 +90,8 @@ record BenchInstance(Process process, int port, int managementPort, String group
                 LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
             }
         }
-        throw new IllegalStateException("no leader within " + STARTUP_TIMEOUT + ":\n" + Files.readString(log));
+        throw new IllegalStateException(
+                path + " did not respond with 200 within " + STARTUP_TIMEOUT + ":\n" + Files.readString(log));
     }
 
     @Override
