@@ -80,7 +80,7 @@ test-images: require-image-tools $(BUILT) ## Test the Dockerfiles and Compose fi
 	@scripts/test images
 test-chart: require-helm $(BUILT) ## Test the Helm chart without a cluster. HELM=path
 	@scripts/test chart
-test-kube: require-cluster $(BUILT) ## Test the chart on the cluster in KUBECONFIG. INCUMBENT_NATIVE_IMAGE= EXAMPLE_IMAGE=
+test-kube: require-cluster $(BUILT) ## Test the chart on the cluster in KUBECONFIG. INCUMBENT_NATIVE_IMAGE= EXAMPLE_IMAGE= ROUNDS=1
 	@scripts/test kube
 require-%:
 	@scripts/require $*

@@ -42,5 +42,7 @@ jobs:
         run: |
           make image image-native
           kind load docker-image --name incumbent incumbent:jvm incumbent:native
+          src/test/application/build-images >application-images
+          xargs kind load docker-image --name incumbent <application-images
       - name: Test the chart and routing on the cluster
         run: make test-kube

@@ -112,6 +112,18 @@ public final class Cluster {
         runOnNode(pod.node(), command.toArray(String[]::new));
     }
 
+    /** Cordons the node and evicts its matching pods, in all namespaces. */
+    void drain(String node, String podSelector) {
+        run(
+                "kubectl",
+                "drain",
+                node,
+                "--pod-selector=" + podSelector,
+                "--delete-emptydir-data",
+                "--ignore-daemonsets",
+                "--timeout=3m");
+    }
+
     public void disconnect(String node) {
         execute(List.of(requireTool(), "cut", nodeNumber(node)), "").expectSuccess();
     }

@@ -73,13 +73,7 @@ public enum LeaderFault implements Disruption {
     NODE_DRAINED("kubectl drain of the leader's node", false) {
         @Override
         public void inject(Namespace namespace, Release release, Pod leader) {
-            namespace.kubectl(
-                    "drain",
-                    leader.node(),
-                    "--pod-selector=" + release.selector(),
-                    "--delete-emptydir-data",
-                    "--ignore-daemonsets",
-                    "--timeout=3m");
+            namespace.cluster().drain(leader.node(), release.selector());
         }
 
         @Override

@@ -2,15 +2,17 @@ package io.incumbent.kubernetes;
 
 import static io.incumbent.kubernetes.Cluster.await;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
-/** A temporary namespace that enforces the restricted Pod Security Standard. Closing it deletes all its contents. */
+/** A temporary namespace that enforces a Pod Security Standard. Closing it deletes all its contents. */
 public final class Namespace implements AutoCloseable {
 
     private final Cluster cluster;
@@ -21,13 +23,17 @@ public final class Namespace implements AutoCloseable {
         this.name = name;
     }
 
-    /** Creates a namespace whose name starts with {@code prefix}. */
+    /** Creates a restricted namespace whose name starts with {@code prefix}. */
     public static Namespace create(Cluster cluster, String prefix) {
+        return create(cluster, prefix, "restricted");
+    }
+
+    static Namespace create(Cluster cluster, String prefix, String podSecurityLevel) {
         var name = prefix + "-"
                 + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         var labels = new JsonObject();
         for (var mode : List.of("enforce", "warn", "audit")) {
-            labels.put("pod-security.kubernetes.io/" + mode, "restricted");
+            labels.put("pod-security.kubernetes.io/" + mode, podSecurityLevel);
         }
         var namespace = new Namespace(cluster, name);
         cluster.tryRunWithInput(
@@ -99,6 +105,22 @@ public final class Namespace implements AutoCloseable {
         return list("pods", selector).stream().map(Pod::of).toList();
     }
 
+    /** Returns the names of the pods that the Service routes to. */
+    public List<String> readyEndpoints(String service) {
+        var ready = new ArrayList<String>();
+        for (var slice : list("endpointslices", "kubernetes.io/service-name=" + service)) {
+            // The field is null until a pod has an address.
+            var endpoints = Optional.ofNullable(slice.getJsonArray("endpoints")).orElseGet(JsonArray::new);
+            for (var item : endpoints) {
+                var endpoint = (JsonObject) item;
+                if (endpoint.getJsonObject("conditions").getBoolean("ready", false)) {
+                    ready.add(endpoint.getJsonObject("targetRef").getString("name"));
+                }
+            }
+        }
+        return ready;
+    }
+
     /**
      * Returns the objects of any kind whose names contain {@code substring}. Events are excluded because they are
      * transient.
@@ -120,7 +142,7 @@ public final class Namespace implements AutoCloseable {
                         tryRun("kubectl", "get", "pods", "-o", "wide").combinedOutput(),
                         tryRun("kubectl", "get", "events", "--sort-by=.lastTimestamp")
                                 .combinedOutput(),
-                        tryRun("kubectl", "logs", "-l", selector, "--tail=15", "--prefix")
+                        tryRun("kubectl", "logs", "-l", selector, "--tail=15", "--prefix", "--all-containers")
                                 .combinedOutput())
                 .stream()
                 .collect(Collectors.joining("\n"));

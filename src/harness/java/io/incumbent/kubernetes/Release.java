@@ -2,7 +2,6 @@ package io.incumbent.kubernetes;
 
 import static io.incumbent.kubernetes.Cluster.await;
 
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,22 +75,6 @@ public final class Release {
         return namespace.pods(selector());
     }
 
-    /** Returns the names of the pods that the Service routes to. */
-    public List<String> readyEndpoints() {
-        var ready = new ArrayList<String>();
-        for (var slice : namespace.list("endpointslices", "kubernetes.io/service-name=" + name)) {
-            // The field is null until a pod has an address.
-            var endpoints = Optional.ofNullable(slice.getJsonArray("endpoints")).orElseGet(JsonArray::new);
-            for (var item : endpoints) {
-                var endpoint = (JsonObject) item;
-                if (endpoint.getJsonObject("conditions").getBoolean("ready", false)) {
-                    ready.add(endpoint.getJsonObject("targetRef").getString("name"));
-                }
-            }
-        }
-        return ready;
-    }
-
     /** Returns the ID of the instance that reports being the leader, whether or not the Service routes to it. */
     public Optional<String> leaderId() {
         return pods().stream()
@@ -117,7 +100,7 @@ public final class Release {
     }
 
     private Optional<Pod> findRoutedPod() {
-        var ready = readyEndpoints();
+        var ready = namespace.readyEndpoints(service());
         return ready.size() != 1
                 ? Optional.empty()
                 : pods().stream()

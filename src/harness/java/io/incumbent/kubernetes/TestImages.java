@@ -21,6 +21,9 @@ public record TestImages(
         String haproxy,
         Optional<String> example) {
 
+    /** The repository of the images that {@code src/test/application/build-images} builds. */
+    static final String APPLICATION = "localhost/incumbent-test-application";
+
     public static TestImages fromEnvironment() {
         return new TestImages(
                 environmentVariable("INCUMBENT_IMAGE").orElse("incumbent:jvm"),
@@ -33,19 +36,25 @@ public record TestImages(
 
     /** Returns the Helm arguments that select the native image if there is one, and the JVM image otherwise. */
     public List<String> helmArguments() {
-        return nativeImage
-                .map(image -> List.of("--set", imageValues(image) + ",image.runtime=native"))
-                .orElseGet(this::jvmHelmArguments);
+        return helmArguments("");
+    }
+
+    /** Like {@link #helmArguments()}, for a subchart whose values start with the given prefix. */
+    List<String> helmArguments(String prefix) {
+        var runtime = nativeImage.isPresent() ? "native" : "jvm";
+        return List.of(
+                "--set", imageValues(prefix, nativeImage.orElse(jvm)), "--set", prefix + "image.runtime=" + runtime);
     }
 
     /** Returns the Helm arguments that select the JVM image, which is the chart's default runtime. */
     public List<String> jvmHelmArguments() {
-        return List.of("--set", imageValues(jvm));
+        return List.of("--set", imageValues("", jvm));
     }
 
-    private static String imageValues(String image) {
+    private static String imageValues(String prefix, String image) {
         int colon = image.lastIndexOf(':');
-        return "image.repository=" + image.substring(0, colon) + ",image.tag=" + image.substring(colon + 1);
+        return "%1$simage.repository=%2$s,%1$simage.tag=%3$s"
+                .formatted(prefix, image.substring(0, colon), image.substring(colon + 1));
     }
 
     private static Optional<String> environmentVariable(String name) {

@@ -112,7 +112,7 @@ public final class TestStores implements AutoCloseable {
      * Creates a new database, and creates the Secrets for connecting to it in the given namespace. The Secret names and
      * keys match those in the chart's values files.
      */
-    void createSecretsIn(Namespace releaseNamespace) {
+    synchronized void createSecretsIn(Namespace releaseNamespace) {
         database = "t" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         Cluster.await("a new database").atMost(TIMEOUT).until(() -> psql("postgres", "CREATE DATABASE " + database)
                 .succeeded());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** The output of {@code helm create orders}, changed as the guide for applications describes. */
-record ApplicationChart(Path directory) {
+public record ApplicationChart(Path directory) {
 
     static final String DEPLOYMENT = "templates/deployment.yaml";
 
@@ -17,17 +17,26 @@ record ApplicationChart(Path directory) {
         var chart = new ApplicationChart(parent.resolve("orders"));
         HelmChart.create(chart.directory);
         HelmChart.copyTo(chart.directory.resolve("charts/incumbent"));
-        var dependency = guideBlock("# Chart.yaml");
-        var wrapper = guideBlock("# " + DEPLOYMENT);
-        chart.edit("Chart.yaml", text -> text + dependency);
-        chart.edit(DEPLOYMENT, text -> wrapper.replace("# ... your template, unchanged ...", text));
-        Files.delete(chart.directory.resolve("templates/service.yaml"));
-        Files.writeString(chart.directory.resolve("guide.yaml"), guideBlock("# values.yaml"));
+        chart.followGuide();
         return chart;
     }
 
+    /** Edits the generated chart, and saves the guide's values. */
+    public void followGuide() throws IOException {
+        var dependency = guideBlock("# Chart.yaml");
+        var wrapper = guideBlock("# " + DEPLOYMENT);
+        edit("Chart.yaml", text -> text + dependency);
+        edit(DEPLOYMENT, text -> wrapper.replace("# ... your template, unchanged ...", text));
+        Files.delete(directory.resolve("templates/service.yaml"));
+        Files.writeString(guideValues(), guideBlock("# values.yaml"));
+    }
+
+    public Path guideValues() {
+        return directory.resolve("guide.yaml");
+    }
+
     /** Returns the code block of the guide that starts with the given text. */
-    static String guideBlock(String start) throws IOException {
+    public static String guideBlock(String start) throws IOException {
         return Document.read(Path.of("docs/kubernetes-applications.md")).blocks().stream()
                 .map(block -> block.text())
                 .filter(text -> text.startsWith(start))
@@ -42,8 +51,7 @@ record ApplicationChart(Path directory) {
 
     /** Renders the release {@code demo} with the guide's values, overridden by the given {@code --set} values. */
     HelmChart.Outcome template(String... values) throws IOException, InterruptedException {
-        var arguments = new ArrayList<>(
-                List.of("--values", directory.resolve("guide.yaml").toString()));
+        var arguments = new ArrayList<>(List.of("--values", guideValues().toString()));
         for (var value : values) {
             arguments.addAll(List.of("--set", value));
         }

@@ -89,7 +89,6 @@ class ReleaseTest {
                                 LeaderFault.NODE_PARTITIONED,
                                 new RoutingChange("label", "endpointslice"),
                                 LeaderFault.API_UNREACHABLE,
-                                LeaderFault.ROLLOUT,
                                 new ReleaseChange(
                                         "helm rollback, endpointslice to label",
                                         (namespace, release) -> namespace.helm("rollback", release.name()))))

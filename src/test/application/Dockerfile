@@ -1,0 +1,6 @@
+FROM scratch
+COPY application /application
+USER 2000
+ENTRYPOINT ["/application"]
+ARG VERSION
+ENV APPLICATION_VERSION=$VERSION

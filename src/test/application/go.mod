@@ -1,0 +1,7 @@
+module application
+
+go 1.21
+
+require incumbent v0.0.0
+
+replace incumbent => ../../../clients/go

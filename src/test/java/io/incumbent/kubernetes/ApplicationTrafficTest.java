@@ -1,0 +1,220 @@
+package io.incumbent.kubernetes;
+
+import static io.incumbent.kubernetes.Cluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.incumbent.kubernetes.ApplicationClient.Request;
+import io.incumbent.kubernetes.ApplicationClient.Responder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * Changes the leader of an application in its own chart while a client sends requests to its Service. Each test runs
+ * several steps on one release, to save installations. {@code make test-kube ROUNDS=5} repeats the planned changes.
+ * The nodes need the images from {@code src/test/application/build-images}.
+ */
+@NeedsCluster
+@Execution(ExecutionMode.CONCURRENT)
+class ApplicationTrafficTest {
+
+    private static final int ROUNDS = Integer.getInteger("incumbent.kube.rounds", 1);
+    private static final Cluster CLUSTER = Cluster.fromEnvironment();
+
+    private static TestStores stores;
+
+    private final SoftAssertions softly = new SoftAssertions();
+    private final Path directory;
+    private Namespace namespace;
+    private ApplicationRelease release;
+    private ApplicationClient client;
+    private Responder leader;
+
+    private interface Steps {
+        void run() throws IOException;
+    }
+
+    ApplicationTrafficTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    @BeforeAll
+    static void startStores() {
+        stores = TestStores.start(CLUSTER, TestImages.fromEnvironment(), "");
+    }
+
+    @AfterAll
+    static void stopStores() {
+        stores.close();
+    }
+
+    @Test
+    void endpointSliceRoutingFailsNoRequestInPlannedChangesAndRecoversFromCrashes() throws IOException {
+        withRelease("endpointslice", () -> {
+            plannedChangesFailNoRequest();
+            if (CLUSTER.hasNodeAccess()) {
+                killFailsOnlyRequestsInProgress();
+            }
+            crashingReleaseIsRolledBack();
+            groupStopsInSeconds();
+        });
+    }
+
+    @Test
+    void readinessRoutingFailsNoRequestInPlannedChanges() throws IOException {
+        withRelease("readiness", () -> {
+            plannedChangesFailNoRequest();
+            if (CLUSTER.hasNodeAccess()) {
+                // Only measured, because the Service has no endpoint until the next leader has passed a probe.
+                killApplication();
+            }
+        });
+    }
+
+    @Test
+    void labelRoutingFollowsLeader() throws IOException {
+        withRelease("label", () -> {
+            var former = leader;
+            release.stepDown(former.term());
+            awaitNewLeader("step-down", next -> !next.pod().equals(former.pod()));
+            assertThat(namespace.readyEndpoints(ApplicationRelease.NAME)).containsExactly(leader.pod());
+        });
+    }
+
+    private void withRelease(String routing, Steps steps) throws IOException {
+        // The output of `helm create` does not meet the restricted Pod Security Standard.
+        namespace = Namespace.create(CLUSTER, routing, "baseline");
+        try {
+            stores.createSecretsIn(namespace);
+            release = new ApplicationRelease(namespace, directory, routing);
+            release.deploy("1").expectSuccess();
+            release.awaitSettled();
+            try (var started = new ApplicationClient(namespace, release.url(), directory.resolve("client.log"))) {
+                client = started;
+                leader = client.awaitResponder(_ -> true);
+                report("installation", client.takeRequests());
+                steps.run();
+            }
+        } catch (AssertionError | RuntimeException e) {
+            softly.fail(e.getMessage() + "\n" + namespace.diagnostics(ApplicationRelease.SELECTOR), e);
+        } finally {
+            namespace.close();
+        }
+        softly.assertAll();
+    }
+
+    private void plannedChangesFailNoRequest() throws IOException {
+        for (int round = 0; round < ROUNDS; round++) {
+            var version = leader.version().equals("1") ? "2" : "1";
+            release.deploy(version).expectSuccess();
+            expectNoFailure("rollout", version);
+            release.drain(release.pod(leader.pod()).node());
+            expectNoFailure("drain", version);
+            namespace.kubectl("delete", "pod", leader.pod(), "--wait=false");
+            expectNoFailure("pod deletion", version);
+            release.stepDown(leader.term());
+            expectNoFailure("step-down", version);
+        }
+    }
+
+    private void expectNoFailure(String change, String version) throws IOException {
+        var former = leader.pod();
+        var requests = awaitNewLeader(
+                change, next -> !next.pod().equals(former) && next.version().equals(version));
+        softly.assertThat(failures(requests))
+                .as("failed requests in the %s", change)
+                .isEmpty();
+        softly.assertThat(requests.stream().filter(Request::reused).count())
+                .as("requests on reused connections in the %s", change)
+                .isGreaterThan(requests.size() / 4);
+    }
+
+    /**
+     * Some requests are always in progress, and they must fail instead of being sent again. By the time the client sees
+     * the first failure, the application is dead, so no later request can have been sent to it.
+     */
+    private void killFailsOnlyRequestsInProgress() throws IOException {
+        var failures = failures(killApplication());
+        long deadSince = failures.stream().mapToLong(Request::endedMillis).min().orElse(0);
+        softly.assertThat(failures)
+                .as("failed requests after the kill")
+                .isNotEmpty()
+                .allMatch(request -> request.sentMillis() <= deadSince, "sent by " + deadSince);
+    }
+
+    private List<Request> killApplication() throws IOException {
+        assertThat(CLUSTER.signal(release.pod(leader.pod()), "APPLICATION_VERSION", "KILL"))
+                .isTrue();
+        return awaitNewLeader("application killed", _ -> true);
+    }
+
+    private void crashingReleaseIsRolledBack() throws IOException {
+        var goodVersion = leader.version();
+
+        var upgrade = release.deploy("crashing");
+
+        assertThat(upgrade.succeeded()).as(upgrade.combinedOutput()).isFalse();
+        assertThat(upgrade.err()).contains("rolled back", "post-upgrade");
+        var requests = awaitNewLeader("crashing release", next -> next.version().equals(goodVersion));
+        assertThat(responders(requests)).extracting(Responder::version).contains("crashing");
+    }
+
+    /** Without the guide's commands, the leader would wait a minute for a successor. */
+    private void groupStopsInSeconds() throws IOException {
+        release.stopGroup();
+
+        await("all pods have stopped").atMost(Duration.ofSeconds(15)).untilAsserted(() -> assertThat(
+                        namespace.pods(ApplicationRelease.SELECTOR))
+                .isEmpty());
+        client.awaitOneSecondOf(Request::failed);
+    }
+
+    /** Returns all requests since the previous change, up to a second after the last old pod has disappeared. */
+    private List<Request> awaitNewLeader(String change, Predicate<Responder> expected) throws IOException {
+        long formerTerm = leader.term();
+        var successor = expected.and(next -> next.term() > formerTerm);
+        client.awaitResponder(successor);
+        release.awaitSettled();
+        leader = client.awaitResponder(successor);
+        var requests = client.takeRequests();
+        report(change, requests);
+        softly.assertThat(responders(requests))
+                .as("the term header in the %s", change)
+                .allMatch(responder -> responder.termHeader().equals(Long.toString(responder.term())));
+        return requests;
+    }
+
+    private void report(String change, List<Request> requests) {
+        System.out.printf(
+                "kube: %s, %s: %d of %d requests failed, and the slowest took %d ms%n",
+                namespace.name(),
+                change,
+                failures(requests).size(),
+                requests.size(),
+                requests.stream()
+                        .mapToLong(request -> request.endedMillis() - request.sentMillis())
+                        .max()
+                        .orElse(0));
+    }
+
+    private static List<Request> failures(List<Request> requests) {
+        return requests.stream().filter(Request::failed).toList();
+    }
+
+    private static List<Responder> responders(List<Request> requests) {
+        return requests.stream()
+                .filter(request -> !request.failed())
+                .map(Request::responder)
+                .distinct()
+                .toList();
+    }
+}
