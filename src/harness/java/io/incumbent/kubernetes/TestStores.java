@@ -29,6 +29,7 @@ public final class TestStores implements AutoCloseable {
             "{runAsNonRoot: true, runAsUser: 999, allowPrivilegeEscalation: false,"
                     + " capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}}";
 
+    /** Without CPU requests, the stores can stall for longer than a lease while instances start next to them. */
     private static final String MANIFEST = """
             apiVersion: v1
             kind: Pod
@@ -43,8 +44,9 @@ public final class TestStores implements AutoCloseable {
                 imagePullPolicy: IfNotPresent
                 args: [-c, ssl=on, -c, ssl_cert_file=/tls/tls.crt, -c, ssl_key_file=/tls/tls.key]
                 env: [{name: POSTGRES_PASSWORD, value: %4$s}, {name: PGDATA, value: /data/postgres}]
-                readinessProbe: {exec: {command: [pg_isready, -h, 127.0.0.1, -U, postgres]}, \
-            periodSeconds: 1, timeoutSeconds: 5}
+                resources: {requests: {cpu: 500m}}
+                startupProbe: {exec: {command: [pg_isready, -h, 127.0.0.1, -U, postgres]}, \
+            periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 180}
                 volumeMounts: [{name: data, mountPath: /data}, {name: run, mountPath: /var/run/postgresql}, \
             {name: tls, mountPath: /tls}]
                 securityContext: %5$s
@@ -73,7 +75,8 @@ public final class TestStores implements AutoCloseable {
                   --tls-port, "6380", --tls-cert-file, /tls/tls.crt, --tls-key-file, /tls/tls.key, \
             --tls-auth-clients, "no"]
                 workingDir: /data
-                readinessProbe: {tcpSocket: {port: 6379}, periodSeconds: 1}
+                resources: {requests: {cpu: 100m}}
+                startupProbe: {tcpSocket: {port: 6379}, periodSeconds: 1, failureThreshold: 180}
                 volumeMounts: [{name: data, mountPath: /data}, {name: tls, mountPath: /tls}]
                 securityContext: %5$s
               volumes: [{name: data, emptyDir: {}}, {name: tls, secret: {secretName: tls, defaultMode: 0440}}]
