@@ -15,6 +15,14 @@ spec:
   {{- with .Values.service.ipFamilyPolicy }}
   ipFamilyPolicy: {{ . }}
   {{- end }}
+  {{- $forwardsAll := true }}
+  {{- range include "incumbent.applicationPorts" . | fromJsonArray }}
+  {{- $forwardsAll = and $forwardsAll (ne (int .podPort) (int .targetPort)) }}
+  {{- end }}
+  {{- if and $forwardsAll (eq .Values.incumbent.routing "label") }}
+  # A pod whose application has crashed is not Ready, but its proxy forwards requests until the label has moved.
+  publishNotReadyAddresses: true
+  {{- end }}
   ports:
     {{- range include "incumbent.applicationPorts" . | fromJsonArray }}
     - name: {{ .name | quote }}

@@ -71,13 +71,7 @@ class ApplicationTrafficTest {
 
     @Test
     void readinessRoutingFailsNoRequestInPlannedChanges() throws IOException {
-        withRelease("readiness", () -> {
-            plannedChangesFailNoRequest();
-            if (CLUSTER.hasNodeAccess()) {
-                // Only measured, because the Service has no endpoint until the next leader has passed a probe.
-                killApplication();
-            }
-        });
+        withRelease("readiness", this::plannedChangesFailNoRequest);
     }
 
     @Test
@@ -87,6 +81,9 @@ class ApplicationTrafficTest {
             release.stepDown(former.term());
             awaitNewLeader("step-down", next -> !next.pod().equals(former.pod()));
             assertThat(namespace.readyEndpoints(ApplicationRelease.NAME)).containsExactly(leader.pod());
+            if (CLUSTER.hasNodeAccess()) {
+                killFailsOnlyRequestsInProgress();
+            }
         });
     }
 
@@ -143,18 +140,14 @@ class ApplicationTrafficTest {
      * the first failure, the application is dead, so no later request can have been sent to it.
      */
     private void killFailsOnlyRequestsInProgress() throws IOException {
-        var failures = failures(killApplication());
+        assertThat(CLUSTER.signal(release.pod(leader.pod()), "APPLICATION_VERSION", "KILL"))
+                .isTrue();
+        var failures = failures(awaitNewLeader("application killed", _ -> true));
         long deadSince = failures.stream().mapToLong(Request::endedMillis).min().orElse(0);
         softly.assertThat(failures)
                 .as("failed requests after the kill")
                 .isNotEmpty()
                 .allMatch(request -> request.sentMillis() <= deadSince, "sent by " + deadSince);
-    }
-
-    private List<Request> killApplication() throws IOException {
-        assertThat(CLUSTER.signal(release.pod(leader.pod()), "APPLICATION_VERSION", "KILL"))
-                .isTrue();
-        return awaitNewLeader("application killed", _ -> true);
     }
 
     private void crashingReleaseIsRolledBack() throws IOException {
