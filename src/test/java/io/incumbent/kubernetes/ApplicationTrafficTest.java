@@ -25,6 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @NeedsCluster
 @Execution(ExecutionMode.CONCURRENT)
+@SuppressWarnings("NullAway.Init") // withRelease sets the fields before any step runs.
 class ApplicationTrafficTest {
 
     private static final int ROUNDS = Integer.getInteger("incumbent.kube.rounds", 1);
