@@ -1,7 +1,6 @@
 package io.incumbent.proxy;
 
 import io.netty.util.AttributeKey;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
@@ -59,7 +58,8 @@ final class Exchange {
     void send(HttpClientRequest next, Route route) {
 
         outbound = next;
-        ProxyTransport.channelOf(next.connection()).attr(CURRENT_STREAM).set(next.streamId());
+        var channel = ProxyTransport.channelOf(next.connection());
+        channel.attr(CURRENT_STREAM).set(next.streamId());
         var proxied = ProxyRequest.reverseProxy(request).setURI(Headers.requestTarget(request));
         Headers.prepare(proxied, next, route);
         if (bodyHeldBack) {
@@ -82,7 +82,7 @@ final class Exchange {
             next.sendHead();
         } else if (bodyHeldBack) {
             releaseBody();
-            Vertx.currentContext().runOnContext(_ -> sendHeadUnlessSent());
+            channel.eventLoop().execute(this::sendHeadUnlessSent);
         }
     }
 

@@ -16,8 +16,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -48,7 +50,7 @@ final class ProxyGroup implements AfterEachCallback {
         private final int port = Ports.free();
         private final int applicationPort = Ports.free();
         private final InstanceIdentity identity = new InstanceIdentity("shop", "web-" + port, "web", "test");
-        private ServerSocket application;
+        private @Nullable ServerSocket application;
 
         private Replica() {
             var address = new ServerAddress(HOST, port);
@@ -80,7 +82,7 @@ final class ProxyGroup implements AfterEachCallback {
         }
 
         Wire request(String text) throws IOException {
-            return track(new Socket(HOST, port)).send(text);
+            return track(new Socket(InetAddress.ofLiteral(HOST), port)).send(text);
         }
 
         /** Accepts a connection as the application, which refuses connections until the first call. */
@@ -94,7 +96,7 @@ final class ProxyGroup implements AfterEachCallback {
         }
 
         void closeApplicationPort() throws IOException {
-            application.close();
+            Objects.requireNonNull(application).close();
         }
 
         /** Responds to the next request as the application, and returns the client's view of the response. */

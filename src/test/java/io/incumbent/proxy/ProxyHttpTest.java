@@ -43,8 +43,14 @@ class ProxyHttpTest {
 
     @Test
     void passesResponseHeadersUnchanged() throws IOException {
-        var head = "HTTP/1.1 200 Fine\nCache-Control: public\nExpires: 0\n"
-                + "Set-Cookie: a=1\nSet-Cookie: b=2\nContent-Length: 0\n";
+        var head = """
+                HTTP/1.1 200 Fine
+                Cache-Control: public
+                Expires: 0
+                Set-Cookie: a=1
+                Set-Cookie: b=2
+                Content-Length: 0
+                """;
 
         assertThat(leader.respond(standby.request(GET), head + "Connection: close\nKeep-Alive: timeout=5\n\n"))
                 .isEqualTo(head + "\n");
