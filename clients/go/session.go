@@ -159,7 +159,13 @@ func (s *session) startWork(term int64, sentAt time.Time, validFor time.Duration
 	g.Context, g.cancel = context.WithCancel(s.ctx)
 	s.current, s.term, s.mustAnnounce = g, term, true
 	go g.watchClock()
-	go s.runWork(g)
+	// The instance's proxy takes the next request as the start of the work, and a busy host can delay a new goroutine.
+	running := make(chan struct{})
+	go func() {
+		close(running)
+		s.runWork(g)
+	}()
+	<-running
 }
 
 // runWork runs on its own goroutine. It does not confirm the stop after a panic, because other goroutines of the work
