@@ -249,7 +249,8 @@ cpu:
 # Strategy of the Deployment, such as `{type: Recreate}` or `{rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}`. By
 # default, `maxSurge` is 100% and `maxUnavailable` is 0. With `readiness` routing, `maxUnavailable` is always 100%.
 strategy: {}
-# Seconds for which a new pod must be Ready before a rollout counts it as available.
+# Seconds for which a new pod must be Ready before a rollout counts it as available. If this is 0 and `upgradeCheck` is
+# enabled, a Deployment uses 10, so that Helm starts the check before the new version becomes active.
 minReadySeconds: 0
 
 upgradeCheck:

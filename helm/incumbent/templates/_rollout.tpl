@@ -13,6 +13,10 @@
 {{- if eq $workload.kind "StatefulSet" -}}
 {{- include "incumbent.checkStatefulSet" . -}}
 {{- else -}}
+{{- if and $writesRoute ($root.Values.upgradeCheck).enabled (not $spec.minReadySeconds) -}}
+{{- /* Helm runs the hook only after it has seen the new pods Ready, so they must not become active and crash first. */ -}}
+{{- $_ := set $spec "minReadySeconds" 10 -}}
+{{- end -}}
 {{- $_ := set $spec "strategy" (include "incumbent.strategy" . | fromJson) -}}
 {{- if not $writesRoute -}}
 {{- /* The controller treats this value as "no deadline", which is needed because this rollout never completes. */ -}}

@@ -1,4 +1,4 @@
-{{- /* Adds Incumbent to a Deployment or StatefulSet: this chart's own, or that of an application's chart. */ -}}
+{{- /* Adds Incumbent to a Deployment or StatefulSet: either in this chart or in an application's chart. */ -}}
 
 {{- /* Returns a non-empty string if the instances run in the workload of a parent chart. */ -}}
 {{- define "incumbent.embedded" -}}

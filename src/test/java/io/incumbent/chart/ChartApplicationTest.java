@@ -126,6 +126,20 @@ class ChartApplicationTest {
     }
 
     @Test
+    void upgradeCheckStartsBeforeOldPodsStop() throws Exception {
+        assertThat(render("upgradeCheck.enabled=true")
+                        .deployment()
+                        .at("/spec/minReadySeconds")
+                        .asInt())
+                .isEqualTo(10);
+        assertThat(render("upgradeCheck.enabled=false")
+                        .deployment()
+                        .path("spec")
+                        .has("minReadySeconds"))
+                .isFalse();
+    }
+
+    @Test
     void appliesRolloutValues() throws Exception {
         var spec = render("replicas=null,minReadySeconds=700,"
                         + "strategy.rollingUpdate.maxSurge=0,strategy.rollingUpdate.maxUnavailable=1")
