@@ -56,7 +56,6 @@ final class Exchange {
     }
 
     void send(HttpClientRequest next, Route route) {
-
         outbound = next;
         var channel = ProxyTransport.channelOf(next.connection());
         channel.attr(CURRENT_STREAM).set(next.streamId());
@@ -158,7 +157,6 @@ final class Exchange {
     }
 
     private void beforeResponse() {
-
         boolean endsAtClose = request.version() == HttpVersion.HTTP_1_0
                 && !request.response().headers().contains(HttpHeaders.CONTENT_LENGTH);
         connection.beforeResponse(request.response(), bodyHeldBack || endsAtClose);

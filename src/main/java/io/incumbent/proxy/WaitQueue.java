@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Holds the waiting requests, and releases them gradually. All at once, they would overflow the listen backlog of a
+ * Holds the waiting requests, and releases them gradually. A burst would overflow the listen backlog of a
  * small server, whose kernel would then stall or reset connections that already carry a request.
  */
 final class WaitQueue<T> {
@@ -16,7 +16,7 @@ final class WaitQueue<T> {
     /** How many released requests may be in progress at first. Python's servers have a default backlog of 5. */
     private static final int INITIAL_WINDOW = 4;
 
-    /** The window keeps doubling, because an application with slow responses needs more of them at once. */
+    /** The window keeps doubling, because an application with slow responses needs more concurrency. */
     private static final Duration DOUBLING_TIME = Duration.ofMillis(500);
 
     private static final int MAX_DOUBLINGS = 16;

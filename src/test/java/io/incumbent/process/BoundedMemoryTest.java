@@ -118,7 +118,7 @@ class BoundedMemoryTest {
         }
     }
 
-    /** The instance is paused while the clients write, so that all of their input is ready at once. */
+    /** The instance is paused while the clients write, so that all of their input arrives together. */
     @Test
     void proxyShedsPipelinedRequestsTinyHeadersAndTinyChunks() throws IOException {
         var inputs = List.of(
