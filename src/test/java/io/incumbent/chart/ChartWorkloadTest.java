@@ -77,7 +77,7 @@ class ChartWorkloadTest {
         assertThat(toStringMap(pod.path("securityContext"))).isEqualTo(Map.of("fsGroup", "1001"));
         assertThat(toStringMap(pod.at("/containers/0/securityContext")))
                 .containsAllEntriesOf(Map.of("runAsNonRoot", "true", "allowPrivilegeEscalation", "false"));
-        assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(132 + 30);
+        assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(147 + 30);
         assertThat(boundAccounts(manifests)).containsExactly("demo-orders");
         assertThat(toStringMap(spec(manifests).at("/strategy/rollingUpdate")))
                 .isEqualTo(Map.of("maxSurge", "100%", "maxUnavailable", "0"));
@@ -117,7 +117,7 @@ class ChartWorkloadTest {
         assertThat(names(pod.path("imagePullSecrets"))).containsExactly("a", "b");
         assertThat(names(pod.path("volumes"))).contains("runtime-directory", "incumbent-token");
         assertThat(toStringMap(pod)).containsEntry("automountServiceAccountToken", "false");
-        assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(132 + 5);
+        assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(147 + 5);
     }
 
     @Test
