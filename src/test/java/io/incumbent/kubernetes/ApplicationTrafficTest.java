@@ -137,17 +137,24 @@ class ApplicationTrafficTest {
     }
 
     /**
-     * Some requests are always in progress, and they must fail instead of being sent again. By the time the client sees
-     * the first failure, the application is dead, so no later request can have been sent to it.
+     * Some requests are always in progress, and they must fail instead of being sent again. The kernel closes a killed
+     * process's sockets one at a time, so a request can still be sent to it until all requests in progress have failed.
      */
     private void killFailsOnlyRequestsInProgress() throws IOException {
         assertThat(CLUSTER.signal(release.pod(leader.pod()), "APPLICATION_VERSION", "KILL"))
                 .isTrue();
         var failures = failures(awaitNewLeader("application killed", _ -> true));
-        long deadSince = failures.stream().mapToLong(Request::endedMillis).min().orElse(0);
+        long firstFailure =
+                failures.stream().mapToLong(Request::endedMillis).min().orElse(0);
+        long deadSince = failures.stream()
+                .filter(request -> request.sentMillis() <= firstFailure)
+                .mapToLong(Request::endedMillis)
+                .max()
+                .orElse(0);
         softly.assertThat(failures)
                 .as("failed requests after the kill")
                 .isNotEmpty()
+                .allMatch(request -> request.status() == 502, "sent to the application")
                 .allMatch(request -> request.sentMillis() <= deadSince, "sent by " + deadSince);
     }
 
