@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.jboss.logging.Logger.Level;
 
 /**
- * Admits requests, and sends each one as soon as there is a route. A request waits and is tried again only if none of
- * it was written, or if the leader's proxy has returned it.
+ * Dispatches incoming requests, and queues them while no route is available. A request is retried only if the proxy
+ * has not written any of it, or if the receiving proxy rejected it with HTTP 421 before passing it on.
  */
 final class Exchanges implements Exchange.Listener {
 
