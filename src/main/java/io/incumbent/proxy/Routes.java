@@ -144,8 +144,8 @@ final class Routes {
     private void onFound(Optional<Registration> found) {
         registration = found;
         if (found.isPresent() && queriedTerm == latestTerm) {
-            latestTerm =
-                    0; // No newer information has arrived, so even a lower term counts, as it does after a restore.
+            // No newer information has arrived, so even a lower term counts, as it does after a restore.
+            latestTerm = 0;
         }
         found.ifPresent(it -> observe(it.term(), it.route().instance()));
     }
