@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,15 +84,30 @@ public final class Cluster {
      * @return whether a process was found
      */
     public boolean signal(Pod pod, String name) {
-        return signal(pod, "HOSTNAME", name);
+        return !runForProcess(pod, "HOSTNAME", "kill -" + name + " $pid && echo sent")
+                .isEmpty();
     }
 
-    /** Like {@link #signal(Pod, String)}, for the pod's container that has the given environment variable. */
-    public boolean signal(Pod pod, String variable, String name) {
-        var command = "for e in /proc/[0-9]*/environ; do if grep -qzx HOSTNAME=" + pod.name()
-                + " $e 2>/dev/null && grep -qz ^" + variable + "= $e; then p=${e%/environ}; kill -" + name
-                + " ${p#/proc/} && echo sent; exit; fi; done";
-        return !runOnNode(pod.node(), "sh", "-c", command).isBlank();
+    /**
+     * Kills the pod's container that has the given environment variable.
+     *
+     * @return when the process was gone, by the node's clock. Until then, some of its sockets can still be open.
+     */
+    Instant kill(Pod pod, String variable) {
+        var millis = runForProcess(
+                pod, variable, "kill -KILL $pid && while test -e /proc/$pid; do sleep 0.002; done && date +%s%3N");
+        if (millis.isEmpty()) {
+            throw new IllegalStateException("pod " + pod.name() + " has no process with the variable " + variable);
+        }
+        return Instant.ofEpochMilli(Long.parseLong(millis));
+    }
+
+    /** Runs a script on the node, with {@code $pid} set to the pod's first process that has the given variable. */
+    private String runForProcess(Pod pod, String variable, String script) {
+        var command = "cd /proc; for pid in [0-9]*; do if grep -qzx HOSTNAME=" + pod.name()
+                + " $pid/environ 2>/dev/null && grep -qz ^" + variable + "= $pid/environ; then " + script
+                + "; exit; fi; done";
+        return runOnNode(pod.node(), "sh", "-c", command).strip();
     }
 
     /** Drops the pod's packets to the Kubernetes API, so that the API appears to hang. The kubelet is not affected. */

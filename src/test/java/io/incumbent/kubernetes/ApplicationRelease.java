@@ -125,7 +125,7 @@ final class ApplicationRelease {
 
     /** Runs the guide's commands for an emergency stop. */
     void stopGroup() throws IOException {
-        ApplicationChart.guideBlock("kubectl delete pods")
+        ApplicationChart.guideBlock("kubectl rollout pause")
                 .lines()
                 .forEach(line ->
                         namespace.kubectl(line.replaceFirst("^kubectl ", "").split(" ")));

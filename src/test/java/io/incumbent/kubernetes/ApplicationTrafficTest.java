@@ -66,7 +66,7 @@ class ApplicationTrafficTest {
                 killFailsOnlyRequestsInProgress();
             }
             crashingReleaseIsRolledBack();
-            groupStopsInSeconds();
+            groupStopsInSecondsAndStartsAgain();
         });
     }
 
@@ -136,21 +136,12 @@ class ApplicationTrafficTest {
                 .isGreaterThan(requests.size() / 4);
     }
 
-    /**
-     * Some requests are always in progress, and they must fail instead of being sent again. The kernel closes a killed
-     * process's sockets one at a time, so a request can still be sent to it until all requests in progress have failed.
-     */
+    /** Some requests are always in progress, and they must fail instead of being sent again. */
     private void killFailsOnlyRequestsInProgress() throws IOException {
-        assertThat(CLUSTER.signal(release.pod(leader.pod()), "APPLICATION_VERSION", "KILL"))
-                .isTrue();
+        long deadSince =
+                CLUSTER.kill(release.pod(leader.pod()), "APPLICATION_VERSION").toEpochMilli();
+
         var failures = failures(awaitNewLeader("application killed", _ -> true));
-        long firstFailure =
-                failures.stream().mapToLong(Request::endedMillis).min().orElse(0);
-        long deadSince = failures.stream()
-                .filter(request -> request.sentMillis() <= firstFailure)
-                .mapToLong(Request::endedMillis)
-                .max()
-                .orElse(0);
         softly.assertThat(failures)
                 .as("failed requests after the kill")
                 .isNotEmpty()
@@ -169,14 +160,28 @@ class ApplicationTrafficTest {
         assertThat(responders(requests)).extracting(Responder::version).contains("crashing");
     }
 
-    /** Without the guide's commands, the leader would wait a minute for a successor. */
-    private void groupStopsInSeconds() throws IOException {
+    /** A leader that stops gracefully waits a minute for a successor, so no replacement pod may ever be created. */
+    private void groupStopsInSecondsAndStartsAgain() throws IOException {
+        var formerPods = podNames();
+
         release.stopGroup();
 
-        await("all pods have stopped").atMost(Duration.ofSeconds(15)).untilAsserted(() -> assertThat(
-                        namespace.pods(ApplicationRelease.SELECTOR))
-                .isEmpty());
+        await("all pods have stopped").atMost(Duration.ofSeconds(15)).until(() -> {
+            var pods = podNames();
+            softly.assertThat(pods).as("pods during the stop").isSubsetOf(formerPods);
+            return pods.isEmpty();
+        });
         client.awaitOneSecondOf(Request::failed);
+
+        namespace.kubectl("scale", "deployment", ApplicationRelease.NAME, "--replicas=1");
+
+        client.awaitResponder(next -> next.term() > leader.term());
+    }
+
+    private List<String> podNames() {
+        return namespace.pods(ApplicationRelease.SELECTOR).stream()
+                .map(Pod::name)
+                .toList();
     }
 
     /** Returns all requests since the previous change, up to a second after the last old pod has disappeared. */

@@ -75,7 +75,7 @@ class LeaderOnlyOnKubernetesTest {
                 .filter(candidate -> candidate.name().equals(victim.pod()))
                 .findFirst()
                 .orElseThrow();
-        assertThat(CLUSTER.signal(pod, "JOB_INTERVAL", "KILL")).isTrue();
+        CLUSTER.kill(pod, "JOB_INTERVAL");
         await("a run under a later term")
                 .atMost(TIMEOUT)
                 .until(() -> events().getLast().term() > victim.term());
