@@ -131,9 +131,10 @@ class ApplicationTrafficTest {
         softly.assertThat(failures(requests))
                 .as("failed requests in the %s", change)
                 .isEmpty();
-        softly.assertThat(requests.stream().filter(Request::reused).count())
-                .as("requests on reused connections in the %s", change)
-                .isGreaterThan(requests.size() / 4);
+        softly.assertThat(responders(requests.stream().filter(Request::reused).toList()))
+                .as("replicas that served reused connections in the %s", change)
+                .extracting(Responder::pod)
+                .contains(former, leader.pod());
     }
 
     /** Some requests are always in progress, and they must fail instead of being sent again. */
