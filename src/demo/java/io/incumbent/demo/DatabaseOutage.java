@@ -81,7 +81,8 @@ final class DatabaseOutage implements AutoCloseable {
                             state,
                             term.isNumber() ? " in term " + term : "",
                             status.path("title").asText());
-            recovered = state.equals("healthy") || state.equals("no_standby");
+            // The leader may reconnect first, in which case it reports no standby until one has reconnected too.
+            recovered = state.equals(processes.size() == 1 ? "no_standby" : "healthy");
             if (!message.equals(lastMessage)) {
                 lastMessage = message;
                 output.event(recovered ? Tone.GOOD : Tone.WARN, number, message);

@@ -1,6 +1,9 @@
 package io.incumbent.demo;
 
+import static io.incumbent.api.http.Requests.at;
+import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
 import io.incumbent.JvmOnly;
@@ -47,6 +50,13 @@ class DemoTest {
             awaitLine(reader, "instance " + leader + " .*signal demo-\\d+.*term (\\d+).*term \\1");
             assertThat(directory).isDirectory();
 
+            int standby = 3 - leader;
+            var standbyId = awaitLine(reader, "instance " + standby + " .* ID ([\\w-]+)")
+                    .group(1);
+            var standbyPid = awaitLine(reader, "^ +" + standby + " +\\S+ +\\d+ +\\d+ +(\\d+) ")
+                    .group(1);
+            // After an outage, the leader may reconnect before the standby does. A cordon forces the same status.
+            post(ports.http(leader), "/instances/" + standbyId + "/cordon");
             var stopPostgres = awaitLine(reader, "^ +(touch .*)$").group(1);
             assertThat(new ProcessBuilder("sh", "-c", stopPostgres).start().waitFor())
                     .isZero();
@@ -54,18 +64,24 @@ class DemoTest {
             var term = awaitLine(reader, "(?i)degraded in term (\\d+):.*riding through")
                     .group(1);
             awaitLine(reader, "PostgreSQL .*running again");
+            awaitLine(reader, "instance " + leader + " .*no_standby in term " + term + ":");
+            post(ports.http(leader), "/instances/" + standbyId + "/uncordon");
             awaitLine(reader, "instance " + leader + " .*healthy in term " + term + ":");
             assertThat(lines).noneMatch(line -> line.contains("unverified"));
 
             ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
 
             awaitLine(reader, "instance " + leader + " .*SIGKILL.*PID " + pid);
-            var otherPid = "(?!" + pid + "\\b)\\d+";
+            var restartedPid = awaitLine(reader, "instance " + leader + " .*restarting.*PID (\\d+)$")
+                    .group(1);
+            assertThat(restartedPid).isNotEqualTo(pid);
+            // If the restarted instance is up before the lease expires, either instance can win the election.
+            int successor =
+                    Integer.parseInt(awaitLine(reader, "instance (\\d) .*leader.*term (?!" + term + "\\b)\\d+.*ID \\S+")
+                            .group(1));
             // The demo prints the port of the new leader, and the command that kills it.
-            awaitLine(reader, "port " + ports.http(3 - leader));
-            awaitLine(reader, "^ +kill -9 " + otherPid + "$");
-            // The demo restarts the instance that was killed.
-            awaitLine(reader, "instance " + leader + " .*PID " + otherPid);
+            awaitLine(reader, "port " + ports.http(successor));
+            awaitLine(reader, "^ +kill -9 " + (successor == leader ? restartedPid : standbyPid) + "$");
 
             demo.toHandle().destroy(); // Sends SIGTERM. Process.destroy() would also close the output stream.
 
@@ -97,6 +113,19 @@ class DemoTest {
                 .redirectErrorStream(true);
         builder.environment().putAll(settings);
         return builder.start();
+    }
+
+    /** Sends an operator command, and retries while the instance is reconnecting to PostgreSQL. */
+    private static void post(int port, String path) {
+        var authorization = "Bearer " + DemoProcesses.OPERATOR_TOKEN;
+        var retrying = await(path).atMost(TIMEOUT).pollInSameThread().ignoreExceptions();
+        retrying.untilAsserted(() -> given(at(port))
+                .header("Authorization", authorization)
+                .contentType("application/json")
+                .body("{}")
+                .post(path)
+                .then()
+                .statusCode(200));
     }
 
     /** Waits for a line that matches the pattern. The line is found even if the demo has already exited. */
