@@ -1,11 +1,14 @@
 package io.incumbent.proxy;
 
+import static org.awaitility.Awaitility.await;
+
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.Term;
 import io.incumbent.election.TestLeadership;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.network.ServerAddress;
+import io.incumbent.stores.Acceptor;
 import io.incumbent.stores.Ports;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
@@ -18,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -50,7 +55,8 @@ final class ProxyGroup implements AfterEachCallback {
         private final int port = Ports.free();
         private final int applicationPort = Ports.free();
         private final InstanceIdentity identity = new InstanceIdentity("shop", "web-" + port, "web", "test");
-        private @Nullable ServerSocket application;
+        private final Queue<Socket> accepted = new ConcurrentLinkedQueue<>();
+        private @Nullable Acceptor application;
 
         private Replica() {
             var address = new ServerAddress(HOST, port);
@@ -88,14 +94,14 @@ final class ProxyGroup implements AfterEachCallback {
         /** Accepts a connection as the application, which refuses connections until the first call. */
         Wire accept() throws IOException {
             if (application == null) {
-                application = new ServerSocket(applicationPort, 0, InetAddress.ofLiteral(HOST));
-                application.setSoTimeout(Wire.TIMEOUT_MILLIS);
+                application =
+                        new Acceptor(new ServerSocket(applicationPort, 0, InetAddress.ofLiteral(HOST)), accepted::add);
                 resources.add(application);
             }
-            return track(application.accept());
+            return track(await("the proxy connects to the application").until(accepted::poll, Objects::nonNull));
         }
 
-        void closeApplicationPort() throws IOException {
+        void closeApplicationPort() {
             Objects.requireNonNull(application).close();
         }
 

@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -200,7 +199,8 @@ class SessionSocketTest {
     @Test
     void replacesOnlyASocketThatNobodyListensOn() throws Exception {
         var stale = path.resolveSibling("stale");
-        ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+        // The socket never listens, because a child process that another test is starting could keep it open.
+        SocketChannel.open(StandardProtocolFamily.UNIX)
                 .bind(UnixDomainSocketAddress.of(stale))
                 .close();
         var file = Files.writeString(path.resolveSibling("file"), "data");
