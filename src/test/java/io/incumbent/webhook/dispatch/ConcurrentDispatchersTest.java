@@ -18,11 +18,12 @@ import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.dispatch.queue.Outcome.Completed;
 import io.incumbent.webhook.dispatch.queue.Outcome.Requeued;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
+import io.incumbent.webhook.dispatch.queue.SourceSelection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -35,10 +36,11 @@ import org.junit.jupiter.api.Timeout;
 @NeedsServers
 class ConcurrentDispatchersTest {
 
-    private static final Map<String, String> SHORT_TIMEOUTS = Map.of(
-            "incumbent.dispatch.claim-lease", "2s",
+    /** No claim expires while the machine stalls, and closing a dispatcher waits until its outcomes are recorded. */
+    private static final Map<String, String> SETTINGS = Map.of(
+            "incumbent.dispatch.claim-lease", "10m",
             "incumbent.dispatch.poll-interval", "200ms",
-            "incumbent.dispatch.drain-timeout", "0s",
+            "incumbent.dispatch.drain-timeout", "10m",
             "incumbent.dispatch.max-in-flight", "400");
 
     private final Map<UUID, AtomicInteger> deliveryCounts = new ConcurrentHashMap<>();
@@ -95,21 +97,14 @@ class ConcurrentDispatchersTest {
     }
 
     @Test
-    void takesOverExpiredClaimsOfCrashedWorker() {
+    void takesOverExpiredClaimsOfCrashedWorker() throws SQLException {
         try (var queue = new QueueDatabase()) {
             queue.insertSignals(300);
-            var heldSignals = ConcurrentHashMap.<UUID>newKeySet();
-            var crashedDispatcher =
-                    new TestDispatcher(queue.worker("dead", ALL), SHORT_TIMEOUTS, (signal, permission) -> {
-                        assertThat(permission.maySend()).isTrue();
-                        heldSignals.add(signal.handle().signal());
-                        return new CompletableFuture<>();
-                    });
-            await().until(() -> heldSignals.size() == 300);
-            crashedDispatcher.stop(); // stops without draining, which simulates a crash
+            // A worker that crashes after a claim neither extends it nor reports an outcome.
+            var _ = queue.worker("dead", ALL).claims().claim("dead", 300, SourceSelection.ALL, Duration.ofSeconds(2));
 
             var successor = queue.worker("heir", ALL);
-            try (var _ = new TestDispatcher(successor, SHORT_TIMEOUTS, this::deliver)) {
+            try (var _ = new TestDispatcher(successor, SETTINGS, this::deliver)) {
                 awaitAllCompleted(queue, 300);
             }
             assertThat(successor
@@ -128,7 +123,7 @@ class ConcurrentDispatchersTest {
     void slowWorkerKeepsClaimsByExtendingThem() {
         try (var queue = new QueueDatabase()) {
             queue.insertSignals(50);
-            var settings = TestConfig.merged(SHORT_TIMEOUTS, Map.of("incumbent.dispatch.claim-lease", "5s"));
+            var settings = TestConfig.merged(SETTINGS, Map.of("incumbent.dispatch.claim-lease", "5s"));
             var delayedExecutor = delayedExecutor(11, TimeUnit.SECONDS);
             try (var _ = new TestDispatcher(queue.worker("slow", ALL), settings, (signal, permission) -> {
                 assertThat(permission.maySend()).isTrue();
@@ -157,10 +152,14 @@ class ConcurrentDispatchersTest {
                 }
             });
             var faultyWorker = queue.worker("faulty", ALL, commitResponses::wrap);
+            var soundWorker = queue.worker("sound", ALL);
             queue.insertSignals(3_000);
-            try (var _ = new TestDispatcher(faultyWorker, SHORT_TIMEOUTS, this::deliver);
-                    var _ = new TestDispatcher(queue.worker("sound", ALL), SHORT_TIMEOUTS, this::deliver)) {
-                awaitAllCompleted(queue, 3_000);
+            while (!queue.statusCounts().equals("COMPLETED=3000")) {
+                try (var _ = new TestDispatcher(faultyWorker, SETTINGS, this::deliver);
+                        var _ = new TestDispatcher(soundWorker, SETTINGS, this::deliver)) {
+                    awaitAllClaimed(queue);
+                }
+                queue.advanceTime("10 min"); // Expires the claims whose responses were lost.
             }
             assertThat(commitResponses.lostCount()).as("lost commit responses").isPositive();
             assertEachDeliveredOnce(queue, 3_000);
@@ -175,6 +174,11 @@ class ConcurrentDispatchersTest {
                 .computeIfAbsent(signal.handle().signal(), _ -> new AtomicInteger())
                 .incrementAndGet();
         return completedFuture(new Completed("done"));
+    }
+
+    private static void awaitAllClaimed(QueueDatabase queue) {
+        var countDue = "SELECT count(*) FROM deliveries WHERE status <> 'COMPLETED' AND due_at <= now()";
+        await().untilAsserted(() -> assertThat(queue.queryValue(countDue)).isEqualTo("0"));
     }
 
     private static void awaitAllCompleted(QueueDatabase queue, int count) {

@@ -117,11 +117,13 @@ class DispatcherTest {
 
         dispatcher.stop();
 
-        // The statement that releases the claims can take longer than the drain timeout.
-        await().untilAsserted(() -> assertThat(queue.statusCounts()).isEqualTo("PROCESSING=2 QUEUED=3"));
-        assertThat(queue.queryValue("SELECT max(attempt) FROM deliveries WHERE status = 'QUEUED'"))
-                .as("requeuing does not count as an attempt")
-                .isEqualTo("0");
+        // Statements can outlast the drain timeout. A late claim takes the requeued signals and releases them again.
+        await().untilAsserted(() -> {
+            assertThat(queue.statusCounts()).isEqualTo("PROCESSING=2 QUEUED=3");
+            assertThat(queue.queryValue("SELECT max(attempt) FROM deliveries WHERE status = 'QUEUED'"))
+                    .as("requeuing does not count as an attempt")
+                    .isEqualTo("0");
+        });
         assertThat(permissions).noneMatch(DeliveryHandler.SendPermission::maySend);
     }
 
