@@ -35,6 +35,7 @@ BEGIN
         'SELECT, INSERT, UPDATE, DELETE ON %I.instance_metadata',
         'SELECT ON %I.instances',
         'SELECT, INSERT, UPDATE, DELETE ON %I.work_failures',
+        'SELECT, INSERT, UPDATE, DELETE ON %I.leadership_jobs',
         'SELECT ON %I.instance_failures',
         'SELECT ON %I.database_identity',
         'SELECT, INSERT, UPDATE, DELETE ON %I.signals',

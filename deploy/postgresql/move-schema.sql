@@ -21,6 +21,7 @@ ALTER TABLE public.leadership_gap SET SCHEMA incumbent;
 ALTER TABLE public.leadership_history SET SCHEMA incumbent;
 ALTER TABLE public.leadership_lease SET SCHEMA incumbent;
 ALTER TABLE public.work_failures SET SCHEMA incumbent;
+ALTER TABLE public.leadership_jobs SET SCHEMA incumbent;
 ALTER VIEW public.instance_failures SET SCHEMA incumbent;
 ALTER TABLE public.leadership_orders SET SCHEMA incumbent;
 ALTER TABLE public.signals SET SCHEMA incumbent;

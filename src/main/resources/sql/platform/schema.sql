@@ -85,6 +85,9 @@ WITH expected (tab, columns, privileges) AS (VALUES
            'lost_detail', 'lost_reason', 'run_command_digest', 'run_ended_at', 'run_exit_code', 'run_invoked',
            'run_outcome', 'run_started_at', 'term', 'work_overran'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
+    ('leadership_jobs',
+     ARRAY['expect_every', 'expected_since', 'group_name', 'succeeded_at'],
+     ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('leadership_lease',
      ARRAY['bid', 'expires_at', 'group_name', 'notification_count', 'notifications', 'released_at',
            'released_bid', 'reservation', 'successor', 'term', 'term_bid', 'term_elected_at',
@@ -116,7 +119,7 @@ expected_index (name) AS (SELECT unnest(
           'instance_metadata_group', 'instance_metadata_pk',
           'leadership_gap_cause', 'leadership_gap_instance', 'leadership_gap_pk',
           'leadership_history_began', 'leadership_history_instance', 'leadership_history_open',
-          'leadership_history_pk', 'leadership_history_reason', 'leadership_lease_pk',
+          'leadership_history_pk', 'leadership_history_reason', 'leadership_jobs_pk', 'leadership_lease_pk',
           'leadership_orders_pk', 'leadership_orders_term', 'leadership_pk', 'schedules_pk',
           'schema_compatibility_pk', 'signals_key_once', 'signals_pk', 'work_failures_name', 'work_failures_pk']))
 SELECT kind, string_agg(part, ', ') AS parts FROM (
@@ -163,7 +166,7 @@ SELECT string_agg(DISTINCT coalesce(quote_ident(r.rolname), 'PUBLIC'), ', ') AS 
  WHERE c.oid IN (SELECT to_regclass(unnest(ARRAY[
        'database_identity', 'deliveries', 'instance_metadata', 'instances', 'leadership', 'leadership_gap',
        'leadership_history', 'leadership_lease', 'leadership_orders', 'schedules', 'schema_compatibility', 'signals',
-       'delivery_pauses', 'work_failures', 'instance_failures', 'incumbent_schema_history'])))
+       'delivery_pauses', 'work_failures', 'instance_failures', 'leadership_jobs', 'incumbent_schema_history'])))
    AND a.privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER')
    AND CASE WHEN a.grantee = 0 THEN true
             WHEN r.oid = c.relowner OR r.rolname = current_user OR r.rolname = ANY (:expected_roles::text[]) THEN false

@@ -7,14 +7,11 @@ import io.incumbent.cli.smoke.SmokeTestCommand;
 import io.incumbent.platform.config.ConfigOption;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.logging.LogText;
-import io.incumbent.run.JobOptions;
-import io.incumbent.run.ProgramOptions;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +125,7 @@ final class Dispatcher {
 
     private Action execute(Invocation invocation) {
         return switch (invocation.command()) {
-            case RUN -> new Action.Run(programOptions(invocation));
+            case RUN -> new Action.Run(RunOptions.read(invocation));
             case CHECK -> new Action.Check(invocation.wantsJson(), invocation.has(Options.ALL));
             case MIGRATE -> new Action.Migrate();
             case STATUS,
@@ -151,33 +148,6 @@ final class Dispatcher {
             case VERSION -> print(CommandTree.version());
             case HELP -> help(invocation);
         };
-    }
-
-    private static ProgramOptions programOptions(Invocation invocation) {
-        if (invocation.arguments().isEmpty()) {
-            throw invocation.usageError("No command specified. Example: incumbent run -- python3 bot.py");
-        }
-        return new ProgramOptions(
-                List.copyOf(invocation.arguments()),
-                invocation.option(Options.STOP_TIMEOUT, Duration.class).orElse(ProgramOptions.DEFAULT_STOP_TIMEOUT),
-                invocation.has(Options.RESTART),
-                invocation.has(Options.HTTP),
-                jobOptions(invocation),
-                invocation.has(Options.PASS_SETTINGS));
-    }
-
-    private static Optional<JobOptions> jobOptions(Invocation invocation) {
-        if (invocation.has(Options.ONCE)) {
-            return Optional.of(new JobOptions(
-                    invocation.option(Options.WINDOW, Duration.class).orElse(JobOptions.DEFAULT_WINDOW),
-                    invocation.option(Options.TIMEOUT, Duration.class)));
-        }
-        for (var option : List.of(Options.WINDOW, Options.TIMEOUT)) {
-            if (invocation.has(option)) {
-                throw invocation.usageError(option + " applies only to a job. Add --once.");
-            }
-        }
-        return Optional.empty();
     }
 
     /** Checks silently whether the local instance is a healthy leader or standby, for container health checks. */

@@ -24,13 +24,7 @@ final class Options {
     static final String OUTPUT = "--output";
     static final String ALL = "--all";
     static final String QUIET = "--quiet";
-    static final String RESTART = "--restart";
-    static final String STOP_TIMEOUT = "--stop-timeout";
-    static final String HTTP = "--http";
-    static final String ONCE = "--once";
-    static final String WINDOW = "--window";
-    static final String TIMEOUT = "--timeout";
-    static final String PASS_SETTINGS = "--pass-settings";
+
     static final String REASON = "--reason";
     static final String FOR = "--for";
     static final String TERM = "--term";
@@ -90,7 +84,7 @@ final class Options {
 
     private static List<ArgSpec> specificTo(Command command) {
         return switch (command) {
-            case RUN -> run();
+            case RUN -> RunOptions.all();
             case CHECK -> List.of(flag(ALL, "Also list the settings that have their default value."));
             case STATUS -> List.of(flag(QUIET, """
                         Check the health of the local instance and print nothing, for container health checks. Exits \
@@ -115,35 +109,6 @@ final class Options {
             case HELP -> List.of(positional("COMMAND", false, "The command to show the help for."));
             case MIGRATE, COMPLETION, VERSION -> List.of();
         };
-    }
-
-    private static List<ArgSpec> run() {
-        return List.of(
-                positionals("COMMAND", "The program and its arguments."),
-                flag(RESTART, """
-                        Restart the program on this instance when it exits, or hand over to a standby if it keeps \
-                        failing. By default, Incumbent steps down and exits with the program's exit code."""),
-                option(STOP_TIMEOUT, "DURATION", Duration.class, OptionValues::duration)
-                        .description("How long the program has to exit after SIGTERM before it is killed."
-                                + " Default: 10s.")
-                        .build(),
-                flag(HTTP, "Also serve the HTTP API (port 8080) and the management endpoints (port 9000)."),
-                flag(ONCE, """
-                        Run the program as a job that starts at most once per group and window. Use this for cron \
-                        jobs that start on several hosts at once."""),
-                option(WINDOW, "DURATION", Duration.class, Options::jobDuration)
-                        .description("With --once, invocations that begin within this time of each other count as"
-                                + " the same run. Keep it below the time between runs. Default: 30s.")
-                        .build(),
-                option(TIMEOUT, "DURATION", Duration.class, Options::jobDuration)
-                        .description("With --once, stop the job after this time and exit with code 124."
-                                + " Default: no limit.")
-                        .build(),
-                flag(PASS_SETTINGS, "Keep Incumbent's settings, including passwords, in the program's environment."));
-    }
-
-    private static Duration jobDuration(String text) {
-        return OptionValues.duration(text, Duration.ofMillis(100), Duration.ofDays(365));
     }
 
     private static List<ArgSpec> history() {
@@ -235,7 +200,7 @@ final class Options {
                 .build();
     }
 
-    private static ArgSpec positionals(String label, String description) {
+    static ArgSpec positionals(String label, String description) {
         return PositionalParamSpec.builder()
                 .paramLabel(label)
                 .hideParamSyntax(true)
@@ -269,7 +234,7 @@ final class Options {
                 .build();
     }
 
-    private static OptionSpec duration(String name, Duration min, Duration max, String description) {
+    static OptionSpec duration(String name, Duration min, Duration max, String description) {
         return option(name, "DURATION", Duration.class, text -> OptionValues.duration(text, min, max))
                 .description(description)
                 .build();
@@ -287,8 +252,7 @@ final class Options {
                 .description(description + ": " + OptionValues.list(choices) + ".");
     }
 
-    private static <T> OptionSpec.Builder option(
-            String name, String label, Class<T> type, ITypeConverter<T> converter) {
+    static <T> OptionSpec.Builder option(String name, String label, Class<T> type, ITypeConverter<T> converter) {
         return OptionSpec.builder(name).paramLabel(label).type(type).converters(converter);
     }
 }

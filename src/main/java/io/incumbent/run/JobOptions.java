@@ -8,9 +8,46 @@ import java.util.Optional;
  *
  * @param window invocations that begin within this time of each other count as the same run
  * @param timeout how long the job may run, or empty for no limit
+ * @param startDeadline how long the invocation tries to start the job, or empty for the default
+ * @param expectEvery how often the job should succeed. Zero removes the recorded value, and empty keeps it.
+ * @param stdin whether the job inherits standard input
  */
-public record JobOptions(Duration window, Optional<Duration> timeout) {
+public record JobOptions(
+        Duration window,
+        Optional<Duration> timeout,
+        Optional<Duration> startDeadline,
+        Optional<Duration> expectEvery,
+        boolean stdin) {
 
     /** Allows for cron being late on some hosts, but excludes the previous run, which is at least a minute earlier. */
     public static final Duration DEFAULT_WINDOW = Duration.ofSeconds(30);
+
+    String encode() {
+        return String.join(
+                ",",
+                window.toString(),
+                format(timeout),
+                format(startDeadline),
+                format(expectEvery),
+                String.valueOf(stdin));
+    }
+
+    /** Reverses {@link #encode}. */
+    static JobOptions decode(String text) {
+        var values = text.split(",", -1);
+        return new JobOptions(
+                Duration.parse(values[0]),
+                parse(values[1]),
+                parse(values[2]),
+                parse(values[3]),
+                Boolean.parseBoolean(values[4]));
+    }
+
+    private static String format(Optional<Duration> duration) {
+        return duration.map(Duration::toString).orElse("");
+    }
+
+    private static Optional<Duration> parse(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(Duration.parse(text));
+    }
 }

@@ -1,6 +1,7 @@
 package io.incumbent.run;
 
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.run.protocol.KillMode;
 import io.quarkus.runtime.ImageMode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 public record ProgramOptions(
         List<String> command,
         Duration stopTimeout,
+        KillMode killMode,
         boolean restart,
         boolean http,
         Optional<JobOptions> job,
@@ -31,7 +33,8 @@ public record ProgramOptions(
 
     /** Returns the default options for a command. */
     public static ProgramOptions of(List<String> command) {
-        return new ProgramOptions(command, DEFAULT_STOP_TIMEOUT, false, false, Optional.empty(), false);
+        return new ProgramOptions(
+                command, DEFAULT_STOP_TIMEOUT, KillMode.CONTROL_GROUP, false, false, Optional.empty(), false);
     }
 
     public boolean once() {
@@ -41,14 +44,13 @@ public record ProgramOptions(
     /** Replaces the decoded command with its bytes, which are the last elements of {@link #rawArguments}. */
     public ProgramOptions withRawCommand(List<String> rawArguments) {
         var rawCommand = rawArguments.subList(rawArguments.size() - command.size(), rawArguments.size());
-        return new ProgramOptions(rawCommand, stopTimeout, restart, http, job, passSettings);
+        return new ProgramOptions(rawCommand, stopTimeout, killMode, restart, http, job, passSettings);
     }
 
     /** Encodes the options as strings, which is the only form in which Quarkus passes arguments to beans. */
     public List<String> encode() {
-        var window = job.map(JobOptions::window).map(Duration::toString).orElse("");
-        var timeout = job.flatMap(JobOptions::timeout).map(Duration::toString).orElse("");
-        var options = Stream.of(stopTimeout, restart, http, passSettings, window, timeout)
+        var encodedJob = job.map(JobOptions::encode).orElse("");
+        var options = Stream.of(stopTimeout, killMode, restart, http, encodedJob, passSettings)
                 .map(Object::toString);
         return Stream.concat(options, command.stream()).toList();
     }
@@ -58,14 +60,11 @@ public record ProgramOptions(
         return new ProgramOptions(
                 values.subList(6, values.size()),
                 Duration.parse(values.get(0)),
-                Boolean.parseBoolean(values.get(1)),
+                KillMode.valueOf(values.get(1)),
                 Boolean.parseBoolean(values.get(2)),
-                decodeDuration(values.get(4)).map(window -> new JobOptions(window, decodeDuration(values.get(5)))),
-                Boolean.parseBoolean(values.get(3)));
-    }
-
-    private static Optional<Duration> decodeDuration(String text) {
-        return text.isEmpty() ? Optional.empty() : Optional.of(Duration.parse(text));
+                Boolean.parseBoolean(values.get(3)),
+                Optional.of(values.get(4)).filter(text -> !text.isEmpty()).map(JobOptions::decode),
+                Boolean.parseBoolean(values.get(5)));
     }
 
     /**

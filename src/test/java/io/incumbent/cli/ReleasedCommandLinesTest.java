@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
+import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,9 +43,15 @@ class ReleasedCommandLinesTest {
                 .isEqualTo(new ProgramOptions(
                         List.of(command.split(" ")),
                         stopTimeout,
+                        KillMode.CONTROL_GROUP,
                         flags.contains("restart"),
                         flags.contains("http"),
-                        Optional.of(new JobOptions(Duration.ofSeconds(30), Optional.empty()))
+                        Optional.of(new JobOptions(
+                                        Duration.ofSeconds(30),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        false))
                                 .filter(_ -> flags.contains("once")),
                         flags.contains("pass")));
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.cli.TestCli;
+import io.incumbent.run.protocol.KillMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,22 +30,38 @@ class ProgramOptionsTest {
     void parsesCommandAfterOptions() {
         assertThat(options("--restart --stop-timeout=1m --http -- sleep --http"))
                 .isEqualTo(new ProgramOptions(
-                        List.of("sleep", "--http"), Duration.ofMinutes(1), true, true, Optional.empty(), false));
+                        List.of("sleep", "--http"),
+                        Duration.ofMinutes(1),
+                        KillMode.CONTROL_GROUP,
+                        true,
+                        true,
+                        Optional.empty(),
+                        false));
         assertThat(options("--once --pass-settings sleep -- 1"))
                 .isEqualTo(new ProgramOptions(
                         List.of("sleep", "--", "1"),
                         Duration.ofSeconds(10),
+                        KillMode.CONTROL_GROUP,
                         false,
                         false,
-                        Optional.of(new JobOptions(Duration.ofSeconds(30), Optional.empty())),
+                        Optional.of(new JobOptions(
+                                Duration.ofSeconds(30), Optional.empty(), Optional.empty(), Optional.empty(), false)),
                         true));
     }
 
     @Test
     void parsesAndEncodesJobOptions() {
-        var options = options("--once --window 2s --timeout=1h sleep --timeout");
+        var options = options("--once --window 2s --timeout=1h --start-deadline 5m --expect-every 1d --stdin"
+                + " --kill-mode=mixed sleep --timeout");
 
-        assertThat(options.job()).contains(new JobOptions(Duration.ofSeconds(2), Optional.of(Duration.ofHours(1))));
+        assertThat(options.job())
+                .contains(new JobOptions(
+                        Duration.ofSeconds(2),
+                        Optional.of(Duration.ofHours(1)),
+                        Optional.of(Duration.ofMinutes(5)),
+                        Optional.of(Duration.ofDays(1)),
+                        true));
+        assertThat(options.killMode()).isEqualTo(KillMode.MIXED);
         assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
     }
 

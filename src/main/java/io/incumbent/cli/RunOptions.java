@@ -1,0 +1,104 @@
+package io.incumbent.cli;
+
+import static io.incumbent.cli.Options.choice;
+import static io.incumbent.cli.Options.duration;
+import static io.incumbent.cli.Options.flag;
+import static io.incumbent.cli.Options.option;
+import static io.incumbent.cli.Options.positionals;
+
+import io.incumbent.run.JobOptions;
+import io.incumbent.run.ProgramOptions;
+import io.incumbent.run.protocol.KillMode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Model.ArgSpec;
+
+/** Declares and reads the arguments of {@code incumbent run}. */
+final class RunOptions {
+
+    private static final String RESTART = "--restart";
+    private static final String STOP_TIMEOUT = "--stop-timeout";
+    private static final String KILL_MODE = "--kill-mode";
+    private static final String HTTP = "--http";
+    private static final String ONCE = "--once";
+    private static final String WINDOW = "--window";
+    private static final String TIMEOUT = "--timeout";
+    private static final String START_DEADLINE = "--start-deadline";
+    private static final String EXPECT_EVERY = "--expect-every";
+    private static final String STDIN = "--stdin";
+    private static final String PASS_SETTINGS = "--pass-settings";
+
+    private static final Duration MIN_DURATION = Duration.ofMillis(100);
+    private static final Duration MAX_DURATION = Duration.ofDays(365);
+
+    private RunOptions() {}
+
+    static List<ArgSpec> all() {
+        return List.of(
+                positionals("COMMAND", "The program and its arguments."),
+                flag(RESTART, """
+                        Restart the program on this instance when it exits, or hand over to a standby if it keeps \
+                        failing. A job is restarted only after a failure. By default, Incumbent steps down and exits \
+                        with the program's exit code."""),
+                option(STOP_TIMEOUT, "DURATION", Duration.class, OptionValues::duration)
+                        .description("How long the program has to exit after SIGTERM before it is killed."
+                                + " Default: 10s.")
+                        .build(),
+                choice(
+                                KILL_MODE,
+                                "MODE",
+                                "Whether SIGTERM goes to all processes (the default) or only to the main one",
+                                List.of("control-group", "mixed"))
+                        .build(),
+                flag(HTTP, "Also serve the HTTP API (port 8080) and the management endpoints (port 9000)."),
+                flag(ONCE, """
+                        Run the program as a job that starts at most once per group and window. Use this for cron \
+                        jobs that start on several hosts at once."""),
+                duration(WINDOW, MIN_DURATION, MAX_DURATION, """
+                        With --once, invocations that begin within this time of each other count as the same run. \
+                        Keep it below the time between runs. Default: 30s."""),
+                duration(TIMEOUT, MIN_DURATION, MAX_DURATION, """
+                        With --once, stop the job after this time and exit with code 124. Default: no limit."""),
+                duration(START_DEADLINE, MIN_DURATION, MAX_DURATION, """
+                        With --once, give up if the job cannot start within this time, for example during an outage. \
+                        Default: 30s, or longer with a long TTL."""),
+                duration(EXPECT_EVERY, Duration.ZERO, MAX_DURATION, """
+                        With --once, record how often the job should succeed, so that it is reported when it is \
+                        overdue. The value is kept until you change it, or remove it with 0."""),
+                flag(STDIN, "With --once, pass standard input to the job. By default, its input is empty."),
+                flag(PASS_SETTINGS, "Keep Incumbent's settings, including passwords, in the program's environment."));
+    }
+
+    static ProgramOptions read(Invocation invocation) {
+        if (invocation.arguments().isEmpty()) {
+            throw invocation.usageError("No command specified. Example: incumbent run -- python3 bot.py");
+        }
+        boolean mixed = invocation.option(KILL_MODE, String.class).equals(Optional.of("mixed"));
+        return new ProgramOptions(
+                List.copyOf(invocation.arguments()),
+                invocation.option(STOP_TIMEOUT, Duration.class).orElse(ProgramOptions.DEFAULT_STOP_TIMEOUT),
+                mixed ? KillMode.MIXED : KillMode.CONTROL_GROUP,
+                invocation.has(RESTART),
+                invocation.has(HTTP),
+                readJob(invocation),
+                invocation.has(PASS_SETTINGS));
+    }
+
+    private static Optional<JobOptions> readJob(Invocation invocation) {
+        if (invocation.has(ONCE)) {
+            return Optional.of(new JobOptions(
+                    invocation.option(WINDOW, Duration.class).orElse(JobOptions.DEFAULT_WINDOW),
+                    invocation.option(TIMEOUT, Duration.class),
+                    invocation.option(START_DEADLINE, Duration.class),
+                    invocation.option(EXPECT_EVERY, Duration.class),
+                    invocation.has(STDIN)));
+        }
+        for (var option : List.of(WINDOW, TIMEOUT, START_DEADLINE, EXPECT_EVERY, STDIN)) {
+            if (invocation.has(option)) {
+                throw invocation.usageError(option + " applies only to a job. Add --once.");
+            }
+        }
+        return Optional.empty();
+    }
+}
