@@ -13,6 +13,7 @@ tags:
   - {name: For balancers, description: Health checks that let a load balancer route to the leader or to standbys.}
   - {name: Instances, description: The instances in the election group.}
   - {name: Leadership, description: "Leadership status, history, events and fencing tokens."}
+  - {name: Observer, description: "All groups in the database. Only `incumbent observe` serves these paths."}
   - {name: Operators, description: Operator commands and permissions.}
   - {name: Queue, description: "Querying, claiming and retrying signals."}
   - {name: Signals, description: Receiving webhooks.}
@@ -333,6 +334,8 @@ paths:
                       failures:
                         - {term: 7, instance: web-0-1c9e04ab, hostname: web-0, failedAt: "2026-01-02T03:04:30Z",
                            cause: exited, exitCode: 3, quick: true}
+                    job: null
+                    problems: []
                     deliveries: {dead: 0, oldestWaitingSeconds: 0.4, failing: false, pauses: []}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
@@ -1453,6 +1456,117 @@ paths:
         "500": {$ref: "#/components/responses/Unexpected"}
         "503": {$ref: "#/components/responses/NoDatabase"}
         default: {$ref: "#/components/responses/Other"}
+  /groups:
+    get:
+      tags: [Observer]
+      summary: List all groups
+      description: Returns every group in the database. Requests share a reading for up to one second.
+      operationId: groups
+      security: [{token: []}]
+      responses:
+        "200":
+          description: The groups.
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupList"}}}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Observer]
+      summary: List all groups
+      description: Returns the same status and headers as GET, without a body.
+      operationId: groupsHead
+      security: [{token: []}]
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "405": {description: Same as GET.}, "406": {description: Same as GET.}, "431": {description: Same as GET.},
+         "500": {description: Same as GET.}, "503": {description: Same as GET.}, default: {description: Same as GET.}}
+  /groups/{group}/status:
+    get:
+      tags: [Observer]
+      summary: Get the status of any group
+      description: Returns the same document as `GET /status`, computed from PostgreSQL alone.
+      operationId: observedStatus
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/Group"}
+      responses:
+        "200":
+          description: The status of the group.
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupStatus"}}}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "404": {$ref: "#/components/responses/NoSuchGroup"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Observer]
+      summary: Get the status of any group
+      description: Returns the same status and headers as GET, without a body.
+      operationId: observedStatusHead
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/Group"}
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "404": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
+         default: {description: Same as GET.}}
+  /groups/{group}/leadership/history:
+    get:
+      tags: [Observer]
+      summary: List the leadership history of any group
+      description: Returns the same document as `GET /leadership/history`.
+      operationId: observedHistory
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/Group"}
+        - {$ref: "#/components/parameters/Instance"}
+        - {$ref: "#/components/parameters/Reason"}
+        - {$ref: "#/components/parameters/From"}
+        - {$ref: "#/components/parameters/To"}
+        - {$ref: "#/components/parameters/HistoryCursor"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200":
+          description: One page of the history.
+          content: {application/json: {schema: {$ref: "#/components/schemas/HistoryPage"}}}
+        "400": {$ref: "#/components/responses/InvalidQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "404": {$ref: "#/components/responses/NoSuchGroup"}
+        "405": {$ref: "#/components/responses/MethodNotAllowed"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "431": {$ref: "#/components/responses/HeadersTooLong"}
+        "500": {$ref: "#/components/responses/Unexpected"}
+        "503": {$ref: "#/components/responses/NoDatabase"}
+        default: {$ref: "#/components/responses/Other"}
+    head:
+      tags: [Observer]
+      summary: List the leadership history of any group
+      description: Returns the same status and headers as GET, without a body.
+      operationId: observedHistoryHead
+      security: [{token: []}]
+      parameters:
+        - {$ref: "#/components/parameters/Group"}
+        - {$ref: "#/components/parameters/Instance"}
+        - {$ref: "#/components/parameters/Reason"}
+        - {$ref: "#/components/parameters/From"}
+        - {$ref: "#/components/parameters/To"}
+        - {$ref: "#/components/parameters/HistoryCursor"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        {"200": {description: Same as GET.}, "400": {description: Same as GET.}, "401": {description: Same as GET.},
+         "404": {description: Same as GET.}, "405": {description: Same as GET.}, "406": {description: Same as GET.},
+         "431": {description: Same as GET.}, "500": {description: Same as GET.}, "503": {description: Same as GET.},
+         default: {description: Same as GET.}}
 components:
   securitySchemes:
     token:
@@ -1683,7 +1797,7 @@ components:
       description: The status of the election group. The text fields are meant for people and may be reworded.
       type: object
       required: [group, asOf, reportedBy, state, title, reason, action, runbook, runbookUrl, leader, standbys,
-                worstCaseFailoverMillis, pause, outage, instances, runs, work, deliveries]
+                worstCaseFailoverMillis, pause, outage, instances, runs, work, job, problems, deliveries]
       properties:
         deliveries: {anyOf: [{$ref: "#/components/schemas/DeliveryHealth"}, {type: "null"}],
           description: The state of the deliveries. Null if PostgreSQL could not be queried.}
@@ -1691,13 +1805,13 @@ components:
         asOf: {type: string, $ref: "#/components/schemas/Instant",
           description: When the status was computed (clock of the responding instance).}
         reportedBy: {type: [string, "null"], examples: [web-0-1c9e04ab],
-          description: The ID of the responding instance. Null if the CLI read the status directly from PostgreSQL.}
+          description: The ID of the responding instance. Null if the CLI or an observer read the status from PostgreSQL.}
         state: {type: string, enum: [healthy, no_standby, degraded, paused, idle, no_leader, unknown],
           examples: [healthy],
           description: "The overall state. There is a leader in the first four states. `degraded` means that the
             leader's renewal is overdue, that the responding instance cannot reach a store, that the work keeps failing
-            or is holding up a failback, or that every recent delivery has failed. `idle` means that the
-            group is between the runs of a job, and needs no leader. `unknown` means that the
+            or is holding up a failback, that the job has failed or is overdue, or that every recent delivery has
+            failed. `idle` means that the group is between the runs of a job, and needs no leader. `unknown` means that the
             responding instance is not the leader and cannot query PostgreSQL."}
         title: {type: string, examples: ["Leader: web-0"], description: A short headline.}
         reason: {type: string, examples: [1 standby is available.], description: Why the group is in this state.}
@@ -1729,6 +1843,55 @@ components:
         work: {anyOf: [{$ref: "#/components/schemas/Work"}, {type: "null"}],
           description: "The group's work. Null if there is neither a state nor a recent failure to report, or if
             PostgreSQL could not be queried."}
+        job: {anyOf: [{$ref: "#/components/schemas/Job"}, {type: "null"}],
+          description: "The group's job. Null if it runs none, or if PostgreSQL could not be queried."}
+        problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"},
+          description: Why the group needs attention. Empty if it does not.}
+    GroupProblem:
+      description: "`degraded` stands for a degraded or unknown state with any other cause. More values may be added."
+      type: string
+      enum: [no_leader, work_failing, job_failed, job_overdue, deliveries_failing, degraded]
+    GroupList:
+      description: All groups in the database.
+      type: object
+      required: [asOf, groups]
+      properties:
+        asOf: {type: string, $ref: "#/components/schemas/Instant", description: When the groups were read.}
+        groups: {type: array, items: {$ref: "#/components/schemas/GroupEntry"},
+          description: "The groups that need attention and then all others, each sorted by name."}
+    GroupEntry:
+      description: An excerpt of the status of a group.
+      type: object
+      required: [group, state, title, reason, leader, standbys, lastRun, job, problems]
+      properties:
+        group: {type: string, examples: [backup], description: The name of the election group.}
+        state: {type: string, enum: [healthy, no_standby, degraded, paused, idle, no_leader], examples: [idle],
+          description: "The overall state, as in `GET /status`."}
+        title: {type: string, examples: [Idle], description: A short headline.}
+        reason: {type: string, examples: [1 standby is available.], description: Why the group is in this state.}
+        leader: {anyOf: [{$ref: "#/components/schemas/GroupLeader"}, {type: "null"}],
+          description: The current leader. Null if there is none.}
+        standbys: {type: integer, format: int32, examples: [1],
+          description: The number of instances that can take over.}
+        lastRun: {anyOf: [{$ref: "#/components/schemas/JobRun"}, {type: "null"}],
+          description: "The job's most recent run, which may still be running. Null if there is none."}
+        job: {anyOf: [{$ref: "#/components/schemas/Job"}, {type: "null"}],
+          description: "The group's job. Null if it runs none, or if PostgreSQL could not be queried."}
+        problems: {type: array, items: {$ref: "#/components/schemas/GroupProblem"},
+          description: Why the group needs attention. Empty if it does not.}
+    Job:
+      description: Whether a job is succeeding as often as it should.
+      type: object
+      required: [expectEveryMillis, lastSuccessAt, overdueAt, failed, overdue]
+      properties:
+        expectEveryMillis: {type: [integer, "null"], format: int64, examples: [86400000],
+          description: The interval that `--expect-every` recorded. Null if there is none.}
+        lastSuccessAt: {type: [string, "null"], format: date-time, examples: ["2026-01-02T02:10:00Z"],
+          description: When a run last ended with exit code 0. Null if none has.}
+        overdueAt: {type: [string, "null"], format: date-time, examples: ["2026-01-03T04:34:00Z"],
+          description: When the job is overdue unless it succeeds first. Null if there is no interval.}
+        failed: {type: boolean, examples: [false], description: Whether the last run that has ended did not succeed.}
+        overdue: {type: boolean, examples: [false], description: Whether `overdueAt` has passed.}
     Work:
       description: The long-running program of `incumbent run`, or the work of an application session.
       type: object
@@ -2491,6 +2654,8 @@ components:
       schema: {type: string, pattern: "^[1-9][0-9]{0,17}$"}
       example: "7"
       required: true
+    Group: {name: group, in: path, required: true, description: The name of a group., schema: {type: string},
+      example: backup}
     InstanceId:
       name: id
       in: path
@@ -2528,6 +2693,9 @@ components:
       description: >-
         Operator commands are disabled because `incumbent.access.operators-file` is not set, or the token does not have
         the operator role.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    NoSuchGroup:
+      description: The database has no such group.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NoSuchInstance:
       description: No instance in the group has this ID.

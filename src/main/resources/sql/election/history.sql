@@ -23,6 +23,7 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
   LEFT JOIN leadership_orders p ON p.id = l.paused_by
   LEFT JOIN instance_metadata i ON i.group_name = :group_name
    AND (:include_stale OR statement_timestamp() - i.last_heartbeat_at <= i.stale_after)
+        AND (:include_stopped OR i.candidacy <> 'draining' OR i.instance = l.instance)
  ORDER BY i.started_at, i.instance
    FOR KEY SHARE OF route;
 
@@ -152,6 +153,17 @@ SELECT term, instance, hostname, run_started_at, run_ended_at, run_outcome, run_
  WHERE group_name = :group_name AND term BETWEEN :last_term::bigint - :searched_terms AND :last_term
    AND run_started_at IS NOT NULL
  ORDER BY term DESC LIMIT :limit;
+
+-- name: select_jobs
+SELECT group_name, 1000 * extract(epoch FROM expect_every) AS expect_every, expected_since, succeeded_at
+  FROM leadership_jobs WHERE :group_name::text IS NULL OR group_name = :group_name;
+
+-- name: select_groups
+-- The retention never deletes the instance that held the latest term, so a group is listed until it is retired. A
+-- retired group keeps its row in leadership, so that its terms continue to increase if the name is used again.
+SELECT DISTINCT group_name FROM instance_metadata
+ UNION
+SELECT group_name FROM leadership WHERE released_at IS NULL AND expires_at > statement_timestamp();
 
 -- name: update_gap_cause
 -- Sets the cause of the gaps that overlap the period in which this instance saw no leader, unless another instance has

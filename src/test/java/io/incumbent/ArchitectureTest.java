@@ -178,14 +178,14 @@ class ArchitectureTest {
                 .noneMatch(sql -> sql.matches("(?s).*(INSERT INTO|DELETE FROM|UPDATE.*SET).*\\?.*"));
     }
 
-    /** Except in the claim of signals, only identifiers are spliced in, because they cannot be parameters. */
+    /** Except in ClaimVariant and EachGroup, only identifiers are spliced in, because they cannot be parameters. */
     @Test
     void sqlIsWrittenInOnePiece() {
         assertThat(MAIN_SOURCES.stream().flatMap(ArchitectureTest::findAssembledSql))
                 .containsExactlyInAnyOrder(
                         "ChannelListener.java: \"LISTEN \"",
                         "ChannelListener.java: \"UNLISTEN \"",
-                        "ClaimVariant.java: SqlStatement.source",
+                        "ClaimVariant.java: SqlStatement.source", "EachGroup.java: TEMPLATE",
                         "PoolerCheck.java: \"LISTEN \"",
                         "PoolerCheck.java: \"NOTIFY \"",
                         "PoolerCheck.java: \"UNLISTEN \"",

@@ -55,16 +55,19 @@ public final class Main {
             case Action.Exit(int code) -> System.exit(code);
             case Action.Serve() -> {
                 prepareToStart();
-                checkConfigFiles(() -> new ConfigFiles(Path.of(""), System.getenv()).check());
+                checkInstanceSettings();
                 Quarkus.run(null, Main::exit);
             }
             case Action.Run(var options) -> {
                 prepareToStart();
                 runProgram(options, args);
             }
-            case Action.Migrate() -> {
+            case Action.Observe() -> { prepareToStart(); System.setProperty("quarkus.config.profile.parent", "observe"); checkInstanceSettings();
+ Quarkus.run(null, Main::exit, RunMode.OBSERVE.toArguments(List.of())); }
+case Action.ListGroups options -> { prepareToStart(); useRunProfile(); checkInstanceSettings(); queryDatabase(GroupsCommand.class, GroupsCommand.toParameters(options)); }
+case Action.Migrate() -> {
                 prepareToStart();
-                checkConfigFiles(() -> new ConfigFiles(Path.of(""), System.getenv()).check());
+                checkInstanceSettings();
                 disableHttp();
                 Quarkus.run(MigrateCommand.class, Main::exit, RunMode.MIGRATE.toArguments(List.of()));
             }
@@ -171,7 +174,9 @@ public final class Main {
         });
     }
 
-    /** Runs a check and prints its warnings. Exits if the check fails. */
+    private static void checkInstanceSettings() { checkConfigFiles(() -> new ConfigFiles(Path.of(""), System.getenv()).check()); }
+
+/** Runs a check and prints its warnings. Exits if the check fails. */
     private static void checkConfigFiles(Supplier<List<String>> check) {
         try {
             check.get().forEach(Main::printWarning);

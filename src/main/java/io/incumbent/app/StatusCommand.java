@@ -103,7 +103,7 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
     public JsonNode history(Map<String, String> parameters) {
         var params = parse(parameters);
         return query(() -> database.history(
-                new Filter(params.instance(), params.reason(), params.from(), params.to(), params.historyCursor()),
+                params.historyFilter(),
                 params.limit()));
     }
 

@@ -15,7 +15,17 @@ public sealed interface Action {
     /** Starts an instance that runs a program while it is the leader. */
     record Run(ProgramOptions options) implements Action {}
 
-    /** Applies the database migrations. */
+    /** Starts an observer. */
+record Observe() implements Action {}
+
+/**
+ * Lists all groups with {@link GroupsReport}.
+ *
+ * @param check whether the exit code reports that a group needs attention
+ */
+record ListGroups(boolean json, boolean check) implements Action {}
+
+/** Applies the database migrations. */
     record Migrate() implements Action {}
 
     /**

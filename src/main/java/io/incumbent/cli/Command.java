@@ -62,7 +62,16 @@ enum Command {
             """
             incumbent history --limit 5
             incumbent history --from 24h --reason expired"""),
-    STEP_DOWN(
+    GROUPS(Group.MONITOR, "List every group and job in the database.", """
+            Groups that need attention come first. This command needs only the PostgreSQL settings.""", """
+            incumbent groups
+            incumbent groups --check -o json"""),
+
+OBSERVE(Group.MONITOR, "Serve a web page and metrics for every group and job.", """
+            The page is on port 8080, and the metrics are at /q/metrics on port 9000. The observer only reads from \
+            PostgreSQL. It never joins an election and needs no Redis.""", "incumbent observe --port 8090"),
+
+STEP_DOWN(
             Group.MANAGE,
             "Hand over leadership to any standby (switchover).",
             """
@@ -78,7 +87,8 @@ enum Command {
             that delay. To prevent this, run 'incumbent cordon' for that instance.""", "incumbent transfer web-1"),
     PAUSE(Group.MANAGE, "Pause automatic failover (maintenance mode).", """
             If the leader crashes, there is no leader until you run 'incumbent resume'. A graceful shutdown, \
-            step-down or transfer still hands over leadership as usual, but there is no failback.""", """
+            step-down or transfer still hands over leadership as usual, but there is no failback. A pause does not \
+            suspend a job.""", """
             incumbent pause --reason 'network maintenance'"""),
     RESUME(Group.MANAGE, "Resume automatic failover.", """
             Ends the maintenance mode that 'incumbent pause' started.""", "incumbent resume"),
@@ -88,8 +98,8 @@ enum Command {
             """
             If the instance is the current leader, it remains the leader.
 
-            A restarted instance has a new ID and is no longer cordoned. To exclude an instance permanently, set \
-            INCUMBENT_INSTANCE_ELIGIBLE=false.""",
+            A restarted instance, like the next run of a job, has a new ID and is not cordoned. To exclude an \
+            instance permanently, set INCUMBENT_INSTANCE_ELIGIBLE=false.""",
             "incumbent cordon web-1 --reason 'failing disk'"),
     UNCORDON(Group.MANAGE, "Make an instance eligible for election again.", """
             This also ends the cooldown that 'incumbent step-down --for' started, and the backoff after failed \
@@ -162,7 +172,7 @@ enum Command {
     enum Group {
         SETUP("Set up and run"),
         INSPECT("Inspect the election"),
-        MANAGE("Manage the election"),
+        MONITOR("Monitor all groups"), MANAGE("Manage the election"),
         QUEUE("Manage the signal queue"),
         OTHER("Other commands");
 
@@ -241,7 +251,7 @@ enum Command {
                         Map.entry(75, "The job was skipped because of another run (--once only)."),
                         Map.entry(124, "The job exceeded --timeout."),
                         Map.entry(126, "The program is not executable."),
-                        Map.entry(127, "The program was not found."),
+                        Map.entry(127, "The program or its interpreter was not found."),
                         Map.entry(143, "Incumbent was stopped with SIGTERM."));
             case CHECK -> Map.of(SUCCESS, "No check failed.", FAILURE, "A check failed.");
             case MIGRATE ->
@@ -257,7 +267,9 @@ enum Command {
                         SUCCESS, "Success.",
                         FAILURE, "The request failed or was rejected. The reason is printed.",
                         UNREACHABLE, "The instance could not be reached.");
-            case SMOKE_TEST -> Map.of(SUCCESS, "The test passed.", FAILURE, "The test failed.");
+            case GROUPS -> Map.of(SUCCESS, "Success.", FAILURE, "A setting is invalid.", ExitCode.NEEDS_ATTENTION, "A group needs attention (--check only).", UNREACHABLE, "PostgreSQL could not be queried.");
+case OBSERVE -> Map.of(FAILURE, "The observer could not start.");
+case SMOKE_TEST -> Map.of(SUCCESS, "The test passed.", FAILURE, "The test failed.");
             case COMPLETION, VERSION, HELP -> Map.of(SUCCESS, "Success.");
         };
     }

@@ -1,9 +1,11 @@
 package io.incumbent.metrics;
 
+import io.incumbent.platform.config.RunMode;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.core.instrument.config.MeterFilterReply;
 import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import jakarta.inject.Singleton;
 import java.util.List;
@@ -31,13 +33,17 @@ class MetricDefinitionFilter implements MeterFilter {
 
     private final Map<String, MetricDefinition> definitions = MetricDefinition.ALL.stream()
             .collect(Collectors.toUnmodifiableMap(MetricDefinition::name, Function.identity()));
-    private final Tag group;
+    private final Tag group; private final RunMode runMode;
 
-    MetricDefinitionFilter(@ConfigProperty(name = "incumbent.election.group", defaultValue = "default") String group) {
+    MetricDefinitionFilter(@ConfigProperty(name = "incumbent.election.group", defaultValue = "default") String group, RunMode runMode) { this.runMode = runMode;
         this.group = Tag.of("group", group);
     }
 
-    @Override
+    /** An observer is not an instance. With an instance's metrics, it would look like a group without a leader. */
+@Override
+public MeterFilterReply accept(Meter.Id id) { return runMode == RunMode.OBSERVE && id.getName().startsWith("incumbent.") ? MeterFilterReply.DENY : MeterFilterReply.NEUTRAL; }
+
+@Override
     public Meter.Id map(Meter.Id id) {
         var definition = definitions.get(id.getName());
         if (definition == null) {

@@ -37,11 +37,7 @@ public record ApplicationChart(Path directory) {
 
     /** Returns the code block of the guide that starts with the given text. */
     public static String guideBlock(String start) throws IOException {
-        return Document.read(Path.of("docs/kubernetes-applications.md")).blocks().stream()
-                .map(block -> block.text())
-                .filter(text -> text.startsWith(start))
-                .findFirst()
-                .orElseThrow();
+        return Document.read(Path.of("docs/kubernetes-applications.md")).blockStartingWith(start);
     }
 
     void edit(String file, UnaryOperator<String> change) throws IOException {

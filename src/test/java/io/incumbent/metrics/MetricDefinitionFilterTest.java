@@ -1,5 +1,6 @@
 package io.incumbent.metrics;
 
+import io.incumbent.platform.config.RunMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -11,7 +12,7 @@ class MetricDefinitionFilterTest {
 
     @Test
     void addsGroupAndTargetTags() {
-        registry.config().meterFilter(new MetricDefinitionFilter("orders"));
+        registry.config().meterFilter(new MetricDefinitionFilter("orders", RunMode.SERVE));
 
         assertThat(registry.counter("incumbent.beats").getId().getTags()).hasToString("[tag(group=orders)]");
         for (var name : new String[] {"incumbent.deliveries", "incumbent.delivery.held", "incumbent.dispatch.dead"}) {

@@ -1,5 +1,6 @@
 package io.incumbent.api.http;
 
+import io.incumbent.election.history.LeadershipQueries;
 import static java.time.temporal.ChronoUnit.MICROS;
 
 import io.incumbent.election.history.LeadershipQueries.Position;
@@ -201,4 +202,6 @@ public record QueryParams(Map<String, List<String>> parameters) {
     private static Optional<Matcher> tryMatch(Pattern pattern, String value) {
         return Optional.of(pattern.matcher(value)).filter(Matcher::matches);
     }
+
+public LeadershipQueries.Filter historyFilter() { return new LeadershipQueries.Filter(instance(), reason(), from(), to(), historyCursor()); }
 }

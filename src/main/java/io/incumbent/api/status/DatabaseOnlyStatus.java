@@ -1,5 +1,9 @@
 package io.incumbent.api.status;
 
+import io.incumbent.election.history.PostgresLeadershipQueries;
+import jakarta.inject.Inject;
+import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.webhook.query.PostgresSignalQueries;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.api.http.QueryParams;
@@ -23,20 +27,25 @@ public final class DatabaseOnlyStatus {
 
     private final StatusReader reader;
     private final SignalQueries signalQueries;
-    private final InstanceIdentity identity;
+    private final String group;
     private final ObjectMapper json;
 
-    DatabaseOnlyStatus(
-            LeadershipQueries queries, SignalQueries signalQueries, InstanceIdentity identity, ObjectMapper json) {
+    @Inject DatabaseOnlyStatus(
+            LeadershipQueries queries, SignalQueries signalQueries, InstanceIdentity identity, ObjectMapper json) { this(queries, signalQueries, identity.group(), json); }
+
+/** Creates the responses for the group of the given runner. */
+public DatabaseOnlyStatus(QueryRunner runner, ObjectMapper json) { this(new PostgresLeadershipQueries(runner), new PostgresSignalQueries(runner), runner.group(), json); }
+
+private DatabaseOnlyStatus(LeadershipQueries queries, SignalQueries signalQueries, String group, ObjectMapper json) {
         this.reader = new StatusReader(queries, Optional::empty);
         this.signalQueries = signalQueries;
-        this.identity = identity;
+        this.group = group;
         this.json = json;
     }
 
     /** Returns the response of {@code GET /status}, in which {@code reportedBy} is null. */
     public JsonNode status() {
-        return json.valueToTree(StatusResponse.of(reader.status(identity.group(), Optional.empty()), signalQueries));
+        return json.valueToTree(StatusResponse.of(reader.status(group, Optional.empty()), signalQueries));
     }
 
     /** Returns the response of {@code GET /instances}. */

@@ -74,7 +74,7 @@ class HistoryResource {
     @Path("leadership/history")
     public Response history(@Context UriInfo uri) {
         var params = new QueryParams(uri);
-        var filter = new Filter(params.instance(), params.reason(), params.from(), params.to(), params.historyCursor());
+        var filter = params.historyFilter();
         return params.page(
                 "history",
                 limit -> reader.history(filter, limit),

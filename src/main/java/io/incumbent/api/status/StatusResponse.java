@@ -1,5 +1,6 @@
 package io.incumbent.api.status;
 
+import io.incumbent.webhook.query.DeliveryState;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -20,7 +21,7 @@ import java.util.Optional;
  * @param deliveries empty if PostgreSQL could not be queried
  */
 @RegisterForReflection
-record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<DeliveryHealth> deliveries) {
+public record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<DeliveryHealth> deliveries) {
 
     /** Adds the deliveries. A failure to query them must not hide the status of the election. */
     static StatusResponse of(GroupStatus election, SignalQueries queries) {
@@ -32,14 +33,19 @@ record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<DeliveryHeal
     }
 
     static StatusResponse of(GroupStatus election, DeliveryHealth deliveries) {
-        var status = election;
+        var state = new DeliveryState(deliveries.failing(), deliveries.pauses());
+return new StatusResponse(withDeliveries(election, state), Optional.of(deliveries)); }
+
+/** Returns a status whose verdict takes the deliveries into account. */
+public static GroupStatus withDeliveries(GroupStatus election, DeliveryState deliveries) {
+var status = election;
         if (!deliveries.pauses().isEmpty()) {
             status = amend(
                     status,
                     status.state(),
                     "delivery paused",
                     "Delivery is paused for %s.".formatted(describe(deliveries.pauses())),
-                    "Run 'incumbent queue resume' when the target is ready.");
+                    "Run 'incumbent queue resume' when the target is ready.", List.of());
         }
         if (deliveries.failing()) {
             status = amend(
@@ -47,9 +53,9 @@ record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<DeliveryHeal
                     status.state() == State.HEALTHY ? State.DEGRADED : status.state(),
                     "deliveries failing",
                     "Every recent delivery has failed.",
-                    "Check the target. To see the errors, run 'incumbent signals --status failed' or '--status dead'.");
+                    "Check the target. To see the errors, run 'incumbent signals --status failed' or '--status dead'.", List.of(GroupStatus.Problem.DELIVERIES_FAILING));
         }
-        return new StatusResponse(status, Optional.of(deliveries));
+        return status;
     }
 
     static StatusResponse withoutDeliveries(GroupStatus election) {
@@ -57,12 +63,12 @@ record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<DeliveryHeal
     }
 
     /** An existing action is kept, because it concerns a condition that is more urgent or already known. */
-    private static GroupStatus amend(GroupStatus status, State state, String label, String sentence, String action) {
+    private static GroupStatus amend(GroupStatus status, State state, String label, String sentence, String action, List<GroupStatus.Problem> problems) {
         return status.withVerdict(
                 state,
                 "%s (%s)".formatted(status.title(), label),
                 status.reason() + " " + sentence,
-                status.action() == null ? action : status.action());
+                status.action() == null ? action : status.action(), problems);
     }
 
     private static String describe(List<DeliveryPause> pauses) {

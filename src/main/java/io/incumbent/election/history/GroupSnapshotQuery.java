@@ -22,17 +22,22 @@ public final class GroupSnapshotQuery {
     /** One row of the result. */
     record Row(Instant now, boolean primary, Optional<TermRow> term, Optional<InstanceRow> instance) {}
 
-    private GroupSnapshotQuery() {}
+    /** Which instances to read. */
+enum Instances { ALL, NOT_STALE,
+/** Omits stopped instances, except the latest leader. A job leaves many, and they never affect the state. */
+NOT_STOPPED }
+
+private GroupSnapshotQuery() {}
 
     /** Reads the term and the instances that are not stale. */
     public static GroupSnapshot readWithoutStaleInstances(Connection connection, String group) throws SQLException {
-        return combine(statement(group, false).query(connection, GroupSnapshotQuery::readRow));
+        return combine(statement(group, Instances.NOT_STALE).query(connection, GroupSnapshotQuery::readRow));
     }
 
-    static SqlStatement statement(String group, boolean includeStale) {
+    static SqlStatement statement(Object group, Instances instances) {
         return SELECT_SNAPSHOT
                 .with("group_name", group)
-                .with("include_stale", includeStale)
+                .with("include_stale", instances != Instances.NOT_STALE).with("include_stopped", instances != Instances.NOT_STOPPED)
                 .with("frequent_heartbeats_prefix", InstanceTable.FREQUENT_HEARTBEATS_PREFIX);
     }
 
@@ -90,7 +95,7 @@ public final class GroupSnapshotQuery {
         return Sql.optionalInstant(row, column).orElseThrow();
     }
 
-    private static Optional<Duration> duration(ResultSet row, String column) throws SQLException {
+    static Optional<Duration> duration(ResultSet row, String column) throws SQLException {
         double millis = row.getDouble(column);
         return row.wasNull() ? Optional.empty() : Optional.of(Duration.ofMillis(Math.round(millis)));
     }

@@ -1,5 +1,6 @@
 package io.incumbent.election.history;
 
+import java.util.List;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.incumbent.platform.database.connection.Sql;
 import io.quarkus.runtime.annotations.RegisterForReflection;
@@ -35,7 +36,12 @@ public record JobRun(
     /** The run's term ended or expired before an outcome was recorded. */
     public static final String UNKNOWN = "unknown";
 
-    /** Reads the run from a row of {@code select_history} or {@code select_runs}, if a job started in that term. */
+    /** Returns the newest run that is no longer running, given runs with the newest first. */
+public static Optional<JobRun> lastEnded(List<JobRun> runs) { return runs.stream().filter(run -> !run.outcome.equals(RUNNING)).findFirst(); }
+
+public boolean succeeded() { return Integer.valueOf(0).equals(exitCode); }
+
+/** Reads the run from a row of {@code select_history} or {@code select_runs}, if a job started in that term. */
     static Optional<JobRun> read(ResultSet row) throws SQLException {
         var startedAt = Sql.optionalInstant(row, "run_started_at");
         if (startedAt.isEmpty()) {

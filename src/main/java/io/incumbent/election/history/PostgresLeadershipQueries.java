@@ -17,9 +17,9 @@ import java.util.logging.Filter;
 public class PostgresLeadershipQueries implements LeadershipQueries {
 
     /** The SQLSTATE {@code read_only_sql_transaction}. */
-    private static final String READ_ONLY_TRANSACTION = "25006";
+    static final String READ_ONLY_TRANSACTION = "25006";
 
-    private static final String UNDEFINED_TABLE = "42P01";
+    
 
     /** How many terms are searched for a run. Each invocation that is elected and skips the job uses up one term. */
     private static final int SEARCHED_TERMS = 10_000;
@@ -37,27 +37,30 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
 
     @Override
     public List<Entry> history(Filter filter, int limit) {
-        var query = SELECT_HISTORY
-                .with("group_name", runner.group())
+        var query = historyStatement(runner.group(), filter, filter.after().map(Position::term), limit);
+return runner.query(query, PostgresLeadershipQueries::readEntry); }
+
+static SqlStatement historyStatement(Object group, Filter filter, Object afterTerm, int limit) {
+return SELECT_HISTORY.with("group_name", group)
                 .with("instance", filter.instance())
                 .with("reason", filter.reason())
                 .with("since", filter.from())
                 .with("until", filter.to())
-                .with("after_term", filter.after().map(Position::term))
+                .with("after_term", afterTerm)
                 .with("after_gap_from", filter.after().flatMap(Position::gapFrom))
                 .with("searched_terms", SEARCHED_TERMS)
                 .with("limit", limit);
-        return runner.query(query, PostgresLeadershipQueries::readEntry);
     }
 
     @Override
     public List<JobRun> runs(long lastTerm, int limit) {
-        var query = SELECT_RUNS
-                .with("group_name", runner.group())
+        return runner.query(runsStatement(runner.group(), lastTerm, limit), PostgresLeadershipQueries::readRun); }
+
+static SqlStatement runsStatement(Object group, Object lastTerm, int limit) { return SELECT_RUNS.with("group_name", group)
                 .with("last_term", lastTerm)
                 .with("searched_terms", SEARCHED_TERMS)
                 .with("limit", limit);
-        return runner.query(query, row -> JobRun.read(row).orElseThrow());
+        
     }
 
     @Override
@@ -71,7 +74,7 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
     @Override
     public GroupSnapshot snapshot() {
         return GroupSnapshotQuery.combine(
-                runner.query(GroupSnapshotQuery.statement(runner.group(), true), GroupSnapshotQuery::readRow));
+                runner.query(GroupSnapshotQuery.statement(runner.group(), GroupSnapshotQuery.Instances.ALL), GroupSnapshotQuery::readRow));
     }
 
     @Override
@@ -80,15 +83,24 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
             return WorkSnapshotQuery.combine(
                     runner.query(WorkSnapshotQuery.statement(runner.group()), WorkSnapshotQuery::readRow));
         } catch (DatabaseUnavailableException e) {
-            // During an upgrade, the CLI is replaced before any instance has migrated the database.
-            if (e.getCause() instanceof SQLException cause && UNDEFINED_TABLE.equals(cause.getSQLState())) {
+            if (e.isMissingTable()) {
                 return WorkSnapshot.NONE;
             }
             throw e;
         }
     }
 
-    private static Optional<LatestTerm> readLatestTerm(ResultSet row) throws SQLException {
+    @Override
+public Optional<JobRecord> job() {
+ try { return JobRecord.read(runner, Optional.of(runner.group())).values().stream().findFirst();
+ } catch (DatabaseUnavailableException e) {
+  // A role that could run "incumbent status" before migration 16 must still be able to.
+  if (e.isMissingPrivilege()) { return Optional.empty(); }
+  throw e;
+ }
+}
+
+private static Optional<LatestTerm> readLatestTerm(ResultSet row) throws SQLException {
         if (row.getBoolean("standby")) {
             throw new SQLException(
                     "connected to a PostgreSQL standby, which may not have the latest term", READ_ONLY_TRANSACTION);
@@ -103,7 +115,9 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
                         Duration.ofMillis(row.getLong("trusted_millis"))));
     }
 
-    private static Entry readEntry(ResultSet row) throws SQLException {
+    static JobRun readRun(ResultSet row) throws SQLException { return JobRun.read(row).orElseThrow(); }
+
+static Entry readEntry(ResultSet row) throws SQLException {
         return new Entry(
                 row.getString("kind"),
                 row.getLong("term"),

@@ -30,7 +30,7 @@ public final class WorkSnapshotQuery {
         return combine(statement(group).query(connection, WorkSnapshotQuery::readRow));
     }
 
-    static SqlStatement statement(String group) {
+    static SqlStatement statement(Object group) {
         return SELECT_WORK.with("group_name", group).with("limit", MAX_FAILURES);
     }
 

@@ -1,5 +1,6 @@
 package io.incumbent.election.routing;
 
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.LeadershipState.PublicRole;
@@ -30,13 +31,13 @@ class Probes {
         this.routing = routing;
     }
 
-    /** Returns the liveness check, which stays UP while the stores are unavailable. */
+    /** Returns the liveness check, which stays UP while the stores are unavailable. An observer has no loops. */
     @Produces
     @Singleton
     @Liveness
-    AsyncHealthCheck alive() {
+    AsyncHealthCheck alive(RunMode runMode) {
         return () -> {
-            var response = HealthCheckResponse.named("beat").status(health.isAlive());
+            var response = HealthCheckResponse.named("beat").status(runMode == RunMode.OBSERVE || health.isAlive());
             var stuck = health.stuckLoops();
             if (!stuck.isEmpty()) {
                 response.withData("stuckLoops", String.join(",", stuck));

@@ -1,5 +1,6 @@
 package io.incumbent.election.status;
 
+import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.JobRun;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param history the most recent history entries, newest first
  * @param runs the most recent runs of the group's job, newest first. None is newer than the snapshot's term.
  * @param work the state and the failures of the work
+ * @param job the record of the group's job, if it has one
  * @param leaderlessImpact a sentence that describes the consequences of having no leader
  */
 public record Evidence(
@@ -28,5 +30,5 @@ public record Evidence(
         Optional<GroupSnapshot> snapshot,
         List<Entry> history,
         List<JobRun> runs,
-        WorkSnapshot work,
+        WorkSnapshot work, Optional<JobRecord> job,
         Optional<String> leaderlessImpact) {}

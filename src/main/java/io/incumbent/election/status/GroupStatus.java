@@ -1,5 +1,6 @@
 package io.incumbent.election.status;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.WorkSnapshot;
@@ -28,10 +29,10 @@ public record GroupStatus(
         @Nullable Outage outage,
         @Nullable List<InstanceStatus> instances,
         @Nullable List<JobRun> runs,
-        @Nullable Work work) {
+        @Nullable Work work, @Nullable JobStatus job, List<Problem> problems) {
 
     /** Returns a copy with another verdict, for conditions that are outside the election. */
-    public GroupStatus withVerdict(State state, String title, String reason, @Nullable String action) {
+    public GroupStatus withVerdict(State state, String title, String reason, @Nullable String action, List<Problem> moreProblems) {
         return new GroupStatus(
                 group,
                 asOf,
@@ -48,8 +49,7 @@ public record GroupStatus(
                 pause,
                 outage,
                 instances,
-                runs,
-                work);
+                runs, work, job, Stream.concat(problems.stream(), moreProblems.stream()).toList());
     }
 
     /** The overall state of the group. */
@@ -59,7 +59,7 @@ public record GroupStatus(
         HEALTHY,
         /** There is a leader, but no standby can take over. */
         NO_STANDBY,
-        /** There is a leader, but its renewal is overdue, a store is unreachable, or the work or deliveries fail. */
+        /** There is a leader, but its renewal is overdue, a store is unreachable, or what it runs is failing. */
         DEGRADED,
         /** There is a leader, and an operator has paused automatic failover. */
         PAUSED,
@@ -75,7 +75,16 @@ public record GroupStatus(
         }
     }
 
-    /** The current leader. */
+    /** Why a group needs attention. A pause and a missing standby do not count, because they can be intentional. */
+@RegisterForReflection
+public enum Problem { NO_LEADER, WORK_FAILING, JOB_FAILED, JOB_OVERDUE, DELIVERIES_FAILING,
+/** The state is degraded or unknown, and no other problem of the election or the work explains it. */
+DEGRADED;
+
+@JsonValue
+public String code() { return name().toLowerCase(Locale.ROOT); } }
+
+/** The current leader. */
     @RegisterForReflection
     public record Leader(String instance, String name, String hostname, long term, Instant since) {}
 

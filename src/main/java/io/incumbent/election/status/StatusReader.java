@@ -1,5 +1,7 @@
 package io.incumbent.election.status;
 
+import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.election.history.AllGroupsQuery;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.JobRun;
@@ -54,9 +56,13 @@ public final class StatusReader {
                 .map(latest -> queries.runs(latest.term(), RECENT_RUNS))
                 .orElse(List.of());
         var work = snapshot.isPresent() ? queries.work() : WorkSnapshot.NONE;
-        return StatusEvaluator.evaluate(
-                new Evidence(group, now(), local, snapshot, history, runs, work, leaderlessImpact));
-    }
+        var job = snapshot.flatMap(_ -> queries.job());
+return StatusEvaluator.evaluate(new Evidence(group, now(), local, snapshot, history, runs, work, job, leaderlessImpact)); }
+
+/** Returns the evidence for the state of every group, by name. It omits past outages and stopped instances. */
+public static List<Evidence> allGroups(QueryRunner runner) {
+ return AllGroupsQuery.read(runner, RECENT_RUNS).stream().map(group -> new Evidence(group.name(), now(), Optional.empty(), Optional.of(group.snapshot()), group.history(), group.runs(), group.work(), group.job(), Optional.empty())).toList();
+}
 
     /** Returns what this instance knows about the group without querying PostgreSQL. */
     public GroupStatus statusWithoutDatabase(String group) {
@@ -68,7 +74,7 @@ public final class StatusReader {
                 List.of(),
                 List.of(),
                 WorkSnapshot.NONE,
-                Optional.empty()));
+                Optional.empty(), Optional.empty()));
     }
 
     /**

@@ -52,7 +52,7 @@ public final class WorkHealth {
                 .isPresent();
     }
 
-    private boolean keepsFailing() {
+    boolean keepsFailing() {
         return consecutiveFailures() >= WorkFailure.QUICK_FAILURE_LIMIT;
     }
 

@@ -55,7 +55,7 @@ public final class ConfigRules {
 
     /** Validates and returns a name. A valid name needs no escaping in a Redis key, a column, a log line or a URL. */
     public static String requireValidName(String key, String value) {
-        if (!NAME_PATTERN.matcher(value).matches()) {
+        if (!isValidName(value)) {
             throw invalidValue(
                     key,
                     "'" + value + "'",
@@ -65,7 +65,9 @@ public final class ConfigRules {
         return value;
     }
 
-    /** Returns whether the URL is an HTTP or HTTPS URL with a host and a valid port, and no credentials or fragment. */
+    public static boolean isValidName(String value) { return NAME_PATTERN.matcher(value).matches(); }
+
+/** Returns whether the URL is an HTTP or HTTPS URL with a host and a valid port, and no credentials or fragment. */
     public static boolean isHttpUrl(URI url) {
         return ServerAddress.of(url).isPresent() && url.getRawFragment() == null;
     }

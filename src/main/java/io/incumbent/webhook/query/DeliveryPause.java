@@ -20,7 +20,7 @@ public record DeliveryPause(Optional<String> source, Instant since, Optional<Str
             SqlStatement.load("webhook/queue_operations.sql", "select_pauses");
 
     /** Returns the query for the pauses of a group, oldest first. */
-    public static SqlStatement statement(String group) {
+    public static SqlStatement statement(Object group) {
         return SELECT_PAUSES.with("group_name", group);
     }
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** Implements the signal queries for PostgreSQL. */
 @Singleton
-class PostgresSignalQueries implements SignalQueries {
+public class PostgresSignalQueries implements SignalQueries {
 
     private static final String FILE = "webhook/queries.sql";
     private static final SqlStatement SELECT_ENTRIES =
@@ -34,12 +34,12 @@ class PostgresSignalQueries implements SignalQueries {
     private static final SqlStatement SELECT_BODY_SIZE =
             SqlStatement.of("SELECT max(octet_length(body)) FROM signals WHERE id = :id");
     private static final SqlStatement SELECT_TRAFFIC = SqlStatement.load(FILE, "select_traffic");
-    private static final SqlStatement SELECT_RECENT_FAILURES = SqlStatement.load(FILE, "select_recent_failures");
+    
     private static final SqlStatement SELECT_OLDEST_WAITING = SqlStatement.load(FILE, "select_oldest_waiting");
 
     private final QueryRunner runner;
 
-    PostgresSignalQueries(QueryRunner runner) {
+    public PostgresSignalQueries(QueryRunner runner) {
         this.runner = runner;
     }
 
@@ -83,19 +83,14 @@ class PostgresSignalQueries implements SignalQueries {
 
     @Override
     public DeliveryHealth health() {
-        boolean failing = runner.query(
-                        SELECT_RECENT_FAILURES.with("group_name", runner.group()),
-                        row -> row.getInt("failures") >= DeliveryHealth.FAILURE_THRESHOLD
-                                || row.getBoolean("persistent"))
-                .getFirst();
+        var state = DeliveryState.read(runner);
         double oldestSeconds = runner.query(
                         SELECT_OLDEST_WAITING.with("group_name", runner.group()), row -> row.getLong(1) / 1e3)
                 .getFirst();
         return new DeliveryHealth(
                 counts().dead(),
                 oldestSeconds,
-                failing,
-                runner.query(DeliveryPause.statement(runner.group()), DeliveryPause::fromRow));
+                state.failing(), state.pauses());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.incumbent.api.access;
 
+import io.incumbent.platform.config.RunMode;
 import static io.incumbent.api.http.Requests.at;
 import static io.incumbent.api.http.Requests.problem;
 import static io.restassured.RestAssured.given;
@@ -24,7 +25,7 @@ class EndpointCheckTest {
     @BeforeEach
     void start() {
         server = new RouteServer((_, router) -> {
-            new EndpointCheck(HINTS).install(router);
+            new EndpointCheck(HINTS, RunMode.SERVE).install(router);
             router.route().handler(context -> context.end());
         });
     }

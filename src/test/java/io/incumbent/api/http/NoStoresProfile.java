@@ -1,5 +1,6 @@
 package io.incumbent.api.http;
 
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.api.intake.StubIntake;
 import io.incumbent.api.operator.TestOperatorService;
 import io.incumbent.api.queue.TestQueue;
@@ -61,7 +62,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.api.operator.DatabaseOnlyOperator",
                         "io.incumbent.webhook.operations.PostgresQueueOperations",
                         "io.incumbent.app.CheckCommand",
-                        "io.incumbent.app.HealthCommand",
+                        "io.incumbent.app.GroupsCommand", "io.incumbent.app.HealthCommand",
                         "io.incumbent.app.MigrateCommand",
                         "io.incumbent.app.ProxiedWork",
                         "io.incumbent.proxy.ProxyBeans",
@@ -70,7 +71,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.app.StatusCommand",
                         "io.incumbent.app.VerifyInstanceCommand",
                         "io.incumbent.api.status.DatabaseOnlyStatus",
-                        "io.incumbent.check.**",
+                        "io.incumbent.api.observer.**", "io.incumbent.check.**",
                         "io.incumbent.election.wiring.**",
                         "io.incumbent.election.monitoring.LeadershipLogConfig",
                         "io.incumbent.election.history.HistoryRetentionJob",
@@ -162,7 +163,9 @@ public class NoStoresProfile implements QuarkusTestProfile {
         @Produces
         @Alternative
         @Singleton
-        LeaseStoreType leaseStoreType() {
+        RunMode runMode() { return RunMode.SERVE; }
+
+@Produces @Alternative @Singleton LeaseStoreType leaseStoreType() {
             return LeaseStoreType.REDIS;
         }
 

@@ -1,5 +1,6 @@
 package io.incumbent.api.http;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.api.access.Endpoints;
@@ -28,7 +29,7 @@ class OpenApiTest {
                         queryParameterNames((JsonObject) method.getValue()))));
 
         var implemented = new TreeMap<String, Set<String>>();
-        for (var endpoint : Endpoints.MAIN.all()) {
+        for (var endpoint : Stream.concat(Endpoints.MAIN.all().stream(), Endpoints.OBSERVER.all().stream()).toList()) {
             if (!endpoint.path().startsWith("/q/")) {
                 var parameters = Set.copyOf(endpoint.parameters());
                 implemented.put(endpoint.method() + " " + endpoint.path(), parameters);

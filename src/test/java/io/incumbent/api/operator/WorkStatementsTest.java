@@ -93,7 +93,7 @@ class WorkStatementsTest {
     @Test
     void reportsNoWorkBeforeMigration() throws SQLException {
         database.execute(
-                "DROP TABLE work_failures CASCADE",
+                "DROP TABLE work_failures, leadership_jobs CASCADE",
                 "ALTER TABLE instance_metadata DROP work, DROP work_stable_at",
                 "ALTER TABLE leadership_history DROP work_overran");
 

@@ -1,5 +1,6 @@
 package io.incumbent.api.status;
 
+import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
@@ -142,7 +143,9 @@ public class TestLeadershipQueries implements LeadershipQueries {
     }
 
     @Override
-    public WorkSnapshot work() {
+    public Optional<JobRecord> job() { return Optional.empty(); }
+
+@Override public WorkSnapshot work() {
         return returnOrThrow(WORK);
     }
 

@@ -1,5 +1,7 @@
 package io.incumbent.election.history;
 
+import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.api.observer.GroupList;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -43,13 +45,15 @@ class JobRunsTest {
     @Inject
     ObjectMapper json;
 
+@Inject QueryRunner runner;
+
     private String url;
 
     @BeforeEach
     void clearTables() throws InterruptedException {
         database.awaitReady();
         url = ConfigProvider.getConfig().getValue("incumbent.database.url", String.class);
-        PostgresServer.execute(url, "TRUNCATE leadership, leadership_history, leadership_gap, instance_metadata");
+        PostgresServer.execute(url, "TRUNCATE leadership, leadership_history, leadership_gap, instance_metadata, leadership_jobs");
     }
 
     /** The last column lists the gaps, oldest first. */
@@ -105,7 +109,7 @@ class JobRunsTest {
 
     @Test
     void runWithoutOutcomeIsRunningWhileItsTermIsLive() {
-        insertTerms("killed killed");
+        insertTerms("killed success killed");
         PostgresServer.execute(url, "UPDATE leadership SET renewed_at = now(), expires_at = now() + ttl");
 
         var status = status();
@@ -113,7 +117,7 @@ class JobRunsTest {
         assertThat(status.state()).isEqualTo(State.HEALTHY);
         assertThat(status.action()).isNull();
         assertThat(status.outage()).isNull();
-        assertThat(status.runs()).extracting(JobRun::outcome).containsExactly("running", "unknown");
+        assertThat(status.runs()).extracting(JobRun::outcome).containsExactly("running", "exited", "unknown");
         assertThat(requireNonNull(queries.history(Filter.NONE, 1).getFirst().run()))
                 .satisfies(run -> assertThat(run.outcome()).isEqualTo("running"))
                 .satisfies(run -> assertThat(run.millis()).isPositive());
@@ -134,7 +138,7 @@ class JobRunsTest {
     @CsvSource({
         "success, new, standing, 1 s, IDLE, idle",
         "success, new, draining, 3 h, IDLE, idle",
-        "success, new, standing, 3 h, NO_LEADER, outage",
+        "success, new, ineligible, 3 h, IDLE, idle", "success, new, standing, 3 h, NO_LEADER, outage",
         "success, new, cordoned, 3 h, NO_LEADER, outage",
         "killed, i1, standing, 1 s, NO_LEADER, outage"
     })
@@ -158,7 +162,54 @@ class JobRunsTest {
         assertThat(reader().instances(Optional.empty())).hasSize(2);
     }
 
-    private StatusReader reader() {
+    /** The first run was 23 hours ago. The columns after the terms are the interval and two ages from its record. */
+@ParameterizedTest
+@CsvSource(delimiter = '|', textBlock = """
+            success                 | NULL   | NULL    | NULL    | []
+            failure success skip    | NULL   | NULL    | NULL    | []
+            success failure skip    | NULL   | NULL    | NULL    | [JOB_FAILED]
+            timeout                 | NULL   | NULL    | NULL    | [JOB_FAILED]
+            interrupted             | NULL   | NULL    | NULL    | [JOB_FAILED]
+            killed                  | NULL   | NULL    | NULL    | [JOB_FAILED]
+            success                 | 21     | 99      | NULL    | []
+            success                 | 20     | 99      | NULL    | [JOB_OVERDUE]
+            success                 | 20     | 1       | NULL    | []
+            failure                 | 48     | 99      | NULL    | [JOB_FAILED, JOB_OVERDUE]
+            failure                 | 48     | 99      | 47      | [JOB_FAILED]
+            daemonKilled            | 1      | 2       | NULL    | [NO_LEADER, JOB_OVERDUE]
+            """)
+void reportsFailedAndOverdueJob(String terms, String hours, String expectedSince, String succeeded, String problems) {
+ insertTerms(terms);
+ PostgresServer.execute(url, """
+                INSERT INTO leadership_jobs SELECT 'orders', %s * h, now() - %s * h, now() - %s * h
+                  FROM (SELECT interval '1 h') unit (h)""".formatted(hours, expectedSince, succeeded));
+
+ assertThat(status().problems()).hasToString(problems);
+ assertThat(GroupList.read(runner).groups()).extracting(GroupList.Entry::state, GroupList.Entry::reason, GroupList.Entry::job).containsExactly(tuple(status().state(), status().reason(), status().job()));
+}
+
+@Test
+void failureIsReportedUntilNextRunSucceeds() {
+ insertTerms("failure killed");
+ PostgresServer.execute(url, "UPDATE leadership SET renewed_at = now(), expires_at = now() + ttl");
+
+ assertThat(status().state()).isEqualTo(State.DEGRADED);
+ assertThat(status().reason()).endsWith("The job's last run, on host-1, exited with code 3.");
+ assertThat(status().runbook()).isEqualTo("IncumbentJobFailed");
+}
+
+@Test
+void idleStatusMentionsPause() {
+ insertTerms("success");
+ PostgresServer.execute(url, """
+                WITH pause AS (INSERT INTO leadership_orders (group_name, term, action) VALUES ('orders', 1, 'pause')
+                               RETURNING id)
+                UPDATE leadership SET paused_by = (SELECT id FROM pause)""");
+
+ assertThat(status().reason()).endsWith("paused, but that does not prevent the next run.");
+}
+
+private StatusReader reader() {
         return new StatusReader(queries, Optional::empty);
     }
 

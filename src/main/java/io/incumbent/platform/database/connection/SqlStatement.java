@@ -28,7 +28,7 @@ import org.postgresql.util.PGobject;
 public final class SqlStatement {
 
     /** Matches a parameter, and everything in which a colon does not start one. */
-    private static final Pattern TOKEN = Pattern.compile("""
+    static final Pattern TOKEN = Pattern.compile("""
               (?<verbatim> :: | \\b[Ee]'(?:[^'\\\\]++|\\\\.|'')*+' | '[^']*+' | "[^"]*+"
                          | (?<!\\w)(?<tag>\\$\\w*\\$) .*? \\k<tag> )
             | (?<lineComment> ^\\h*--[^\\n]*\\n | \\h*--[^\\n]* )
@@ -219,7 +219,7 @@ public final class SqlStatement {
                 .toArray();
     }
 
-    private @Nullable Object[] boundValues() {
+    @Nullable Object[] boundValues() {
         int missing = Arrays.asList(values).indexOf(null);
         if (missing >= 0) {
             throw new IllegalStateException("parameter :" + names.get(missing) + " is not bound in: " + text);
