@@ -1,5 +1,20 @@
 -- The runs of a job that "incumbent run --once" starts. A run is stored in the row of its term.
 
+-- name: register
+-- Creates the job's row and stores the expected interval. Zero removes the interval, and null keeps it. If the row is
+-- up to date, nothing is inserted, because ON CONFLICT would lock it.
+INSERT INTO leadership_jobs AS j (group_name, expect_every, expected_since)
+SELECT :group_name, wanted, CASE WHEN wanted IS NOT NULL THEN clock_timestamp() END
+  FROM (SELECT nullif(:expect_every_ms::bigint, 0) * interval '1 millisecond' AS wanted) given
+ WHERE NOT EXISTS (SELECT FROM leadership_jobs
+                    WHERE group_name = :group_name
+                      AND (:expect_every_ms::bigint IS NULL OR expect_every IS NOT DISTINCT FROM wanted))
+    ON CONFLICT (group_name) DO UPDATE
+   SET expect_every = excluded.expect_every,
+       expected_since = CASE WHEN excluded.expect_every IS NOT NULL
+                             THEN coalesce(j.expected_since, excluded.expected_since) END
+ WHERE :expect_every_ms::bigint IS NOT NULL;
+
 -- name: clock
 -- The row lock keeps a pooler from sending this statement to a standby, which has another clock.
 SELECT clock_timestamp() AS at FROM (SELECT) route FOR KEY SHARE OF route;
@@ -44,8 +59,12 @@ UPDATE leadership_history
 -- name: record_result
 -- This write is not fenced. It changes only the invocation's own run, and the result remains true after the term has
 -- ended, which is the usual case for a job that an outage interrupted.
-UPDATE leadership_history
-   SET run_ended_at = greatest(run_started_at, clock_timestamp() - :delay_ms * interval '1 millisecond'),
-       run_outcome = :outcome, run_exit_code = :exit_code::integer
- WHERE group_name = :group_name AND term = :term AND instance = :instance
-   AND run_started_at IS NOT NULL AND run_outcome IS NULL;
+WITH run AS (
+    UPDATE leadership_history
+       SET run_ended_at = greatest(run_started_at, clock_timestamp() - :delay_ms * interval '1 millisecond'),
+           run_outcome = :outcome, run_exit_code = :exit_code::integer
+     WHERE group_name = :group_name AND term = :term AND instance = :instance
+       AND run_started_at IS NOT NULL AND run_outcome IS NULL
+    RETURNING group_name, run_ended_at, run_exit_code)
+UPDATE leadership_jobs j SET succeeded_at = greatest(j.succeeded_at, run.run_ended_at)
+  FROM run WHERE j.group_name = run.group_name AND run.run_exit_code = 0;

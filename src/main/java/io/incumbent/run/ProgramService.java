@@ -73,7 +73,7 @@ public class ProgramService {
                             .formatted(DurationText.of(window), DurationText.of(retention)));
         }
         var runs = options.job()
-                .map(_ -> new RunLog(leadership, connections, identity, window, options.command(), ProcessAge::get));
+                .map(job -> new RunLog(leadership, connections, identity, job, options.command(), ProcessAge::get));
         var policy = new ProgramPolicy(
                 options.restart(), options.stopTimeout(), election.trustPeriod(), election.worstCaseFailover());
         this.loop = Optional.of(new ProgramLoop(

@@ -36,6 +36,7 @@ final class RunLog {
     private static final Log LOG = Log.of(RunLog.class);
 
     private static final String FILE = "run/runs.sql";
+    private static final SqlStatement REGISTER = SqlStatement.load(FILE, "register");
     private static final SqlStatement CLOCK = SqlStatement.load(FILE, "clock");
     private static final SqlStatement RECENT = SqlStatement.load(FILE, "recent");
     private static final SqlStatement RECORD_START = SqlStatement.load(FILE, "record_start");
@@ -50,22 +51,23 @@ final class RunLog {
     private final Leadership leadership;
     private final ConnectionPool connections;
     private final InstanceIdentity identity;
-    private final Duration window;
+    private final JobOptions job;
     private final String commandDigest;
     private final Supplier<Duration> age;
+    private volatile boolean registered;
 
     /** @param age the time since the invocation began, on a monotonic clock */
     RunLog(
             Leadership leadership,
             ConnectionPool connections,
             InstanceIdentity identity,
-            Duration window,
+            JobOptions job,
             List<String> command,
             Supplier<Duration> age) {
         this.leadership = leadership;
         this.connections = connections;
         this.identity = identity;
-        this.window = window;
+        this.job = job;
         this.age = age;
         // No argument can contain the separator.
         var text = identity.group() + '\0' + String.join("\0", command);
@@ -75,12 +77,13 @@ final class RunLog {
     /** Records a run unless another one is in the way. After a failure, calling this again is safe. */
     ProgramEvent recordRun() {
         try {
+            register();
             return leadership
                     .runFenced(this::checkAndRecord)
                     .committed()
                     .<ProgramEvent>map(ProgramEvent.RunsChecked::new)
                     .orElseGet(() -> new ProgramEvent.CheckFailed("this instance lost leadership"));
-        } catch (RuntimeException e) {
+        } catch (SQLException | RuntimeException e) {
             return failed(e);
         }
     }
@@ -105,10 +108,24 @@ final class RunLog {
     /** Checks the runs without recording one. */
     ProgramEvent readRuns() {
         try {
+            register();
             return new ProgramEvent.RunsChecked(
                     connections.withConnection(connection -> decide(connection, invocationTime(connection))));
         } catch (SQLException | RuntimeException e) {
             return failed(e);
+        }
+    }
+
+    /**
+     * Makes the job known to monitoring. This is not part of the fenced transaction, in which a paused process would
+     * keep the row locked.
+     */
+    private void register() throws SQLException {
+        if (!registered) {
+            connections.withConnection(connection -> REGISTER.with("group_name", identity.group())
+                    .with("expect_every_ms", job.expectEvery().map(Duration::toMillis))
+                    .execute(connection));
+            registered = true;
         }
     }
 
@@ -175,10 +192,10 @@ final class RunLog {
         var state = leadership.state();
         var ridingTerm = state.leader().filter(_ -> state.ridingThrough()).map(LeaderRecord::term);
         var runs = RECENT.with("group_name", identity.group())
-                .with("since", invoked.earliest().minus(window))
+                .with("since", invoked.earliest().minus(job.window()))
                 .with("riding_term", ridingTerm.orElse(Term.NONE).number())
                 .query(connection, RunLog::run);
-        return RunDecision.of(identity.instance(), invoked, window, commandDigest, runs);
+        return RunDecision.of(identity.instance(), invoked, job.window(), commandDigest, runs);
     }
 
     private static RecordedRun run(ResultSet row) throws SQLException {

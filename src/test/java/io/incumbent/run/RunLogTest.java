@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,10 +46,9 @@ class RunLogTest {
 
     private static RunLog invocation(FencedTestLeadership instance, int hoursAgo, String... command) {
         long createdAt = System.nanoTime();
-        return new RunLog(
-                instance, instance.connections(), instance.identity(), WINDOW, List.of(command), () -> Duration.ofHours(
-                                hoursAgo)
-                        .plusNanos(System.nanoTime() - createdAt));
+        var job = new JobOptions(WINDOW, Optional.empty(), Optional.empty(), Optional.empty(), false);
+        Supplier<Duration> age = () -> Duration.ofHours(hoursAgo).plusNanos(System.nanoTime() - createdAt);
+        return new RunLog(instance, instance.connections(), instance.identity(), job, List.of(command), age);
     }
 
     private static RunDecision decision(ProgramEvent response) {
