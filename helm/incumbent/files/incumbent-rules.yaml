@@ -3,6 +3,8 @@
 #
 # - Scrape /q/metrics at an interval of 30 seconds or less. The shortest range is one minute and must contain two samples.
 # - Alerts fire per election group, and per namespace and cluster if the series have those labels. Other labels are ignored.
+# - Jobs, and programs that run without --http, are visible only through "incumbent observe". The rules look back at
+#   least 2 minutes for its series, so that a missed scrape does not resolve an alert.
 # - The rules contain no election timings. They use the values that the instances report.
 # - Each runbook_url is relative to this repository. Prefix it with the URL of your copy, for example:
 #   sed 's|docs/runbooks.md|https://wiki.example/&|' deploy/prometheus/incumbent-rules.yaml
@@ -13,6 +15,9 @@ groups:
       # lookups cover one hour, which supports a TTL of up to 29 minutes. A subquery step can be 5 seconds old, so the
       # "unless" clause excludes groups that have a leader right now. The 30-second wait allows for a new leader being
       # seen one scrape late. The alert also fires if all instances have disappeared.
+      #
+      # The last clause, whose value is 0, covers a group that observers have seen in no other state for 2 minutes. It
+      # yields to the first one regardless of the namespace, because an observer can run in a namespace of its own.
       - alert: IncumbentNoLeader
         expr: |
           (
@@ -24,14 +29,25 @@ groups:
             > 2 * max by (cluster, namespace, group) (max_over_time(incumbent_ttl_seconds[1h]))
           )
           unless max by (cluster, namespace, group) (incumbent_leader) == 1
+          or on (cluster, group)
+          0 * (
+            max by (cluster, namespace, group) (count_over_time(incumbent_group_state{state="no_leader"}[2m])) >= 2
+            unless on (cluster, namespace, group) last_over_time(incumbent_group_state{state!="no_leader"}[2m])
+            unless on (cluster, namespace, group) incumbent_leader == 1
+          )
         for: 30s
         labels:
           severity: critical
         annotations:
           summary: Group {{ $labels.group }} has no leader.
           description: >-
+            {{ if $value -}}
             There has been no verified leader for {{ $value | humanizeDuration }}, which is more than twice the TTL.
             Signals are not being processed.
+            {{- else -}}
+            PostgreSQL shows no leader, and no instance has taken over.
+            Run "incumbent status --group {{ $labels.group }}" to see why.
+            {{- end }}
             {{- if query (printf "incumbent_paused{cluster=%q,namespace=%q,group=%q} == 1" $labels.cluster $labels.namespace $labels.group) }}
             Automatic failover is paused (maintenance mode). Run "incumbent resume" to elect a leader.{{ end }}
           runbook_url: docs/runbooks.md#incumbentnoleader
@@ -126,8 +142,18 @@ groups:
           description: "{{ $value }} instances are hung, cannot reach PostgreSQL, or were killed."
           runbook_url: docs/runbooks.md#incumbentinstancesstale
 
+      # The second clause, whose value is 0, covers observed groups. It ignores jobs, and groups that have had no standby
+      # for a day, which presumably run a single instance on purpose.
       - alert: IncumbentNoTakeover
-        expr: max by (cluster, namespace, group) (incumbent_instances_may_take_over) < 1
+        expr: |
+          max by (cluster, namespace, group) (incumbent_instances_may_take_over) < 1
+          or on (cluster, group)
+          0 * (
+            max by (cluster, namespace, group) (last_over_time(incumbent_group_state{state="no_standby"}[2m]))
+            and on (cluster, namespace, group) max_over_time(incumbent_group_standbys[1d]) > 0
+            unless on (cluster, namespace, group) last_over_time(incumbent_group_state{state!="no_standby"}[2m])
+            unless on (cluster, namespace, group) last_over_time(incumbent_job_failed[2m])
+          )
         for: 2m
         labels:
           severity: warning
@@ -137,8 +163,9 @@ groups:
             {{ $value }} standbys are eligible to take over. If the leader fails, the group will have no leader.
           runbook_url: docs/runbooks.md#incumbentnotakeover
 
-      # Every instance reports the group's value. The subquery keeps the latest one while all instances are restarting,
-      # and ">= 0" drops NaN. The wait lets the work move to another instance and run for a minute, which resets the value.
+      # Every instance and observer reports the group's value. The subquery keeps the latest one while all of them are
+      # restarting, and ">= 0" drops NaN. The wait lets the work move to another instance and run for a minute, which
+      # resets the value.
       - alert: IncumbentWorkFailing
         expr: |
           last_over_time((max by (cluster, namespace, group) (incumbent_work_consecutive_failures >= 0))[5m:15s]) >= 3
@@ -150,6 +177,31 @@ groups:
           description: >-
             The program or application has failed within a minute of starting at least {{ $value }} times in a row.
           runbook_url: docs/runbooks.md#incumbentworkfailing
+
+  - name: incumbent-jobs
+    rules:
+      - alert: IncumbentJobFailed
+        expr: max by (cluster, namespace, group) (last_over_time(incumbent_job_failed[3m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The job of group {{ $labels.group }} has failed.
+          description: >-
+            Its last run did not succeed (failed = {{ $value }}).
+            Run "incumbent status --group {{ $labels.group }}" to see the host and the outcome.
+          runbook_url: docs/runbooks.md#incumbentjobfailed
+
+      - alert: IncumbentJobOverdue
+        expr: max by (cluster, namespace, group) (last_over_time(incumbent_job_overdue[3m])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The job of group {{ $labels.group }} is overdue.
+          description: >-
+            It has not succeeded within its --expect-every interval (overdue = {{ $value }}).
+            Run "incumbent status --group {{ $labels.group }}" to see its last runs.
+          runbook_url: docs/runbooks.md#incumbentjoboverdue
 
   - name: incumbent-stores
     rules:
@@ -291,3 +343,19 @@ groups:
           summary: No instance in group {{ $labels.group }} can be scraped.
           description: "{{ $value }} instances were scraped within the last hour, but none is reachable now."
           runbook_url: docs/runbooks.md#incumbentallscrapesgone
+
+      # One working observer per scrape job is enough, so use a separate scrape job for each database. Applies only to
+      # scrape jobs that had an observer within the last day.
+      - alert: IncumbentObserverDown
+        expr: |
+          count by (cluster, namespace, job) (last_over_time(incumbent_observer_database_up[1d]))
+          unless on (cluster, namespace, job) incumbent_observer_database_up == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: No Incumbent observer in scrape job {{ $labels.job }} is working.
+          description: >-
+            Every observer ({{ $value }} seen within the last day) is unreachable or cannot read PostgreSQL.
+            Jobs, and programs that run without --http, are not being monitored.
+          runbook_url: docs/runbooks.md#incumbentobserverdown
