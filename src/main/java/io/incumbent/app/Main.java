@@ -62,9 +62,9 @@ public final class Main {
                 prepareToStart();
                 runProgram(options, args);
             }
-            case Action.Observe() -> { prepareToStart(); System.setProperty("quarkus.config.profile.parent", "observe"); checkInstanceSettings();
+            case Action.Observe() -> { prepareToStart(); System.setProperty("quarkus.config.profile.parent", "observe"); checkInstanceSettings(); allowReadOnlySessions();
  Quarkus.run(null, Main::exit, RunMode.OBSERVE.toArguments(List.of())); }
-case Action.ListGroups options -> { prepareToStart(); useRunProfile(); checkInstanceSettings(); queryDatabase(GroupsCommand.class, GroupsCommand.toParameters(options)); }
+case Action.ListGroups options -> { prepareToStart(); useRunProfile(); checkInstanceSettings(); allowReadOnlySessions(); queryDatabase(GroupsCommand.class, GroupsCommand.toParameters(options)); }
 case Action.Migrate() -> {
                 prepareToStart();
                 checkInstanceSettings();
@@ -96,7 +96,10 @@ case Action.Migrate() -> {
         Quarkus.run(command, Main::exit, RunMode.STATUS.toArguments(arguments));
     }
 
-    private static void discardOutput() {
+    /** The driver takes a session with default_transaction_read_only for a standby. The queries detect a real one. */
+private static void allowReadOnlySessions() { System.setProperty("quarkus.datasource.jdbc.additional-jdbc-properties.targetServerType", "preferPrimary"); }
+
+private static void discardOutput() {
         System.setProperty("quarkus.log.console.level", "OFF");
         System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
     }

@@ -1,5 +1,6 @@
 package io.incumbent.api.intake;
 
+import io.incumbent.platform.config.RunMode;
 import static io.incumbent.api.http.Requests.at;
 import static io.incumbent.api.http.Requests.post;
 import static io.incumbent.api.http.Requests.problem;
@@ -193,7 +194,7 @@ class IntakeApiTest {
                         meters,
                         bodyBudget,
                         Duration.ofSeconds(10))
-                .install(router))) {
+                .install(router, RunMode.SERVE))) {
             given(at(server.uri()))
                     .body("{}")
                     .post("/signals")

@@ -202,8 +202,8 @@ void failureIsReportedUntilNextRunSucceeds() {
 void idleStatusMentionsPause() {
  insertTerms("success");
  PostgresServer.execute(url, """
-                WITH pause AS (INSERT INTO leadership_orders (group_name, term, action) VALUES ('orders', 1, 'pause')
-                               RETURNING id)
+                WITH pause AS (INSERT INTO leadership_orders (group_name, term, action, ordered_by)
+                               VALUES ('orders', 1, 'pause', 'test') RETURNING id)
                 UPDATE leadership SET paused_by = (SELECT id FROM pause)""");
 
  assertThat(status().reason()).endsWith("paused, but that does not prevent the next run.");
