@@ -14,14 +14,13 @@ public interface ShutdownConfig {
      * period must be at least the sum of this value, {@code incumbent.election.drain-timeout}, and
      * {@code incumbent.dispatch.drain-timeout}. With 0, the leader steps down without looking for a standby. If this
      * key is unset, the leader waits only if another instance is alive. That wait lasts at most
-     * {@code renew-interval + 2 * call-timeout} (5 s by default). The Helm chart sets 60 s.
+     * {@code renew-interval + 2 * call-timeout} (5 s by default).
      */
     Optional<Duration> awaitSuccessor();
 
     /**
-     * How long the leader waits after a shutdown request before it looks for a standby. The instance remains the leader
-     * during this delay. Load balancers therefore have time to learn about the shutdown before the leader changes. The
-     * Helm chart sets 1500 ms when {@code incumbent.routing} is {@code label}.
+     * How long the leader waits after a shutdown request before it looks for a standby. This gives load balancers time
+     * to learn about the shutdown before the leader changes.
      */
     @WithDefault("0s")
     Duration stepDownDelay();
@@ -29,7 +28,7 @@ public interface ShutdownConfig {
     /**
      * How long a leader that is shutting down keeps serving requests after it steps down. Before it steps down, the
      * leader also waits up to this long for its successor to pass a readiness probe. This key applies only when
-     * {@code incumbent.routing} is {@code readiness}. The Helm chart sets 3 s.
+     * {@code incumbent.routing} is {@code readiness}.
      */
     @WithDefault("0s")
     Duration drainDelay();

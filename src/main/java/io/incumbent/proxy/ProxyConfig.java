@@ -17,7 +17,7 @@ public interface ProxyConfig {
     /** The URL of this instance's own application, without a path, such as {@code http://localhost:3000}. */
     Optional<URI> target();
 
-    /** The address that the proxy listens on. The default is all interfaces. */
+    /** The address that the proxy listens on. */
     @WithDefault("0.0.0.0")
     String host();
 

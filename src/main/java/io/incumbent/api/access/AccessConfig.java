@@ -23,8 +23,7 @@ public interface AccessConfig {
 
     /**
      * The URL or file path of a JSON Web Key Set (JWKS) from an OpenID Connect (OIDC) provider or from Kubernetes
-     * ({@code kubectl get --raw /openid/v1/jwks}). In addition to static tokens, Incumbent accepts JSON Web Tokens
-     * (JWTs) that are signed with a key from this set.
+     * ({@code kubectl get --raw /openid/v1/jwks}). Its keys verify JSON Web Tokens (JWTs).
      */
     Optional<String> keys();
 

@@ -9,17 +9,13 @@ import java.time.Duration;
 public interface HttpConfig {
 
     /**
-     * The maximum number of open connections on the main HTTP port. Additional clients wait until a connection closes.
-     * The heap size also limits this number, to 25 connections per MiB.
-     * Lower this value if the process has a low limit on open files.
+     * The maximum number of open connections on the main HTTP port. The heap size also limits this number. Lower this
+     * value if the process has a low limit on open files.
      */
     @WithDefault("4096")
     int maxConnections();
 
-    /**
-     * The time limit for a client to send its request headers. A separate time limit of the same length applies when
-     * the client reads a response.
-     */
+    /** The time limit for a client to send its request headers, and separately to read a response. */
     @WithDefault("10s")
     Duration headerTimeout();
 }

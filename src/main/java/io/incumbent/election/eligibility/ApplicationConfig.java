@@ -12,24 +12,22 @@ import java.util.Optional;
 public interface ApplicationConfig {
 
     /**
-     * The URL of your application's health check, such as {@code http://localhost:8081/health}. Set it when Incumbent
-     * runs as a sidecar. An instance is not elected while its application is unhealthy. If unset, no health check is
-     * performed.
+     * The URL of your application's health check, such as {@code http://localhost:8081/health}. An instance is not
+     * elected while its application is unhealthy.
      */
     Optional<URI> healthUrl();
 
     /**
      * The path of a Unix domain socket on which the instance accepts application sessions, such as
      * {@code /run/incumbent/session.sock}. If it is set, the instance is elected only while its application is
-     * attached, and a handover waits for the application to stop its work, within the limit that
-     * {@code incumbent.application.stop-timeout} sets.
+     * attached.
      */
     Optional<Path> socket();
 
     /**
-     * How long an attached application may take to stop its work in a handover. After this time, its deadline is no
-     * longer extended, so the handover waits for at most one more leadership validity period. A failback has no
-     * such limit. With the proxy, requests in progress first get the same time to finish.
+     * How long an attached application may take to stop its work in a handover. After this time, the handover waits for
+     * at most one more leadership validity period. A failback has no such limit. With the proxy, requests in progress
+     * first get the same time to finish.
      */
     @WithDefault("10s")
     Duration stopTimeout();

@@ -16,8 +16,8 @@ public interface HistoryConfig {
     Duration retention();
 
     /**
-     * How long an instance stays in the instance list after its last heartbeat. The leader deletes older entries. The
-     * value must not be less than {@code incumbent.instance.stale-after}.
+     * How long an instance stays in the instance list after its last heartbeat. The value must not be less than
+     * {@code incumbent.instance.stale-after}.
      */
     @WithDefault("1d")
     Duration instanceRetention();

@@ -11,7 +11,7 @@ public interface LeadershipLogConfig {
 
     /**
      * The level at which an instance logs that it has gained or lost leadership. If unset, gaining leadership is logged
-     * at ERROR and losing it at FATAL, so that both events reach on-call staff.
+     * at ERROR and losing it at FATAL.
      */
     Optional<Level> leadershipLevel();
 

@@ -15,10 +15,7 @@ public interface RedisConfig {
     @WithDefault("redis://127.0.0.1:6379")
     List<@WithConverter(RedisAddressConverter.class) String> hosts();
 
-    /**
-     * A file that contains the Redis password. The file is read for every new connection. The file takes precedence
-     * over {@code quarkus.redis.password}. A password in {@code incumbent.redis.hosts} takes precedence over both.
-     */
+    /** A file that contains the Redis password. It is read for every new connection. */
     Optional<String> passwordFile();
 
     /**

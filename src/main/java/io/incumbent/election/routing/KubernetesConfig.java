@@ -18,7 +18,7 @@ public interface KubernetesConfig {
     /** The name of this instance's pod. */
     Optional<String> podName();
 
-    /** The UID of this instance's pod. The UID distinguishes the pod from an earlier pod with the same name. */
+    /** The UID of this instance's pod. */
     Optional<String> podUid();
 
     /**
@@ -70,10 +70,7 @@ public interface KubernetesConfig {
      */
     Optional<URI> apiUrl();
 
-    /**
-     * The directory that contains the service account's {@code token} and {@code ca.crt} files. Incumbent reads the
-     * token again for every Kubernetes API request, because Kubernetes rotates it.
-     */
+    /** The directory that contains the service account's {@code token} and {@code ca.crt} files. */
     @WithDefault("/var/run/secrets/kubernetes.io/serviceaccount")
     Path credentials();
 }

@@ -8,11 +8,7 @@ import io.smallrye.config.WithParentName;
 @ConfigMapping(prefix = "incumbent.routing")
 public interface RoutingConfig {
 
-    /**
-     * How Kubernetes routes traffic to the leader. With {@code readiness}, only the leader's pod is Ready. With
-     * {@code label}, the leader labels its pod {@code incumbent.io/service=leader}. With {@code endpointslice}, the
-     * leader points a Service at its own pod by writing the Service's EndpointSlices.
-     */
+    /** How Kubernetes routes traffic to the leader: {@code readiness}, {@code label}, or {@code endpointslice}. */
     @WithParentName
     @WithDefault("readiness")
     Mode mode();

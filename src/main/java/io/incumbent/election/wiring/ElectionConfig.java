@@ -11,10 +11,7 @@ import java.util.Optional;
 @ConfigMapping(prefix = "incumbent.election")
 public interface ElectionConfig {
 
-    /**
-     * The name of the election group. Each group has at most one leader. The name can contain letters, digits, dots,
-     * hyphens, and underscores.
-     */
+    /** The name of the election group. The name can contain letters, digits, dots, hyphens, and underscores. */
     @WithDefault("default")
     String group();
 
@@ -26,22 +23,19 @@ public interface ElectionConfig {
 
     /**
      * The name of this host or pod as shown in the leadership history and the HTTP API. If unset, Incumbent uses the
-     * {@code HOSTNAME} environment variable. If that variable is also unset, Incumbent uses the system's hostname.
+     * {@code HOSTNAME} environment variable, or else the system's hostname.
      */
     Optional<String> hostname();
 
     /**
-     * Where the lease is stored: {@code redis} or {@code postgresql}. With {@code postgresql}, Incumbent needs no Redis
-     * server and ignores the Redis settings. The guarantee of at most one leader then depends on PostgreSQL alone,
-     * which must keep its commits across a failover. Use the same value for all instances of a group, except while you
-     * are switching.
+     * Where the lease is stored: {@code redis} or {@code postgresql}. With {@code postgresql}, safety depends on
+     * PostgreSQL keeping its commits across a failover. Use the same value for all instances of a group, except while
+     * you are switching.
      */
     @WithDefault("redis")
     LeaseStoreType leaseStore();
 
-    /**
-     * The time to live (TTL) of the lease and the term. Both expire if the leader does not renew them within this time.
-     */
+    /** The time to live (TTL) of the lease and the term. */
     @WithDefault("9s")
     Duration ttl();
 
@@ -54,8 +48,7 @@ public interface ElectionConfig {
 
     /**
      * The safety margin for clock drift. After each renewal, the leader considers its leadership valid for
-     * {@code ttl - margin}. This duration is called the leadership validity period. A larger margin tolerates more
-     * clock drift. The value must be greater than zero.
+     * {@code ttl - margin}. The value must be greater than zero.
      */
     @WithDefault("1s")
     Duration margin();
@@ -84,9 +77,8 @@ public interface ElectionConfig {
     Timing.RedisOutage redisOutage();
 
     /**
-     * What the leader does while it cannot renew its term in PostgreSQL. With {@code step-down}, it gives up
-     * leadership. With {@code ride-through}, it remains the leader for as long as every instance that it knows
-     * promises, through Redis, not to take over. Ride-through changes the assumptions of the guarantees, and requires
+     * What the leader does while it cannot renew its term in PostgreSQL. The value is {@code step-down} or
+     * {@code ride-through}. Ride-through changes the assumptions of the guarantees, and requires
      * {@code incumbent.election.lease-store=redis}.
      */
     @WithDefault("step-down")

@@ -22,16 +22,16 @@ public interface InstanceConfig {
     boolean eligible();
 
     /**
-     * The priority of this instance, which can be negative. Among the eligible standbys, the one with the highest
-     * priority wins handovers and elections. If that standby is down, another one takes over up to 350 ms later.
+     * The priority of this instance, which can be negative. The eligible standby with the highest priority wins
+     * handovers and elections.
      */
     @WithDefault("0")
     int priority();
 
     /**
      * A local directory that only this instance uses. The directory must survive a process restart, but it does not
-     * need to survive a reboot. If the leader crashes and restarts with the same directory, failover happens
-     * immediately. The Helm chart and the systemd unit set this key.
+     * need to survive a reboot. If the leader crashes and restarts with the same directory, failover can happen before
+     * the TTL expires.
      */
     Optional<String> runtimeDirectory();
 }

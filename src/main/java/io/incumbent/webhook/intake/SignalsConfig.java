@@ -45,16 +45,13 @@ public interface SignalsConfig {
     @WithDefault("5m")
     Duration tolerance();
 
-    /**
-     * A JSON Pointer (RFC 6901) to the idempotency key in the webhook body. Incumbent uses the pointer only if a
-     * request has neither a {@code webhook-id} nor an {@code Idempotency-Key} header.
-     */
+    /** A JSON Pointer (RFC 6901) to the idempotency key in the webhook body. A key in a header takes precedence. */
     Optional<String> keyPointer();
 
     /**
-     * How to handle a webhook that reuses a stored idempotency key with a different body. With {@code refuse}, the
-     * response is HTTP 409. With {@code duplicate}, the webhook is treated as a duplicate and the response is HTTP 200.
-     * Use {@code duplicate} for senders that change the body when they retry.
+     * How to handle a webhook that reuses a stored idempotency key with a different body. The value is {@code refuse}
+     * (HTTP 409) or {@code duplicate} (HTTP 200). Use {@code duplicate} for senders that change the body when they
+     * retry.
      */
     @WithDefault("refuse")
     KeyConflict keyConflict();
@@ -66,24 +63,23 @@ public interface SignalsConfig {
     Optional<String> orderingPointer();
 
     /**
-     * How a standby handles an incoming webhook. With {@code retry}, it returns HTTP 503, except that the former leader
-     * and its successor store webhooks during a planned handover. With {@code store}, it stores the webhook. With
-     * {@code reject}, it returns HTTP 200 without storing the webhook. The sender does not retry after HTTP 200. With
-     * {@code reject}, a webhook is therefore lost if a load balancer sends it only to a former leader.
+     * How a standby handles an incoming webhook: {@code retry} (respond with HTTP 503), {@code store}, or
+     * {@code reject} (discard it and respond with HTTP 200). With {@code reject}, a webhook that reaches only a standby
+     * is lost.
      */
     @WithDefault("retry")
     StandbyPolicy standbyPolicy();
 
     /**
      * How long an instance keeps a webhook in memory if PostgreSQL is unavailable and the provider does not retry, such
-     * as {@code 5m}. The sender still receives HTTP 503, and the webhook is stored when PostgreSQL returns. A longer
-     * time covers longer outages, but allows later deliveries. If unset, such a webhook is lost.
+     * as {@code 5m}. A longer time covers longer outages, but allows later deliveries. If unset, such a webhook is
+     * lost.
      */
     Optional<Duration> outageBuffer();
 
     /**
      * The maximum size of a webhook body (the payload size limit), such as {@code 1MB}. The limit cannot exceed 1/16 of
-     * the maximum heap size. If unset, the limit is 1/16 of the maximum heap size or 25 MB, whichever is smaller.
+     * the maximum heap size. If unset, it is that amount or 25 MB, whichever is smaller.
      */
     Optional<MemorySize> maxBody();
 
@@ -98,10 +94,7 @@ public interface SignalsConfig {
     @WithDefault("1024")
     int maxWaiting();
 
-    /**
-     * How long a sender is asked to wait when its webhook is rejected with HTTP 503. The value is sent in the
-     * {@code Retry-After} header, in whole seconds.
-     */
+    /** The {@code Retry-After} value, in whole seconds, for a webhook that is rejected with HTTP 503. */
     @WithDefault("2s")
     Duration retryAfter();
 
@@ -124,9 +117,8 @@ public interface SignalsConfig {
     Duration retention();
 
     /**
-     * The deduplication window for webhooks without an idempotency key. A webhook is treated as a duplicate if one with
-     * an identical body arrived within this window. The value cannot exceed {@code incumbent.signals.retention}. With
-     * 0, every webhook without an idempotency key is stored as a new signal.
+     * The deduplication window for webhooks without an idempotency key. The value cannot exceed
+     * {@code incumbent.signals.retention}. With 0, every webhook without an idempotency key is stored as a new signal.
      */
     @WithDefault("5m")
     Duration bodyWindow();

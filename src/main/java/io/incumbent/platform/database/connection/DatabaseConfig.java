@@ -10,11 +10,9 @@ import java.util.Optional;
 public interface DatabaseConfig {
 
     /**
-     * The URL of the PostgreSQL database: a {@code postgresql://} or {@code postgres://} URI, or a JDBC URL. A user or
-     * password in the URL takes precedence over the other settings. If the URL lists several hosts, Incumbent connects
-     * to the primary. Each unresponsive host delays a new connection by 1 to 3 s. Parameters in the URL take precedence
-     * over the parameters that Incumbent sets, except that a configured CA is used with every {@code sslmode} but
-     * {@code disable}.
+     * The URL of the PostgreSQL database: a {@code postgresql://} or {@code postgres://} URI, or a JDBC URL. Each
+     * unresponsive host delays a new connection by 1 to 3 s. Parameters in the URL take precedence over the parameters
+     * that Incumbent sets, except that a configured CA is used with every {@code sslmode} but {@code disable}.
      */
     @WithDefault("jdbc:postgresql://localhost:5432/incumbent")
     @WithConverter(DatabaseUrlConverter.class)
@@ -27,19 +25,13 @@ public interface DatabaseConfig {
     @WithDefault("incumbent")
     String username();
 
-    /**
-     * A file that contains the PostgreSQL user. The file is read for every new connection, so you can rotate the user
-     * without a restart. The file takes precedence over {@code incumbent.database.username}.
-     */
+    /** A file that contains the PostgreSQL user. It is read for every new connection. */
     Optional<String> usernameFile();
 
-    /** The PostgreSQL password. It is never logged. */
+    /** The PostgreSQL password. */
     Optional<String> password();
 
-    /**
-     * A file that contains the PostgreSQL password. The file is read for every new connection, so you can rotate the
-     * password without a restart. The file takes precedence over {@code incumbent.database.password}.
-     */
+    /** A file that contains the PostgreSQL password. It is read for every new connection. */
     Optional<String> passwordFile();
 
     /**

@@ -22,10 +22,7 @@ public interface PoolConfig {
     @WithConverter(SizeConverter.class)
     int maxSize();
 
-    /**
-     * The number of pool connections opened at startup. It must not exceed {@code incumbent.pool.max-size}. The pool
-     * opens further connections on demand.
-     */
+    /** The number of pool connections opened at startup. It must not exceed {@code incumbent.pool.max-size}. */
     @WithDefault("0")
     @WithConverter(InitialSizeConverter.class)
     int initialSize();
@@ -42,7 +39,7 @@ public interface PoolConfig {
     @WithConverter(TimeoutConverter.class)
     Duration foregroundValidationInterval();
 
-    /** How often the pool validates its idle connections in the background. Each validation runs one statement. */
+    /** How often the pool validates its idle connections in the background. */
     @WithDefault("2m")
     @WithConverter(TimeoutConverter.class)
     Duration backgroundValidationInterval();

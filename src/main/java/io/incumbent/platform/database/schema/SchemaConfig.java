@@ -66,17 +66,13 @@ public interface SchemaConfig {
     /**
      * How long a migration can wait for a table lock before it is rolled back and retried. A waiting migration blocks
      * all other access to the table, so it can keep leaders from renewing their terms. The timeout is therefore capped
-     * at {@code (ttl - margin) / 4}, which is 2 s with the default election settings. If you set a larger value,
-     * Incumbent uses the cap and logs a warning. If this key is unset, the timeout is half of
-     * {@code incumbent.election.call-timeout}, which normally only delays a renewal. Every fourth attempt then uses the
-     * cap, which gives PostgreSQL time to cancel an autovacuum that holds the lock.
+     * at {@code (ttl - margin) / 4}, which is 2 s with the default election settings. If this key is unset, the timeout
+     * is half of {@code incumbent.election.call-timeout}, which normally only delays a renewal. Every fourth attempt
+     * then uses the cap, which gives PostgreSQL time to cancel an autovacuum that holds the lock.
      */
     Optional<Duration> lockTimeout();
 
-    /**
-     * The idle timeout for the session that holds the schema lock. PostgreSQL terminates the session if it is idle for
-     * this long. The schema lock ensures that only one migration runs at a time.
-     */
+    /** How long the session that holds the migration lock can be idle before PostgreSQL terminates it. */
     @WithDefault("30s")
     Duration lockHolderIdleTimeout();
 

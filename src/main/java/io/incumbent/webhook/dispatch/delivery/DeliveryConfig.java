@@ -49,7 +49,7 @@ public interface DeliveryConfig {
      */
     Optional<List<String>> secrets();
 
-    /** The maximum delay before Incumbent first retries a failed delivery. The actual delay is chosen at random. */
+    /** The maximum delay before Incumbent first retries a failed delivery. The actual delay is random. */
     @WithDefault("5s")
     Duration initialBackoff();
 

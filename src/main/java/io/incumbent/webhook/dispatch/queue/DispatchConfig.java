@@ -18,8 +18,8 @@ public interface DispatchConfig {
     Optional<URI> url();
 
     /**
-     * Which instances process the queue. With {@code leader}, only the leader does. With {@code all}, all instances
-     * process the queue concurrently. Deliveries then carry no leadership term (fencing token).
+     * Which instances process the queue: {@code leader} or {@code all}. With {@code all}, deliveries carry no term
+     * (fencing token).
      */
     @WithDefault("leader")
     Workers workers();
@@ -29,16 +29,15 @@ public interface DispatchConfig {
     int maxInFlight();
 
     /**
-     * The maximum number of signals claimed from the queue in one SQL statement. If an instance crashes, the signals
-     * that it has claimed must wait until the claims expire. The larger the batch, the more signals a crash delays.
+     * The maximum number of signals claimed from the queue in one SQL statement. The larger the batch, the more signals
+     * a crash delays.
      */
     @WithDefault("100")
     int batch();
 
     /**
-     * How long an instance's claim on a signal lasts unless the claim is extended. A running instance extends its
-     * claims three times within this period. With a shorter value, the signals that a crashed instance had claimed
-     * become available again sooner.
+     * How long an instance's claim on a signal lasts unless the claim is extended. With a shorter value, the signals
+     * that a crashed instance had claimed become available again sooner.
      */
     @WithDefault("15s")
     Duration claimLease();
@@ -59,10 +58,8 @@ public interface DispatchConfig {
 
     /**
      * How clients that read, claim, or retry signals are authenticated: {@code bearer} or {@code none}. With
-     * {@code bearer}, these clients need a token. Requests to {@code GET /instances} then need one too. With
-     * {@code none}, no token is needed. If this key is unset, the {@code prod} profile requires a token from
-     * {@code incumbent.access.*}, and other profiles require no token. Operator commands over HTTP always require a
-     * token.
+     * {@code bearer}, {@code GET /status} and {@code GET /instances} need a token too. If this key is unset, the
+     * {@code prod} profile requires a token from {@code incumbent.access.*}, and other profiles require no token.
      */
     Optional<Authentication> authentication();
 

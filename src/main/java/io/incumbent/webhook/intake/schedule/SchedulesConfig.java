@@ -17,10 +17,7 @@ public interface SchedulesConfig {
     /** The settings of one schedule. */
     interface Entry {
 
-        /**
-         * The cron expression of the schedule. Its fields are minute, hour, day of month, month, and day of week, for
-         * example {@code 0 6 * * MON-FRI}.
-         */
+        /** The cron expression of the schedule. An example is {@code 0 6 * * MON-FRI}. */
         String cron();
 
         /** The time zone in which the cron expression is evaluated, for example {@code Europe/Berlin}. */
@@ -37,17 +34,15 @@ public interface SchedulesConfig {
         Optional<String> source();
 
         /**
-         * How to handle runs that were missed while there was no leader. With {@code skip}, the missed runs are
-         * dropped. With {@code once}, only the most recent missed run fires. With {@code all}, the missed runs fire, up
-         * to a limit of the 1,000 most recent.
+         * How to handle runs that were missed while there was no leader: {@code skip}, {@code once} (fire the most
+         * recent one), or {@code all}.
          */
         @WithDefault("once")
         Missed missed();
 
         /**
          * How to handle a run that is due while an earlier run of the schedule is still queued, being processed, or
-         * waiting for a retry. With {@code allow}, the run fires anyway, so runs can overlap or accumulate. With
-         * {@code forbid}, the run is skipped.
+         * waiting for a retry: {@code allow} or {@code forbid} (skip the run).
          */
         @WithDefault("allow")
         Concurrency concurrency();

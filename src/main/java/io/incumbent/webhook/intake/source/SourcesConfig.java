@@ -38,32 +38,24 @@ public interface SourcesConfig {
         /** A comma-separated list of secrets that authenticate requests from this source. */
         Optional<List<String>> secrets();
 
-        /**
-         * Whether the provider retries a webhook that was rejected. If the provider does not retry, standbys store its
-         * webhooks instead of rejecting them, because a rejected webhook would be lost. If unset, the scheme determines
-         * the value.
-         */
+        /** Whether the provider retries a webhook that was rejected. If it does not, standbys store its webhooks. */
         Optional<Boolean> retries();
 
         /**
-         * Whether a retry can have a different body than the first attempt. If {@code true}, a webhook with a known
-         * event ID is a duplicate even if its body differs. If {@code false}, that webhook is stored and delivered. Set
-         * this to {@code true} only if the provider guarantees that the ID is unique. If unset, the scheme determines
-         * the value for its own event ID, and the value is {@code false} for an ID that you configure.
+         * Whether a retry can have a different body than the first attempt. If {@code true}, every webhook with a known
+         * event ID is a duplicate. Set this to {@code true} only if the provider guarantees that the ID is unique. If
+         * unset, the scheme determines the value for its own event ID, and the value is {@code false} for an ID that
+         * you configure.
          */
         Optional<Boolean> retriesMayDiffer();
 
         /**
-         * The deduplication window for webhooks from this source that have no event ID. A webhook is treated as a
-         * duplicate if one with an identical body arrived within this window. If unset, the scheme's window applies. If
-         * the scheme defines no window, {@code incumbent.signals.body-window} applies.
+         * The deduplication window for webhooks from this source that have no event ID. If unset, the scheme's window
+         * applies, or else {@code incumbent.signals.body-window}.
          */
         Optional<Duration> bodyWindow();
 
-        /**
-         * The URL of a dedicated delivery target for this source. Deliveries to this target are independent of
-         * deliveries for other sources. If unset, {@code incumbent.dispatch.url} is used.
-         */
+        /** The URL of a dedicated delivery target for this source. If unset, {@code incumbent.dispatch.url} is used. */
         Optional<URI> url();
 
         /**
@@ -97,9 +89,8 @@ public interface SourcesConfig {
         Optional<List<String>> deliverySecrets();
 
         /**
-         * The header that contains the event ID, or a JSON Pointer to the event ID in the body. For a batch,
-         * write an asterisk in place of the array index, so that all events identify the batch. If unset, the scheme
-         * determines where Incumbent looks for the event ID.
+         * The header that contains the event ID, or a JSON Pointer to the event ID in the body. For a batch, write an
+         * asterisk in place of the array index, so that all events identify the batch.
          */
         Optional<String> id();
 
@@ -111,15 +102,14 @@ public interface SourcesConfig {
 
         /**
          * The body format that is accepted from this source. With {@code json}, the body must be JSON. With
-         * {@code any}, every body is accepted and stored byte for byte. If unset, the scheme's format applies. If the
-         * scheme defines no format, {@code json} is used.
+         * {@code any}, every body is accepted and stored byte for byte. If unset, the scheme's format applies, or else
+         * {@code json}.
          */
         Optional<Body> body();
 
         /**
          * A JSON Pointer to the secret in the request body, for the {@code token}, {@code tradingview} and
-         * {@code graph} schemes. An asterisk in place of an array index requires the secret in every element. If
-         * unset, the scheme's default applies. The default for {@code tradingview} is {@code /secret}.
+         * {@code graph} schemes. An asterisk in place of an array index requires the secret in every element.
          */
         Optional<String> secretPointer();
 
@@ -152,7 +142,7 @@ public interface SourcesConfig {
 
         /**
          * The maximum difference between the signature's timestamp and the server's clock. If unset, the scheme's
-         * tolerance applies. If the scheme defines no tolerance, {@code incumbent.signals.tolerance} applies.
+         * tolerance applies, or else {@code incumbent.signals.tolerance}.
          */
         Optional<Duration> tolerance();
 
@@ -174,16 +164,12 @@ public interface SourcesConfig {
          */
         Optional<String> publicUrl();
 
-        /**
-         * The verification token that you configured at the provider. Before it sends the first event, the provider
-         * verifies your endpoint with a request that contains this token.
-         */
+        /** The verification token that you configured at the provider. The provider sends it back in its handshake. */
         Optional<String> verifyToken();
 
         /**
          * The HTTP method of the request with which the provider verifies your endpoint: {@code GET}, {@code HEAD},
-         * {@code OPTIONS}, or {@code POST}. Incumbent responds to this handshake and does not store it. If unset, the
-         * scheme's handshake applies, if it has one.
+         * {@code OPTIONS}, or {@code POST}.
          */
         Optional<Handshake.Method> handshakeMethod();
 
