@@ -34,8 +34,10 @@ final class ObservedGroups implements AutoCloseable {
  /** Runs the jobs and programs, and waits until the groups are in their final states. */
  void populate() throws IOException {
   execute("CREATE ROLE incumbent_observer LOGIN", "ALTER ROLE incumbent_observer SET default_transaction_read_only = on", MANUAL.blockStartingWith("GRANT SELECT"));
-  cluster.run(Map.of(), "run", "--restart", "--group", CRASHING, "false");
-  cluster.run(Map.of(), "run", "--group", "bot", "sleep", "1000");
+  // A renewal that is half an interval late would degrade the group.
+var rareRenewals = Map.of("INCUMBENT_ELECTION_RENEW_INTERVAL", "30s");
+cluster.run(rareRenewals, "run", "--restart", "--group", CRASHING, "false");
+  cluster.run(rareRenewals, "run", "--group", "bot", "sleep", "1000");
   runJob(OVERDUE, "1s", 0);
   runJob(FAILED, "1d", 3);
   runJob("report", "1d", 0);
