@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.query.QueueCounts;
+import io.incumbent.webhook.signal.TraceContext;
 import java.time.Duration;
+import java.util.List;
 
 /** Formats signals and queue statistics as text for operators. */
 final class SignalFormatter {
@@ -41,6 +43,7 @@ final class SignalFormatter {
                 .addRow("Finished:", time(signal, "finishedAt"))
                 .addRow("Detail:", text(signal, "detail"))
                 .addRow("Content type:", text(signal, "contentType"))
+                .addRow("Trace ID:", traceId(signal))
                 .render(false));
         if (!signal.path("attempts").isEmpty()) {
             var attempts = new TextTable("ATTEMPT", "STARTED", "BY", "OUTCOME", "DETAIL");
@@ -55,6 +58,12 @@ final class SignalFormatter {
             result.append(System.lineSeparator()).append(attempts);
         }
         return result.append(body(signal)).toString();
+    }
+
+    private static String traceId(JsonNode signal) {
+        return TraceContext.of(List.of(text(signal, "traceparent")), List.of())
+                .map(TraceContext::traceId)
+                .orElse(ResponseFormatter.NONE);
     }
 
     /** The body is untrusted, and could contain terminal escape sequences. */

@@ -35,6 +35,15 @@ class ResponseFormatterTest {
     }
 
     @Test
+    void signalDetailsShowTraceIdIfThereIsOne() {
+        var signal = json.createObjectNode();
+        assertThat(cells(SignalFormatter.details(signal))).contains("Trace ID:|-");
+
+        signal.put("traceparent", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01");
+        assertThat(cells(SignalFormatter.details(signal))).contains("Trace ID:|4bf92f3577b34da6a3ce929d0e0e4736");
+    }
+
+    @Test
     void historyShowsRunsAndIdleGaps() throws Exception {
         var page = json.readTree("""
                 {"history":[

@@ -7,6 +7,7 @@ import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.delivery.http.SendResult;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.Outcome;
+import io.incumbent.webhook.signal.TraceContext;
 import java.time.Duration;
 
 /**
@@ -38,6 +39,7 @@ final class FailureLog {
             LOG.warn(LogMessage.of("delivery failed; the signal will be retried")
                     .with("target", targetName)
                     .with("signal", signal.handle().signal())
+                    .with("trace", signal.trace().map(TraceContext::traceId).orElse("none"))
                     .withQuoted("error", outcome.detail()));
         }
     }

@@ -8,11 +8,13 @@ import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.HttpReceiver.Reply;
 import io.incumbent.stores.Ports;
 import io.incumbent.webhook.dispatch.queue.Outcome;
+import io.incumbent.webhook.signal.TraceContext;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +60,18 @@ class FailureLogTest {
                 .contains(
                         "target=http://127.0.0.1:" + receiver.url().getPort(),
                         "signal=" + firstSignalId,
+                        "trace=none",
                         "error=\"404");
+    }
+
+    @Test
+    void logsTraceIdOfFailedSignal() {
+        var trace = new TraceContext("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01", Optional.empty());
+        var signal = HttpDeliveryTest.signal(1, "k", Duration.ZERO, Optional.of(trace));
+
+        assertThat(newDelivery(receiver.url()).deliver(signal, () -> true)).succeedsWithin(Duration.ofMinutes(1));
+
+        assertThat(log.lines()).singleElement().asString().contains(" trace=4bf92f3577b34da6a3ce929d0e0e4736 ");
     }
 
     @Test
