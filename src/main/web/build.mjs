@@ -1,4 +1,4 @@
-// Bundles the web UI into a single file, so that it works under any path prefix, and renders the runbooks that it links
+// Bundles each page into a single file, so that it works under any path prefix, and renders the runbooks that they link
 // to. The Content Security Policy allows inline scripts and styles by their hashes.
 import {createHash} from "node:crypto";
 import {existsSync, readdirSync, readFileSync, writeFileSync} from "node:fs";
@@ -10,7 +10,7 @@ const RUNBOOKS_FILE = "../../../docs/runbooks.md";
 const LICENSES_FILE = "../licenses/web-ui.txt";
 
 const {outputFiles, metafile} = await build({
-  entryPoints: ["page.tsx", "page.css", "runbooks.css"],
+  entryPoints: ["page.tsx", "page.css", "groups.tsx", "groups.css", "runbooks.css"],
   bundle: true,
   minify: true,
   write: false,
@@ -58,14 +58,17 @@ function writePage(name, title, style, directives, body) {
   writeIfChanged(`${OUTPUT_DIRECTORY}/${name}`, page);
 }
 
-const script = readBundle("page.js");
-writePage(
-  "page.html",
-  "Incumbent",
-  readBundle("page.css"),
-  ["connect-src 'self'", `script-src ${hash(script)}`],
-  `<script type="module">${script}</script>`,
-);
+// An instance serves page.html, and the observer serves groups.html.
+for (const name of ["page", "groups"]) {
+  const script = readBundle(`${name}.js`);
+  writePage(
+    `${name}.html`,
+    "Incumbent",
+    readBundle(`${name}.css`),
+    ["connect-src 'self'", `script-src ${hash(script)}`],
+    `<script type="module">${script}</script>`,
+  );
+}
 
 const markdown = new Marked({
   renderer: {

@@ -7,7 +7,7 @@ export interface Action {
   title: string;
   description: string;
   field?: {label: string; type: "text" | "password"};
-  /** If the result has a `warning` field, the dialog stays open to show it. */
+  /** If the result has a `warning` or a `notice` field, the dialog stays open to show it. */
   run: (input: string) => Promise<unknown>;
 }
 
@@ -66,7 +66,8 @@ export function ConfirmDialog() {
   }, [action]);
   const close = () => dialog.current?.close();
   const showResult = (result: unknown) => {
-    const {warning} = (result ?? {}) as {warning?: string};
+    const fields = (result ?? {}) as {warning?: unknown; notice?: unknown};
+    const warning = [fields.warning, fields.notice].filter(text => typeof text === "string").join(" ");
     if (warning) setState({action, warning});
     else close();
   };

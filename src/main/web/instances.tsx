@@ -93,6 +93,7 @@ export function Instances({
       ) : (
         <p class="dim">{error ?? UNAVAILABLE}</p>
       )}
+      {members && sorted.length === 0 && <p class="dim">No instance is running.</p>}
       {collapsed.length > 0 && (
         <details>
           <summary>{pluralize(collapsed.length, "instance")} with no heartbeat for more than 10 minutes</summary>

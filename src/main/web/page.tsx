@@ -1,54 +1,31 @@
 import {render} from "preact";
-import {useEffect, useState} from "preact/hooks";
+import {useEffect} from "preact/hooks";
 import {
   type Access,
   type GroupStatus,
-  getToken,
   type Leadership,
   type Queue,
   refresh,
-  request,
+  refreshOnLeadershipEvents,
   type Snapshot,
-  saveToken,
   usePolled,
 } from "./api";
-import {type Action, ActionButton, ConfirmDialog} from "./controls";
+import {serverTime, useTicks} from "./clock";
+import {ConfirmDialog} from "./controls";
 import {Failures} from "./failures";
 import {Instances} from "./instances";
 import {Runs} from "./runs";
+import {SignInButton} from "./sign-in";
 import {Signals} from "./signals";
 import {NOT_RESPONDING, StatusPanel, statusUnavailable} from "./status";
 import {displayName} from "./text";
 import {Timeline} from "./timeline";
 
-const TICK_MILLIS = 500;
 /** After this many ticks, the page is shown even if some responses are still missing. */
 const MAX_LOADING_TICKS = 6;
-const INVALID_TOKEN_CHARACTER = /[^!-~]/;
-
-const signIn: Action = {
-  title: "Sign in",
-  description: "Your token is verified now and kept until you close this tab. Leave the field empty to sign out.",
-  field: {label: "Token", type: "password"},
-  run: async token => {
-    if (
-      token &&
-      (INVALID_TOKEN_CHARACTER.test(token) || (await request<Access>("access", undefined, token)).role === "none")
-    ) {
-      throw new Error("Invalid token. Check it and try again.");
-    }
-    saveToken(token);
-  },
-};
-
-function signInLabel(access?: Access) {
-  if (!getToken()) return "Sign in";
-  return access?.role === "none" ? "Token rejected" : `Signed in: ${access?.role ?? "…"}`;
-}
 
 function Page() {
-  const [ticks, setTicks] = useState(0);
-  useEffect(() => void setInterval(() => setTicks(previous => previous + 1), TICK_MILLIS), []);
+  const ticks = useTicks();
   const access = usePolled<Access>("access", 30_000).value;
   const leadership = usePolled<Leadership>("leadership", 1_000);
   const polledStatus = usePolled<GroupStatus>(!!access?.maySee && "status", 1_000);
@@ -70,8 +47,7 @@ function Page() {
     );
   }
 
-  // Use the server's time, because the browser's clock may be wrong.
-  const now = Date.now() + (lastKnown ? Date.parse(lastKnown.asOf) - leadership.requestedAt : 0);
+  const now = serverTime(leadership);
   const signInRequired = access && !access.maySee;
   const statusError = signInRequired
     ? "Sign in to view the status of the group."
@@ -92,7 +68,7 @@ function Page() {
             {lastKnown && `on ${displayName(lastKnown.instance)}`}
           </span>
         </p>
-        <ActionButton action={signIn}>{signInLabel(access)}</ActionButton>
+        <SignInButton access={access} />
       </header>
       <main>
         <StatusPanel
@@ -105,7 +81,7 @@ function Page() {
         />
         <Failures failures={status?.work?.failures} />
         <Runs runs={status?.runs} />
-        <Timeline now={now} latestOutage={status?.outage} />
+        <Timeline path="leadership/history" now={now} latestOutage={status?.outage} />
         <Instances
           members={status?.instances}
           error={signInRequired ? "Sign in to view instances." : undefined}
@@ -130,6 +106,7 @@ function Page() {
   );
 }
 
+refreshOnLeadershipEvents();
 render(
   <>
     <Page />

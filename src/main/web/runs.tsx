@@ -1,7 +1,7 @@
 import type {JobRun} from "./api";
 import {formatDuration, formatSeconds, formatTime} from "./text";
 
-function describeResult({outcome, exitCode}: JobRun): [tone: string, text: string] {
+export function describeResult({outcome, exitCode}: JobRun): [tone: string, text: string] {
   if (outcome === "running") return ["", "Running"];
   if (outcome === "exited") return [exitCode === 0 ? "good" : "bad", `Exit code ${exitCode}`];
   if (outcome === "timed_out") return ["bad", `Timed out (${exitCode})`];
@@ -19,7 +19,7 @@ export function Runs({runs}: {runs?: JobRun[] | null}) {
   return (
     <section aria-label="Recent runs">
       <h2>Recent runs</h2>
-      <table>
+      <table class="runs">
         <thead>
           <tr>
             <th>Host</th>

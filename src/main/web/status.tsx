@@ -1,21 +1,13 @@
 // The status panel. The server computes the status (GET /status), so that the web UI and the CLI always agree.
 import type {ComponentChildren} from "preact";
-import {type GroupStatus, type Leadership, type Queue, runbookUrl, type StoreStatus} from "./api";
+import {type GroupStatus, type Job, type Leadership, type Queue, runbookUrl, type StoreStatus} from "./api";
 import {ActionButton, operatorCommand} from "./controls";
-import {displayName, formatDuration, formatElapsed, formatSeconds} from "./text";
+import {describeState, UNKNOWN_STYLE} from "./states";
+import {displayName, formatDuration, formatElapsed, formatSeconds, formatTime} from "./text";
 
 export type Summary = Pick<GroupStatus, "state" | "title" | "reason"> &
-  Partial<Pick<GroupStatus, "action" | "runbook">>;
+  Partial<Pick<GroupStatus, "action" | "runbook" | "problems">>;
 
-const STATE_STYLES: Record<string, {label: string; tone: string}> = {
-  healthy: {label: "Healthy", tone: "good"},
-  no_standby: {label: "No standby", tone: "warn"},
-  degraded: {label: "Degraded", tone: "warn"},
-  paused: {label: "Maintenance mode", tone: "warn"},
-  idle: {label: "Between runs", tone: ""},
-  no_leader: {label: "Outage", tone: "outage"},
-};
-const UNKNOWN_STYLE = {label: "Unknown", tone: ""};
 const WORK_STYLES: Record<string, {label: string; tone: string}> = {
   running: {label: "Running", tone: "good"},
   stopping: {label: "Stopping", tone: "warn"},
@@ -37,6 +29,13 @@ export const statusUnavailable = ({leader}: Leadership, reason: string): Summary
   title: leader ? `Leader: ${displayName(leader.instance)}` : "Leader unknown",
   reason,
 });
+
+export const Pills = ({labels}: {labels: string[]}) =>
+  labels.map(label => (
+    <>
+      <span class="pill">{label}</span>{" "}
+    </>
+  ));
 
 const RunbookLink = ({name}: {name: string}) => (
   <span>
@@ -131,6 +130,26 @@ function WorkState({state, failing}: {state: string; failing: boolean}) {
   );
 }
 
+function JobFields({job: {lastSuccessAt, expectEveryMillis, overdue, overdueAt}, now}: {job: Job; now: number}) {
+  return (
+    <>
+      <Field name="Last success">
+        {lastSuccessAt ? (
+          <span title={formatTime(lastSuccessAt)}>{formatElapsed(lastSuccessAt, now)} ago</span>
+        ) : (
+          "None recorded"
+        )}
+      </Field>
+      <Field name="Expected every">{expectEveryMillis ? formatSeconds(expectEveryMillis) : "Not set"}</Field>
+      {overdue && overdueAt && (
+        <Field name="Overdue for" tone="bad">
+          {formatElapsed(overdueAt, now)}
+        </Field>
+      )}
+    </>
+  );
+}
+
 function describeQueue(queue: Queue): [tone: string, text: string] {
   if (queue.dead > 0) return ["bad", `${queue.dead} dead-lettered`];
   if (queue.oldestDueSeconds > QUEUE_DELAY_WARNING_SECONDS)
@@ -140,13 +159,14 @@ function describeQueue(queue: Queue): [tone: string, text: string] {
 
 interface DetailsProps {
   status?: GroupStatus;
-  leadership: Leadership;
+  /** The view of the instance that serves the page. The observer has none. */
+  leadership?: Leadership;
   queue?: Queue;
   now: number;
 }
 
 function Details({status, leadership, queue, now}: DetailsProps) {
-  const {leader, outage, work} = status ?? {};
+  const {leader, outage, work, job} = status ?? {};
   const [queueTone, queueText] = queue ? describeQueue(queue) : [];
   return (
     <dl>
@@ -157,7 +177,8 @@ function Details({status, leadership, queue, now}: DetailsProps) {
       )}
       {leader && leader.hostname !== leader.name && <Field name="Host">{leader.hostname}</Field>}
       {work?.state && <WorkState state={work.state} failing={work.failing} />}
-      {leadership.role === "leader" && (
+      {job && <JobFields job={job} now={now} />}
+      {leadership?.role === "leader" && (
         <Field name="Leadership valid for">
           <progress
             aria-label="Remaining leadership validity"
@@ -172,13 +193,15 @@ function Details({status, leadership, queue, now}: DetailsProps) {
           {formatElapsed(outage.from, now)}
         </Field>
       )}
-      <StoreHealth
-        name="PostgreSQL"
-        store={leadership.stores.postgresql}
-        queryFailed={status?.instances === null}
-        now={now}
-      />
-      {leadership.stores.redis && <StoreHealth name="Redis" store={leadership.stores.redis} now={now} />}
+      {leadership && (
+        <StoreHealth
+          name="PostgreSQL"
+          store={leadership.stores.postgresql}
+          queryFailed={status?.instances === null}
+          now={now}
+        />
+      )}
+      {leadership?.stores.redis && <StoreHealth name="Redis" store={leadership.stores.redis} now={now} />}
       {queue && status?.instances !== null && (
         <Field name="Webhooks" tone={queueTone}>
           {queueText}
@@ -193,19 +216,18 @@ function Details({status, leadership, queue, now}: DetailsProps) {
   );
 }
 
-interface StatusPanelProps extends Omit<DetailsProps, "leadership"> {
+interface StatusPanelProps extends DetailsProps {
   summary: Summary;
-  leadership?: Leadership;
   canManage: boolean;
 }
 
 export function StatusPanel({summary, status, leadership, queue, canManage, now}: StatusPanelProps) {
-  const {label, tone} = STATE_STYLES[summary.state] ?? UNKNOWN_STYLE;
+  const {labels, tone} = describeState(summary);
   return (
     <section class={`status ${tone}`} aria-label="Status" data-state={summary.state}>
       <div>
         <div aria-live="polite" aria-atomic="true">
-          <span class="pill">{label}</span>
+          <Pills labels={labels} />
           <h1>{summary.title}</h1>
         </div>
         <p class="dim">{summary.reason}</p>
@@ -216,7 +238,7 @@ export function StatusPanel({summary, status, leadership, queue, canManage, now}
         )}
         {canManage && status && <LeadershipActions status={status} />}
       </div>
-      {leadership && <Details status={status} leadership={leadership} queue={queue} now={now} />}
+      {(leadership || status) && <Details status={status} leadership={leadership} queue={queue} now={now} />}
     </section>
   );
 }

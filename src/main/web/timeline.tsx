@@ -1,4 +1,4 @@
-import {scaleTime} from "d3-scale";
+import {timeTicks} from "d3-time";
 import {useState} from "preact/hooks";
 import {type HistoryEntry, type Outage, usePolled} from "./api";
 import {Tabs} from "./controls";
@@ -13,7 +13,8 @@ const MAX_LISTED_OUTAGES = 5;
 const MAX_HANDOVER_MILLIS = 1_000;
 
 /** Returns a scale that maps a time to a percentage of the chart's width. */
-export const percentScale = (from: number, to: number) => scaleTime([from, to], [0, 100]).clamp(true);
+export const percentScale = (from: number, to: number) => (time: number | Date) =>
+  Math.min(100, Math.max(0, (100 * (Number(time) - from)) / (to - from || 1)));
 
 export function Axis({from, to}: {from: number; to: number}) {
   const x = percentScale(from, to);
@@ -21,7 +22,7 @@ export function Axis({from, to}: {from: number; to: number}) {
   const label = (tick: Date) =>
     to - from > 48 * HOUR_MILLIS ? formatDate(tick) : tick.toLocaleTimeString("en-GB", {timeStyle});
   // Labels close to either edge would overflow the chart.
-  const ticks = x.ticks(5).filter(tick => x(tick) > 4 && x(tick) < 96);
+  const ticks = timeTicks(new Date(from), new Date(to), 5).filter(tick => x(tick) > 4 && x(tick) < 96);
   return (
     <div class="axis" aria-hidden="true">
       {ticks.map(tick => (
@@ -38,10 +39,10 @@ function toGap(outage: Outage, now: number) {
   return {...outage, from, to, duration: outage.ongoing ? formatSeconds(to - from) : formatDuration(outage.millis)};
 }
 
-export function Timeline({now, latestOutage}: {now: number; latestOutage?: Outage | null}) {
+export function Timeline({path, now, latestOutage}: {path: string; now: number; latestOutage?: Outage | null}) {
   const [range, setRange] = useState(1);
   const {value, fresh, requestedAt, error} = usePolled<{history: HistoryEntry[]; next: string | null}>(
-    "leadership/history?limit=500",
+    `${path}?limit=500`,
     5_000,
   );
   const history = value?.history ?? [];

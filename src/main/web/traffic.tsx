@@ -35,14 +35,17 @@ export function Traffic({failed, now}: {failed: Signal[]; now: number}) {
   const bucketsByMinute = Map.groupBy(buckets, bucket => Date.parse(bucket.minute));
   const received = sum(buckets, "received");
   const truncated = received >= MAX_COUNTED_SIGNALS;
-  // Leave out the current minute, because its partial count would look like a drop in traffic.
-  const to = now - (now % MINUTE_MILLIS) - MINUTE_MILLIS;
-  const from = truncated ? Math.min(to - MINUTE_MILLIS, ...bucketsByMinute.keys()) : to - 58 * MINUTE_MILLIS;
+  const receivedIn = (minute: number) => sum(bucketsByMinute.get(minute) ?? [], "received");
+  const currentMinute = now - (now % MINUTE_MILLIS);
+  const previousMinute = currentMinute - MINUTE_MILLIS;
+  // Leave out the current minute for as long as its partial count would look like a drop in traffic.
+  const to = receivedIn(currentMinute) > receivedIn(previousMinute) ? currentMinute : previousMinute;
+  const from = truncated ? Math.min(to - MINUTE_MILLIS, ...bucketsByMinute.keys()) : currentMinute - 59 * MINUTE_MILLIS;
 
   const rates = Array.from({length: (to - from) / MINUTE_MILLIS + 1}, (_, index) =>
-    sum(bucketsByMinute.get(from + index * MINUTE_MILLIS) ?? [], "received"),
+    receivedIn(from + index * MINUTE_MILLIS),
   );
-  const peak = Math.max(...rates);
+  const peak = Math.max(0, ...[...bucketsByMinute.keys()].map(receivedIn));
   const curve = area<number>(
     (_, index) => percentScale(from, to)(from + index * MINUTE_MILLIS),
     100,

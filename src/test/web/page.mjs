@@ -2,105 +2,30 @@
 // for each of four instances, the leader first. With SHOTS=directory, it saves a screenshot of every UI state, and
 // page.png and page-phone.png for docs/.
 import assert from "node:assert/strict";
-import {createRequire} from "node:module";
-import {once} from "node:events";
-import {readFileSync} from "node:fs";
-import {createServer, get} from "node:http";
+import {
+  browser,
+  browserErrors,
+  button,
+  checkLayoutAndAccessibility,
+  confirm,
+  expectHeading,
+  expectText,
+  openPage,
+  SHOTS,
+  screenshot,
+  startPrefixProxy,
+  useToken,
+} from "./browser.mjs";
 
-const require = createRequire(new URL("../../main/web/package.json", import.meta.url));
-const {chromium} = require("playwright-core");
-const axe = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
 const [faultControl, web1, web2, web3, web4] = process.argv
   .slice(2)
   .map(text => ({url: text.split(" ")[0], pid: Number(text.split(" ")[1])}));
 const MARKUP = `<img src=x onerror="document.title='broken'">`;
 const OPERATOR_TOKEN = "token-of-an-operator";
-const {SHOTS} = process.env;
 
-const browser = await chromium.launch({executablePath: process.env.CHROMIUM});
-const browserErrors = [];
-
-/** Opens a page and records its errors and headings. `prepare` is called before the page loads. */
-async function openPage(url, prepare) {
-  const page = await browser.newPage({viewport: {width: 1440, height: 900}});
-  page.setDefaultTimeout(45_000);
-  page.on("console", message => {
-    if (message.type() === "error" && !/Failed to load resource|ERR_/.test(message.text()))
-      browserErrors.push(message.text());
-  });
-  page.on("pageerror", error => browserErrors.push(String(error)));
-  await prepare?.(page);
-  await page.goto(url);
-  await page.evaluate(() => {
-    globalThis.seenHeadings = new Set();
-    new MutationObserver(() => globalThis.seenHeadings.add(document.querySelector("h1")?.textContent)).observe(
-      document.body,
-      {subtree: true, childList: true, characterData: true},
-    );
-  });
-  return page;
-}
-const expectText = (scope, text) => scope.getByText(text).first().waitFor();
-const expectHeading = (page, name) => page.getByRole("heading", {level: 1, name, exact: true}).waitFor();
-const button = (scope, name) => scope.getByRole("button", {name, exact: true}).first();
 const instanceRow = (page, name) =>
   page.getByRole("region", {name: "Instances"}).getByRole("listitem").filter({hasText: name});
 const partitionFrom = store => fetch(faultControl.url, {method: "POST", body: store});
-const useToken = (page, token) => page.addInitScript(value => sessionStorage.setItem("incumbent-token", value), token);
-
-const savedStates = new Set();
-
-/** Saves one screenshot per state, numbered in the order in which the test first reaches it. */
-async function screenshot(page, state) {
-  if (!SHOTS || savedStates.has(state)) return;
-  savedStates.add(state);
-  await page.screenshot({
-    path: `${SHOTS}/${String(savedStates.size).padStart(2, "0")}-${state}.png`,
-    fullPage: true,
-    caret: "initial",
-  });
-}
-
-/** Opens a dialog and submits it, using only the keyboard. */
-async function confirm(opener, text, expectedError) {
-  const page = opener.page();
-  const state = `dialog-${(await opener.innerText())
-    .toLowerCase()
-    .replace(/^signed in.*/, "sign in")
-    .replaceAll(" ", "-")}`;
-  await opener.press("Enter");
-  await page.getByRole("dialog").waitFor();
-  if (text) await page.keyboard.insertText(text);
-  await screenshot(page, state);
-  await page.keyboard.press("Enter");
-  if (expectedError) {
-    await expectText(page, expectedError);
-    await screenshot(page, `${state}-error`);
-    await page.keyboard.press("Escape");
-  }
-  await page.locator("dialog").waitFor({state: "detached"});
-}
-
-/** Checks layout and accessibility in both themes, at desktop and phone widths, and saves a screenshot. */
-async function checkLayoutAndAccessibility(page, state) {
-  await screenshot(page, state);
-  await page.evaluate(axe);
-  for (const colorScheme of ["dark", "light"]) {
-    await page.emulateMedia({colorScheme});
-    for (const width of [360, 390, 1440]) {
-      await page.setViewportSize({width, height: 900});
-      assert.ok(
-        (await page.evaluate(() => document.documentElement.scrollWidth)) <= width,
-        `${state} is wider than ${width}`,
-      );
-    }
-    const {violations} = await page.evaluate(() => globalThis.axe.run());
-    assert.deepEqual(
-      violations.map(({id, nodes}) => `${state} ${id}: ${nodes.map(node => node.html).join(" ")}`),
-      [],
-    );
-  }
-}
 
 /**
  * Saves the images for the README and the manual. One appears next to the guarantees, so they must show a healthy
@@ -165,6 +90,29 @@ async function checkSimulatedStates(leader) {
           {...run, term: 1, hostname: "cron-1", millis: 1500, outcome: "exited", exitCode: 3},
         ];
         Object.assign(api.status, {state: "idle", title: "Idle", leader: null, runs});
+      },
+    ],
+    "overdue-job": [
+      /Job failed Job overdue.*Last success2\sh ago.*Expected every1\sh.*Overdue for54\smin/,
+      api => {
+        const minutesAgo = minutes => new Date(Date.parse(api.leadership.asOf) - minutes * 60_000).toISOString();
+        const job = {
+          expectEveryMillis: 3_600_000,
+          lastSuccessAt: minutesAgo(120),
+          overdueAt: minutesAgo(54),
+          failed: true,
+          overdue: true,
+        };
+        Object.assign(api.status, {state: "idle", problems: ["job_failed", "job_overdue"], job});
+        api["leadership/pause"] = {notice: "The next run starts anyway."};
+      },
+      page => confirm(button(page, "Pause failover"), "", "The next run starts anyway."),
+    ],
+    "first-minute-of-traffic": [
+      /45 received.*Peak: 45 per minute/,
+      api => {
+        api.leadership.asOf = api.leadership.asOf.replace(/[\d.]+Z$/, "00Z");
+        api["queue/traffic"] = [{source: "shop", minute: api.leadership.asOf, received: 45, completed: 45, open: 0}];
       },
     ],
     "work-failing": [
@@ -269,20 +217,10 @@ try {
   await confirm(button(page, "Signed in: viewer"), OPERATOR_TOKEN);
 
   // The UI works behind a reverse proxy that adds a path prefix.
-  const proxy = createServer((request, response) => {
-    const path = request.url.replace(/^\/below\/here/, "") || "/";
-    const upstream = get(web2.url + path.slice(1), {headers: {accept: request.headers.accept}}, upstreamResponse => {
-      response.writeHead(upstreamResponse.statusCode, upstreamResponse.headers);
-      upstreamResponse.pipe(response);
-    });
-    response.on("close", () => upstream.destroy());
-    upstream.on("error", () => {});
-  }).listen(0, "127.0.0.1");
-  await once(proxy, "listening");
-  const proxiedPage = await openPage(`http://127.0.0.1:${proxy.address().port}/below/here`);
+  const proxy = await startPrefixProxy(web2.url);
+  const proxiedPage = await openPage(proxy.url);
   await expectHeading(proxiedPage, "Leader: web-1");
   await proxiedPage.close();
-  proxy.closeAllConnections();
   proxy.close();
 
   // When only this instance is partitioned from a store, the UI must never claim that there is no leader.

@@ -1,0 +1,32 @@
+import type {GroupStatus} from "./api";
+import {serverTime} from "./clock";
+import {Failures} from "./failures";
+import {Instances} from "./instances";
+import {Message, setTitle, Unavailable, useObserved} from "./observed";
+import {Runs} from "./runs";
+import {StatusPanel} from "./status";
+import {Timeline} from "./timeline";
+
+/** The observer's read-only view of one group. */
+export function GroupView({group}: {group: string}) {
+  const path = `groups/${encodeURIComponent(group)}`;
+  const polled = useObserved<GroupStatus>(`${path}/status`, 2_000);
+  const status = polled.fresh;
+  if (polled.failure === "not_found")
+    return (
+      <Message title="Group not found">The database has no group with this name. It may have been retired.</Message>
+    );
+  if (!status) return <Unavailable polled={polled} />;
+
+  const now = serverTime(polled);
+  setTitle(status.title, group);
+  return (
+    <>
+      <StatusPanel summary={status} status={status} canManage={false} now={now} />
+      <Failures failures={status.work?.failures} />
+      <Runs runs={status.runs} />
+      <Timeline path={`${path}/leadership/history`} now={now} latestOutage={status.outage} />
+      <Instances members={status.instances} canManage={false} />
+    </>
+  );
+}

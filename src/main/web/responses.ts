@@ -1,0 +1,174 @@
+// The responses of the HTTP API, as the OpenAPI document defines them.
+
+export interface StoreStatus {
+  reachable: boolean;
+  since: string;
+  code: string | null;
+}
+
+export interface Leadership {
+  group: string;
+  instance: string;
+  role: string;
+  trustedForMillis: number;
+  worstCaseFailoverMillis: number;
+  asOf: string;
+  leader: {instance: string} | null;
+  stores: Record<"redis" | "postgresql", StoreStatus | null>;
+}
+
+export interface GroupStatus {
+  asOf: string;
+  state: string;
+  title: string;
+  reason: string;
+  action: string | null;
+  runbook: string | null;
+  leader: {name: string; hostname: string; term: number; since: string} | null;
+  pause: {since: string; reason: string | null} | null;
+  outage: Outage | null;
+  /** Null if the instance cannot query PostgreSQL. */
+  instances: Instance[] | null;
+  /** Missing if the response comes from a release that does not record runs. */
+  runs?: JobRun[] | null;
+  /** Missing if the response comes from a release that cannot pause delivery. */
+  deliveries?: {pauses: DeliveryPause[]} | null;
+  /** Missing if the response comes from a release that does not report the work. */
+  work?: Work | null;
+  /** Like `job`, missing if the response comes from a release that does not monitor jobs. */
+  problems?: string[];
+  job?: Job | null;
+}
+
+export interface GroupList {
+  asOf: string;
+  /** Groups with problems come first. */
+  groups: GroupEntry[];
+}
+
+export interface GroupEntry extends Pick<GroupStatus, "state" | "title" | "reason" | "leader" | "job"> {
+  group: string;
+  problems: string[];
+  standbys: number;
+  lastRun: JobRun | null;
+}
+
+export interface Job {
+  expectEveryMillis: number | null;
+  lastSuccessAt: string | null;
+  overdueAt: string | null;
+  failed: boolean;
+  overdue: boolean;
+}
+
+export interface Work {
+  state: string | null;
+  failing: boolean;
+  failures: WorkFailure[];
+}
+
+export interface WorkFailure {
+  term: number;
+  instance: string;
+  hostname: string;
+  failedAt: string;
+  cause: string;
+  exitCode: number | null;
+}
+
+export interface DeliveryPause {
+  /** Null if all sources are paused. */
+  source: string | null;
+  reason: string | null;
+}
+
+export interface JobRun {
+  term: number;
+  hostname: string;
+  startedAt: string;
+  millis: number | null;
+  outcome: string;
+  exitCode: number | null;
+}
+
+export interface Outage {
+  from: string;
+  to: string | null;
+  millis: number;
+  ongoing: boolean;
+  planned: boolean;
+  description: string;
+}
+
+export interface Instance {
+  instance: string;
+  hostname: string;
+  version: string;
+  secondsSinceHeartbeat: number;
+  /** Missing if the response comes from a release without priorities. */
+  priority?: number;
+  role: string;
+  roleLabel: string;
+  actions: string[];
+}
+
+export interface HistoryEntry {
+  kind: string;
+  term: number;
+  instance: string;
+  from: string;
+  to: string | null;
+  outage?: Outage;
+  idle?: boolean;
+  workOverran?: boolean;
+}
+
+export interface Signal {
+  id: string;
+  source: string;
+  key: string;
+  status: string;
+  receivedAt: string;
+  dueAt: string | null;
+  attempt: number;
+  detail: string | null;
+}
+
+export interface SignalDetails extends Signal {
+  contentType?: string;
+  headers?: Record<string, string>;
+  body: unknown;
+  bodyBase64?: string;
+  attempts: {attempt: number; from: string; outcome: string; detail: string | null}[];
+}
+
+export interface Snapshot {
+  queue: Queue | null;
+}
+
+export interface Queue {
+  queued: number;
+  failed: number;
+  processing: number;
+  held: number;
+  dead: number;
+  oldestDueSeconds: number;
+}
+
+export interface TrafficBucket {
+  source: string;
+  minute: string;
+  received: number;
+  completed: number;
+  open: number;
+  completedAt: string | null;
+  failedAt: string | null;
+}
+
+export interface Access {
+  role: string;
+  maySee: boolean;
+  mayRead: boolean;
+  mayRetry: boolean;
+  maySteer: boolean;
+}

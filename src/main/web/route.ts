@@ -1,0 +1,31 @@
+// The page keeps its state in the URL fragment, so that links and the Back button work under any path prefix.
+import {useLayoutEffect, useState} from "preact/hooks";
+
+interface Route {
+  /** Empty for the list of all groups. */
+  group: string;
+  filter: string;
+  /** The group whose view the user has just left. */
+  previousGroup?: string;
+}
+
+export const groupUrl = (group: string) => `#${new URLSearchParams({group})}`;
+export const listUrl = (filter = "") => (filter ? `#${new URLSearchParams({filter})}` : "#");
+
+function readRoute(): Route {
+  const parameters = new URLSearchParams(location.hash.slice(1));
+  return {group: parameters.get("group") ?? "", filter: parameters.get("filter") ?? ""};
+}
+
+export function useRoute() {
+  const [route, setRoute] = useState(readRoute);
+  useLayoutEffect(
+    () => addEventListener("hashchange", () => setRoute(({group}) => ({...readRoute(), previousGroup: group}))),
+    [],
+  );
+  const setFilter = (filter: string) => {
+    setRoute({group: "", filter});
+    history.replaceState(null, "", listUrl(filter));
+  };
+  return {...route, setFilter};
+}

@@ -1,0 +1,27 @@
+import type {GroupStatus} from "./api";
+
+const STATE_STYLES: Record<string, {label: string; tone: string}> = {
+  healthy: {label: "Healthy", tone: "good"},
+  no_standby: {label: "No standby", tone: "warn"},
+  degraded: {label: "Degraded", tone: "warn"},
+  paused: {label: "Maintenance mode", tone: "warn"},
+  idle: {label: "Between runs", tone: ""},
+  no_leader: {label: "Outage", tone: "outage"},
+};
+export const UNKNOWN_STYLE = {label: "Unknown", tone: ""};
+/** The problems that say more than the state does. */
+const PROBLEM_LABELS: Record<string, string> = {
+  work_failing: "Work failing",
+  job_failed: "Job failed",
+  job_overdue: "Job overdue",
+};
+
+/** Returns the labels and the color of a group. Problems take precedence, because a failed job is still `idle`. */
+export function describeState({state, problems = []}: Pick<GroupStatus, "state" | "problems">) {
+  const {label, tone} = STATE_STYLES[state] ?? UNKNOWN_STYLE;
+  const labels = problems.flatMap(problem => PROBLEM_LABELS[problem] ?? []);
+  if (state === "no_leader") return {labels: [label, ...labels], tone};
+  if (labels.length > 0) return {labels, tone: "problem"};
+  if (problems.length > 0 && state !== "degraded") return {labels: ["Needs attention"], tone: "problem"};
+  return {labels: [label], tone};
+}
