@@ -35,6 +35,7 @@ function Headline({list: {groups, asOf}}: {list: GroupList}) {
 
 function LastRun({entry: {lastRun, job}, now}: {entry: GroupEntry; now: number}) {
   const [tone, result] = lastRun ? describeResult(lastRun) : [];
+  const elapsed = lastRun && formatElapsed(lastRun.endedAt ?? lastRun.startedAt, now);
   const lastSuccess = job?.lastSuccessAt
     ? `Last success ${formatElapsed(job.lastSuccessAt, now)} ago`
     : "No success recorded";
@@ -45,7 +46,7 @@ function LastRun({entry: {lastRun, job}, now}: {entry: GroupEntry; now: number})
           class={`dot ${job?.overdue && tone === "good" ? "" : tone}`}
           title={`Started on ${lastRun.hostname}, ${formatTime(lastRun.startedAt)}`}
         >
-          {result}, {formatElapsed(lastRun.startedAt, now)} ago
+          {result} <span class="dim">{lastRun.outcome === "running" ? `for ${elapsed}` : `(${elapsed} ago)`}</span>
         </span>
       )}
       {job && (job.failed || job.overdue || !lastRun) && <small>{lastSuccess}</small>}

@@ -86,6 +86,7 @@ export interface JobRun {
   term: number;
   hostname: string;
   startedAt: string;
+  endedAt: string | null;
   millis: number | null;
   outcome: string;
   exitCode: number | null;
