@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.Optional;
 import io.incumbent.election.status.JobStatus;
 import io.prometheus.client.Collector;
-import io.prometheus.client.CollectorRegistry;
+
 import io.prometheus.client.GaugeMetricFamily;
 import io.incumbent.api.observer.GroupList.Entry;
 import io.quarkus.runtime.Startup;
@@ -33,8 +33,9 @@ final class GroupMetrics {
   new Metric("incumbent_job_last_success_timestamp_seconds", "Unix time at which the last successful run ended", group -> jobOf(group).map(JobStatus::lastSuccessAt).map(time -> time.toEpochMilli() / 1e3)),
   new Metric("incumbent_job_last_exit_code", "Exit code of the last run that has ended", Entry::lastExitCode));
 
- GroupMetrics(RunMode runMode, Provider<CollectorRegistry> registry, GroupListCache cache) {
-  if (runMode == RunMode.OBSERVE) { registry.get().register(new GroupCollector(cache)); }
+ @SuppressWarnings("deprecation") // This is the registry that Quarkus serves.
+GroupMetrics(RunMode runMode, Provider<io.micrometer.prometheus.PrometheusMeterRegistry> registry, GroupListCache cache) {
+  if (runMode == RunMode.OBSERVE) { registry.get().getPrometheusRegistry().register(new GroupCollector(cache)); }
  }
 
  private static Optional<JobStatus> jobOf(Entry group) { return Optional.ofNullable(group.job()); }
