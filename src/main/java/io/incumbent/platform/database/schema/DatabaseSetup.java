@@ -45,6 +45,8 @@ public final class DatabaseSetup implements DatabaseReadiness {
      */
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Duration SHORT_BACKOFF = Duration.ofSeconds(2);
+
     /** Fails if the traffic pool cannot connect, which the direct connection does not reveal. */
     @FunctionalInterface
     interface PoolProbe {
@@ -61,10 +63,11 @@ public final class DatabaseSetup implements DatabaseReadiness {
     private final DatabaseErrorMessage errorMessage;
     private final InstanceIdentity identity;
     private final Ticker ticker;
-    private final Optional<Deadline> deadline;
     private final SetupStatus status = new SetupStatus();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+    private volatile Optional<Deadline> deadline;
+    private volatile Duration maxBackoff;
     private volatile Optional<String> schema = Optional.empty();
 
     /**
@@ -93,6 +96,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
         this.errorMessage = errorMessage;
         this.identity = identity;
         this.ticker = ticker;
+        this.maxBackoff = config.maxBackoff();
         this.deadline = config.giveUpAfter().map(timeout -> Deadline.after(timeout, ticker.nanos()));
     }
 
@@ -104,6 +108,18 @@ public final class DatabaseSetup implements DatabaseReadiness {
     @Override
     public Optional<String> schema() {
         return schema;
+    }
+
+    /**
+     * Removes the time limit and keeps the backoff short, for a caller that has a deadline of its own and must notice
+     * a recovery just before it. Call this before {@link #start}.
+     */
+    public void retryUntilStopped() {
+        deadline = Optional.empty();
+        maxBackoff = Duration.ofNanos(Math.clamp(
+                SHORT_BACKOFF.toNanos(),
+                config.initialBackoff().toNanos(),
+                config.maxBackoff().toNanos()));
     }
 
     /** Waits for the setup to finish and returns whether the database is ready. */
@@ -139,7 +155,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
 
     /** Retries the setup until it succeeds, fails permanently, reaches its deadline, or is stopped. */
     private void run() throws InterruptedException {
-        var backoff = new Backoff(config.initialBackoff(), config.maxBackoff(), ThreadLocalRandom.current());
+        var backoff = new Backoff(config.initialBackoff(), maxBackoff, ThreadLocalRandom.current());
         for (int attempt = 1; ; attempt++) {
             status.markConnecting(attempt);
             var failure = attemptSetup(lockTimeouts.forAttempt(attempt));
