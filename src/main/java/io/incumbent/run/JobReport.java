@@ -18,7 +18,7 @@ import java.time.temporal.ChronoUnit;
  */
 record JobReport(int exitCode, String message, boolean routine) {
 
-    // Exit codes from sysexits.h. An outage has its own code, because monitoring usually treats a skip as a success.
+    // Exit codes from sysexits.h. An outage has its own code, because a skip is usually harmless.
     static final int EX_UNAVAILABLE = 69;
     static final int EX_TEMPFAIL = 75;
 
@@ -43,12 +43,12 @@ record JobReport(int exitCode, String message, boolean routine) {
                                         state.leader()
                                                 .map(LeaderRecord::instance)
                                                 .orElse("another instance"),
-                                        DurationText.of(waited)),
+                                        startDeadline(waited)),
                         false);
             case JobEnding.NoLeader(var waited) -> unavailable(noLeaderMessage(state, waited));
             case JobEnding.Unconfirmed(var waited, var cause) ->
                 unavailable("giving up on %s because its runs could not be checked or recorded within %s: %s"
-                        .formatted(job, DurationText.of(waited), cause));
+                        .formatted(job, startDeadline(waited), cause));
         };
     }
 
@@ -60,7 +60,6 @@ record JobReport(int exitCode, String message, boolean routine) {
     private static JobReport ofResult(String job, RunResult result) {
         var noRetry = " It is not started again in this window.";
         return switch (result) {
-            // A killed job has no chance to print anything, so cron would send no mail.
             case RunResult.Exited(int exitCode)
             when exitCode == KILLED ->
                 new JobReport(
@@ -68,11 +67,15 @@ record JobReport(int exitCode, String message, boolean routine) {
                         job + " exited with code 137. It or incumbent-guard was probably killed with SIGKILL,"
                                 + " for example because the host ran out of memory." + noRetry,
                         false);
-            case RunResult.Exited(int exitCode) -> new JobReport(exitCode, job + " exited with code " + exitCode, true);
+            case RunResult.Exited(int exitCode) ->
+                new JobReport(exitCode, job + " exited with code " + exitCode, exitCode == 0);
             case RunResult.TimedOut _ ->
-                new JobReport(RunLog.TIMED_OUT, job + " was stopped because it exceeded --timeout", false);
+                new JobReport(
+                        RunLog.TIMED_OUT, job + " was stopped because it exceeded --timeout (exit code 124)", false);
             case RunResult.LostLeadership _ ->
-                unavailable(job + " was interrupted because this instance could not renew its leadership." + noRetry);
+                unavailable(
+                        job + " was interrupted because this instance could not renew its leadership (exit code 69)."
+                                + noRetry);
             case RunResult.Stopped _ -> unavailable(job + " was interrupted by a shutdown or a switchover." + noRetry);
             case RunResult.NotStarted _ ->
                 unavailable(job + " did not start, because this instance stopped being the leader just after it had"
@@ -94,6 +97,10 @@ record JobReport(int exitCode, String message, boolean routine) {
         return template.formatted(where(run));
     }
 
+    private static String startDeadline(Duration waited) {
+        return DurationText.of(waited) + " (--start-deadline)";
+    }
+
     private static String where(RecordedRun run) {
         return "on %s at %s".formatted(run.hostname(), run.startedAt().truncatedTo(ChronoUnit.SECONDS));
     }
@@ -103,7 +110,7 @@ record JobReport(int exitCode, String message, boolean routine) {
         return LogMessage.of("giving up on the job because group \"%s\" has had no leader for %s: %s"
                         .formatted(
                                 state.group(),
-                                DurationText.of(waited),
+                                startDeadline(waited),
                                 cause.map(LeadershipState.WaitingFor::detail)
                                         .orElse("this instance could not acquire leadership")))
                 .with("waitingFor", cause.map(LeadershipState.WaitingFor::code).orElse("election"))

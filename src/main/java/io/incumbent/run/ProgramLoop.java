@@ -90,7 +90,7 @@ public final class ProgramLoop {
         this.loop = loop;
         this.exit = exit;
         this.lifecycle = options.job()
-                .<Lifecycle>map(job -> new JobLifecycle(policy, job.timeout()))
+                .<Lifecycle>map(job -> new JobLifecycle(policy, job.timeout(), job.startDeadline()))
                 .orElseGet(() -> new ProgramLifecycle(policy));
         this.stopLimit = policy.maxStopTime().plus(STOP_ALLOWANCE);
         this.state = lifecycle.initialState(ticker.nanos());

@@ -10,7 +10,7 @@ import io.incumbent.election.WorkMonitor;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.logging.DurationText;
+import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.OutageLog;
 import io.incumbent.platform.loop.Loop.Work;
@@ -45,6 +45,7 @@ public class ProgramService {
             Ticker ticker,
             Loops loops,
             ConnectionPool connections,
+            DatabaseSetup database,
             HistoryCleanup cleanup,
             Notices notices,
             @ConfigProperty(name = "incumbent.application.socket") Optional<String> socket,
@@ -65,12 +66,9 @@ public class ProgramService {
         OutageLog.logRecoveriesAsWarnings();
         var options = ProgramOptions.decode(RunMode.parameters(arguments));
         var history = new ExitHistory(leadership, identity.group());
-        var window = options.job().map(JobOptions::window).orElse(Duration.ZERO);
-        if (window.compareTo(retention) > 0) {
-            throw new ConfigurationException(
-                    ("--window (%s) is longer than incumbent.history.retention (%s), so a run could be deleted"
-                                    + " within its window. Shorten the window, or keep the history for longer.")
-                            .formatted(DurationText.of(window), DurationText.of(retention)));
+        options.job().ifPresent(job -> job.requireCoveredBy(retention));
+        if (options.job().flatMap(JobOptions::startDeadline).isPresent()) {
+            database.retryUntilStopped();
         }
         var runs = options.job()
                 .map(job -> new RunLog(leadership, connections, identity, job, options.command(), ProcessAge::get));

@@ -90,7 +90,7 @@ final class RunLog {
 
     private RunDecision checkAndRecord(Connection connection, Term term) throws SQLException {
         var invoked = invocationTime(connection);
-        var decision = decide(connection, invoked);
+        var decision = decide(connection, invoked).unlessTooLate(age.get(), job.startDeadline());
         if (!(decision instanceof RunDecision.Vacant(var unknown))) {
             return decision;
         }

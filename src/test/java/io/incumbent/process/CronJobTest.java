@@ -114,7 +114,37 @@ class CronJobTest {
         }
     }
 
-    /** Both stores accept connections but never respond. The test takes more than 30 seconds. */
+    @Test
+    void failedJobPrintsOneLine() throws Exception {
+        try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
+            var job = job(cluster, "1h", "exit 75");
+
+            assertThat(job.awaitExit()).isEqualTo(75);
+            assertThat(cluster.log(job)).contains(cluster.group(), "code 75").hasLineCount(1);
+        }
+    }
+
+    @Test
+    void startDeadlineOutlastsOutagesOfBothStoresAndTheRecoveryIsLogged() throws Exception {
+        try (var ownPostgres = PostgresServer.start();
+                var ownRedis = RedisServer.start();
+                var cluster = InstanceCluster.of(
+                        InstanceCluster.stableEnvironment(ownPostgres, ownPostgres.newDatabase(), ownRedis))) {
+            ownPostgres.stop();
+            ownRedis.stop();
+            var impatient = Map.of("INCUMBENT_SCHEMA_GIVE_UP_AFTER", "100ms");
+            var job = cluster.run(impatient, "run", "--once", "--restart", "--start-deadline=10m", "--", "true");
+            job.awaitLog("Redis is unreachable");
+
+            ownRedis.startAgain();
+            job.awaitLog("available again");
+            ownPostgres.startAgain();
+
+            assertThat(job.awaitExit()).as(() -> cluster.log(job)).isZero();
+        }
+    }
+
+    /** Both stores accept connections but never respond. */
     @Test
     void givesUpIfStoresDoNotRespond() throws Exception {
         try (var silent = new ServerSocket(0, 100, InetAddress.ofLiteral("127.0.0.1"));
@@ -123,10 +153,10 @@ class CronJobTest {
                         "jdbc:postgresql://127.0.0.1:" + silent.getLocalPort() + "/incumbent",
                         "INCUMBENT_REDIS_HOSTS",
                         "redis://127.0.0.1:" + silent.getLocalPort()))) {
-            var job = cluster.run(QUIET, "run", "--once", "--", "true");
+            var job = cluster.run(QUIET, "run", "--once", "--start-deadline=3s", "--", "true");
 
             assertThat(job.awaitExit()).as(() -> cluster.log(job)).isEqualTo(69);
-            assertThat(cluster.log(job)).contains("waitingFor=database");
+            assertThat(cluster.log(job)).contains("waitingFor=database", "--start-deadline");
         }
     }
 }

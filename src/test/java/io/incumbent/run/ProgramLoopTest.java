@@ -125,7 +125,8 @@ class ProgramLoopTest {
         now.addAndGet(Duration.ofSeconds(30).toNanos());
 
         assertThat(exits.take())
-                .contains("group \"default\" has had no leader for 30 s: a store's record lasts longer than its ttl")
+                .contains("group \"default\" has had no leader for 30 s (--start-deadline): ")
+                .contains("a store's record lasts longer than its ttl")
                 .contains("waitingFor=record", "status=69");
         loop.drain();
         loop.stop();

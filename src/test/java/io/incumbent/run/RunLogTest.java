@@ -222,10 +222,15 @@ class RunLogTest {
         assertThat(decision(invocation(second, 0, "backup").recordRun())).isInstanceOf(RunDecision.Recorded.class);
     }
 
-    @Test
-    void killedJobIsReportedAtEveryLogLevel() {
-        var ending = new JobEnding.Ran(first.acquireLeadership(), new RunResult.Exited(137));
+    @ParameterizedTest
+    @CsvSource({"0, true", "3, false", "69, false", "75, false", "137, false", "143, false"})
+    void failedJobIsReportedAtEveryLogLevel(int exitCode, boolean routine) {
+        var ending = new JobEnding.Ran(first.acquireLeadership(), new RunResult.Exited(exitCode));
+        var report = JobReport.of(ending, first.state());
 
-        assertThat(JobReport.of(ending, first.state()).routine()).isFalse();
+        assertThat(report.routine()).isEqualTo(routine);
+        assertThat(report.message())
+                .contains(first.state().group(), "code " + exitCode)
+                .hasLineCount(1);
     }
 }

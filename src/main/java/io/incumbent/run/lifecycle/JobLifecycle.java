@@ -24,20 +24,29 @@ public final class JobLifecycle implements Lifecycle {
     /** How long to keep trying to store the result. After that, the outcome of the run remains unknown. */
     public static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
 
+    private static final RunResult SUCCESS = new RunResult.Exited(0);
+
     private final ProgramPolicy policy;
     private final Optional<Duration> timeout;
+    private final Duration maxWait;
     private final ProgramLifecycle program;
 
-    /** @param timeout how long the job may run, or empty for no limit */
-    public JobLifecycle(ProgramPolicy policy, Optional<Duration> timeout) {
+    /**
+     * Creates the lifecycle of one invocation.
+     *
+     * @param timeout how long the job may run, or empty for no limit
+     * @param startDeadline how long to try to start the job, or empty for the default
+     */
+    public JobLifecycle(ProgramPolicy policy, Optional<Duration> timeout, Optional<Duration> startDeadline) {
         this.policy = policy;
         this.timeout = timeout;
+        this.maxWait = startDeadline.orElseGet(policy::defaultStartDeadline);
         this.program = new ProgramLifecycle(policy);
     }
 
     @Override
     public ProgramState initialState(long now) {
-        var giveUpAt = Deadline.after(policy.leaderTimeout(), now);
+        var giveUpAt = Deadline.after(maxWait, now);
         return new ProgramState(new Waiting(giveUpAt, Optional.of(new Deadline(now)), Optional.empty()), Goal.RUN);
     }
 
@@ -91,6 +100,8 @@ public final class JobLifecycle implements Lifecycle {
                 end(goal, new JobEnding.Skipped(reason, run));
             case ProgramEvent.RunsChecked(RunDecision.Vacant _) ->
                 to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.empty()), goal);
+            case ProgramEvent.RunsChecked(RunDecision.TooLate _) ->
+                end(goal, new JobEnding.Unconfirmed(maxWait, "the check finished too late"));
             case ProgramEvent.CheckFailed(var cause) ->
                 to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.of(cause)), goal);
             case ProgramEvent.Requested _, ProgramEvent.FailuresCounted _ -> to(waiting, goal);
@@ -116,13 +127,12 @@ public final class JobLifecycle implements Lifecycle {
     }
 
     private JobEnding reasonToGiveUp(Waiting waiting, Observed observed) {
-        var waited = policy.leaderTimeout();
         if (observed.trust().isEmpty() && !observed.otherLeader()) {
-            return new JobEnding.NoLeader(waited);
+            return new JobEnding.NoLeader(maxWait);
         }
         return observed.otherLeader() && waiting.failure().isEmpty()
-                ? new JobEnding.LeaderWithoutRun(waited)
-                : new JobEnding.Unconfirmed(waited, waiting.failure().orElse("PostgreSQL did not respond in time"));
+                ? new JobEnding.LeaderWithoutRun(maxWait)
+                : new JobEnding.Unconfirmed(maxWait, waiting.failure().orElse("PostgreSQL did not respond in time"));
     }
 
     private static Step prepareStart(RunDecision.Recorded recorded, Goal goal) {
@@ -139,7 +149,10 @@ public final class JobLifecycle implements Lifecycle {
         var programGoal = timedOut && !goal.isPermanent() ? Goal.STOP : goal;
         var step = program.step(new ProgramState(run.program(), programGoal), event, now);
         var stopReason = run.stopReason().orElseGet(() -> stopReason(timedOut, goal));
+        var result = result(run, event, stopReason);
         return switch (step.state().phase()) {
+            // Unlike a daemon, a job is restarted only after a failure.
+            case ProgramState.BackingOff _ when result.equals(SUCCESS) -> recordResult(run, result, step, goal, now);
             case ProgramState.Starting _, ProgramState.BackingOff _ ->
                 stay(run, goal, step, run.timeoutAt(), Optional.empty());
             case ProgramState.Running _ -> {
@@ -150,17 +163,19 @@ public final class JobLifecycle implements Lifecycle {
                 stay(run, goal, step, run.timeoutAt(), Optional.of(stopReason));
             case ProgramState.Abandoned abandoned -> new Step(new ProgramState(abandoned, goal), step.commands());
             // A daemon would wait for its next start here. Its commands are dropped, so the release stays blocked.
-            case ProgramState.Idle _, ProgramState.ReadingHistory _, ProgramState.Finished _, JobPhase _ -> {
-                var result = result(run, event, stopReason);
-                var commands = Stream.concat(
-                        step.commands().stream().filter(ProgramCommand.ReportOverrun.class::isInstance),
-                        Stream.of(new ProgramCommand.RecordResult(run.term(), result)));
-                yield to(
-                        new RecordingResult(run.term(), result, Deadline.after(RESULT_TIMEOUT, now)),
-                        goal,
-                        commands.toArray(ProgramCommand[]::new));
-            }
+            case ProgramState.Idle _, ProgramState.ReadingHistory _, ProgramState.Finished _, JobPhase _ ->
+                recordResult(run, result, step, goal, now);
         };
+    }
+
+    private static Step recordResult(InRun run, RunResult result, Step step, Goal goal, long now) {
+        var commands = Stream.concat(
+                step.commands().stream().filter(ProgramCommand.ReportOverrun.class::isInstance),
+                Stream.of(new ProgramCommand.RecordResult(run.term(), result)));
+        return to(
+                new RecordingResult(run.term(), result, Deadline.after(RESULT_TIMEOUT, now)),
+                goal,
+                commands.toArray(ProgramCommand[]::new));
     }
 
     private static RunResult stopReason(boolean timedOut, Goal goal) {

@@ -39,8 +39,8 @@ public record ProgramPolicy(boolean restart, Duration stopTimeout, Duration trus
         return stopTimeout.plus(SUPERVISOR_ALLOWANCE);
     }
 
-    /** Returns how long {@code --once} waits for a leader. The time always covers a failover after a crash. */
-    Duration leaderTimeout() {
+    /** Returns how long {@code --once} waits by default. The time always covers a failover after a crash. */
+    Duration defaultStartDeadline() {
         var failover = worstCaseFailover.plus(JOIN_ALLOWANCE);
         return failover.compareTo(MIN_LEADER_TIMEOUT) > 0 ? failover : MIN_LEADER_TIMEOUT;
     }

@@ -25,6 +25,9 @@ public sealed interface RunDecision {
     /** The invocation must not start the job because of another run. */
     record Skip(SkipReason reason, RecordedRun run) implements RunDecision {}
 
+    /** The start deadline passed before the runs were read, so a run in this window may have been deleted. */
+    record TooLate() implements RunDecision {}
+
     enum SkipReason {
         /** The same command runs or ran in this window. This is the only reason that needs no attention. */
         DUPLICATE,
@@ -60,6 +63,16 @@ public sealed interface RunDecision {
                         .findFirst()
                         .map(run -> new Skip(SkipReason.STILL_RUNNING, run)))
                 .orElseGet(() -> new Vacant(unknown));
+    }
+
+    /**
+     * Applies the start deadline, which the lifecycle cannot enforce if the process is paused during a check.
+     *
+     * @param age the age of the invocation, sampled after the runs were read
+     */
+    default RunDecision unlessTooLate(Duration age, Optional<Duration> startDeadline) {
+        boolean late = startDeadline.filter(limit -> age.compareTo(limit) > 0).isPresent();
+        return late && this instanceof Vacant ? new TooLate() : this;
     }
 
     private static SkipReason reasonToSkip(RecordedRun run, String commandDigest) {

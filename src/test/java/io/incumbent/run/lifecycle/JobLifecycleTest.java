@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the decisions of one invocation in virtual time. */
 class JobLifecycleTest {
@@ -45,7 +47,15 @@ class JobLifecycleTest {
 
     private static JobLifecycle lifecycle(Duration failover) {
         return new JobLifecycle(
-                new ProgramPolicy(false, ofSeconds(10), ofSeconds(8), failover), Optional.of(ofSeconds(5)));
+                new ProgramPolicy(false, ofSeconds(10), ofSeconds(8), failover),
+                Optional.of(ofSeconds(5)),
+                Optional.empty());
+    }
+
+    private void useOptions(boolean restart, Duration startDeadline) {
+        var policy = new ProgramPolicy(restart, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
+        lifecycle = new JobLifecycle(policy, Optional.empty(), Optional.of(startDeadline));
+        state = lifecycle.initialState(now);
     }
 
     private List<ProgramCommand> on(ProgramEvent... events) {
@@ -174,5 +184,34 @@ class JobLifecycleTest {
         now += ofSeconds(125).toNanos();
 
         start();
+    }
+
+    @Test
+    void waitsOutAnOutageUntilTheStartDeadline() {
+        useOptions(false, ofSeconds(600));
+        now += ofSeconds(599).toNanos();
+
+        assertThat(on(NO_LEADER)).isEmpty();
+        start();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 600})
+    void givesUpAtTheStartDeadline(int seconds) {
+        useOptions(false, ofSeconds(seconds));
+
+        assertThat(sleep()).isEqualTo(ofSeconds(seconds));
+        assertThat(on(NO_LEADER)).containsExactly(new EndJob(new JobEnding.NoLeader(ofSeconds(seconds))));
+    }
+
+    @Test
+    void restartsOnlyAfterAFailure() {
+        useOptions(true, ofSeconds(30));
+        start();
+        on(new Exited(3, false));
+        sleep();
+
+        assertThat(on(LEADER, LEADER)).endsWith(new Start(TRUST));
+        assertEndsWith(on(new Exited(0, false)), new RunResult.Exited(0));
     }
 }

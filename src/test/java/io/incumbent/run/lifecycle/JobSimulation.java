@@ -19,6 +19,9 @@ import java.util.TreeMap;
 /**
  * Simulates three hosts whose cron starts a job every minute. The lifecycle and the decision are the real ones. The
  * election, the database and the job are models, which pause, crash, fail and lose responses at random.
+ *
+ * <p>A third of the seeds use a start deadline that spans several ticks, with longer outages and pauses, and with the
+ * shortest history retention that is allowed.
  */
 final class JobSimulation {
 
@@ -33,6 +36,8 @@ final class JobSimulation {
         WALL_CLOCK_OF_THE_HOST(TWICE),
         FAILED_CHECK_COUNTS_AS_NO_RUN(TWICE),
         RECORD_IS_WRITTEN_AFTER_THE_START(TWICE),
+        CHECK_IGNORES_THE_START_DEADLINE(TWICE),
+        RETENTION_COVERS_ONLY_THE_WINDOW(TWICE),
         SKIPS_BECAUSE_SOMEBODY_LEADS(SILENT);
 
         final String violation;
@@ -47,19 +52,24 @@ final class JobSimulation {
     private static final Duration TRUST_PERIOD = Duration.ofSeconds(8);
     private static final ProgramPolicy POLICY =
             new ProgramPolicy(false, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
-    private static final JobLifecycle LIFECYCLE = new JobLifecycle(POLICY, Optional.of(Duration.ofSeconds(70)));
+    private static final Duration START_DEADLINE = Duration.ofSeconds(150);
     private static final String DIGEST = "digest";
 
     private final int seed;
     private final Bug bug;
     private final SplittableRandom random;
     private final Duration window;
+    private final Optional<Duration> startDeadline;
+    private final JobLifecycle lifecycle;
     private final List<Invocation> invocations = new ArrayList<>();
     private final List<Invocation> started = new ArrayList<>();
     private final Set<String> endings = new HashSet<>();
 
     /** The stored runs by term. A run without a result has the status {@code RUNNING}. */
     private final TreeMap<Long, RecordedRun> runs = new TreeMap<>();
+
+    /** The invocations that have recorded a run, even if it has been deleted since. */
+    private final Set<String> recorders = new HashSet<>();
 
     private long now;
     private long term;
@@ -72,6 +82,8 @@ final class JobSimulation {
         this.bug = bug;
         this.random = new SplittableRandom(seed);
         this.window = Duration.ofSeconds(seed % 2 == 0 ? 30 : 3);
+        this.startDeadline = Optional.of(START_DEADLINE).filter(_ -> seed % 3 == 0);
+        this.lifecycle = new JobLifecycle(POLICY, Optional.of(Duration.ofSeconds(70)), startDeadline);
     }
 
     /** Runs the simulation, and returns the names of the ways in which its invocations ended. */
@@ -85,11 +97,23 @@ final class JobSimulation {
         for (; invocations.stream().anyMatch(invocation -> !invocation.gone); now += STEP) {
             check(now < 3_600 * SECOND, "an invocation never ends");
             if (random.nextInt(300) == 0) {
-                outageEndsAt = now + random.nextLong(40 * SECOND);
+                outageEndsAt = now + faultDuration(40);
             }
+            startDeadline.ifPresent(this::deleteOldRuns);
             invocations.forEach(Invocation::act);
         }
         return endings;
+    }
+
+    private long faultDuration(int usualMaxSeconds) {
+        boolean isLong = startDeadline.isPresent() && random.nextInt(4) == 0;
+        return random.nextLong(isLong ? 2 * START_DEADLINE.toNanos() : usualMaxSeconds * SECOND);
+    }
+
+    private void deleteOldRuns(Duration deadline) {
+        var retention = bug == Bug.RETENTION_COVERS_ONLY_THE_WINDOW ? window : window.plus(deadline);
+        var cutoff = databaseTime(now).minus(retention);
+        runs.headMap(term).values().removeIf(run -> run.startedAt().isBefore(cutoff));
     }
 
     private boolean isDatabaseUp() {
@@ -148,7 +172,9 @@ final class JobSimulation {
         Invocation(String id, long beganAt) {
             this.id = id;
             this.beganAt = beganAt;
-            this.state = LIFECYCLE.initialState(beganAt);
+            // The lifecycle's timer starts late if the process is paused during startup.
+            this.pausedUntil = beganAt + (random.nextInt(10) == 0 ? faultDuration(5) : 0);
+            this.state = lifecycle.initialState(pausedUntil);
         }
 
         void act() {
@@ -158,7 +184,7 @@ final class JobSimulation {
             int fault = random.nextInt(call.isEmpty() && jobEndsAt.isPresent() ? 600 : 60);
             if (fault < 3) {
                 gone = fault == 0;
-                pausedUntil = now + random.nextLong(25 * SECOND);
+                pausedUntil = now + faultDuration(25);
                 return;
             }
             // The supervisor ends the job at its deadline, also while this process is paused.
@@ -192,7 +218,7 @@ final class JobSimulation {
         }
 
         private void apply(ProgramEvent event) {
-            var step = LIFECYCLE.step(state, event, now);
+            var step = lifecycle.step(state, event, now);
             state = step.state();
             step.commands().forEach(this::execute);
         }
@@ -221,7 +247,10 @@ final class JobSimulation {
                 var clock = databaseTime(now);
                 call.add(() -> {
                     var invoked = invocationTime(ageBefore, clock);
-                    var decision = RunDecision.of(id, invoked, window, DIGEST, readRuns());
+                    var enforced = startDeadline.filter(
+                            _ -> fencedBy.isPresent() && bug != Bug.CHECK_IGNORES_THE_START_DEADLINE);
+                    var decision = RunDecision.of(id, invoked, window, DIGEST, readRuns())
+                            .unlessTooLate(age(), enforced);
                     boolean readFailed = !isDatabaseUp() || random.nextInt(8) == 0;
                     call.add(() -> {
                         var response = readFailed ? failure(fencedBy) : commit(fencedBy, invoked, decision);
@@ -254,6 +283,7 @@ final class JobSimulation {
             } else {
                 runs.put(runTerm.number(), run);
             }
+            recorders.add(id);
             boolean responseLost = random.nextInt(6) == 0;
             return responseLost
                     ? failure(fencedBy)
@@ -269,6 +299,9 @@ final class JobSimulation {
         private void startJob() {
             check(started.stream().noneMatch(other -> Math.abs(other.beganAt - beganAt) <= window.toNanos()), TWICE);
             started.add(this);
+            if (age().toSeconds() > 120) {
+                endings.add("started two ticks late");
+            }
             unwritten.ifPresent(run -> call.add(() -> runs.put(run.term().number(), run)));
             jobEndsAt = Optional.of(now + random.nextLong(random.nextInt(4) == 0 ? 100 * SECOND : 5 * SECOND));
         }
@@ -305,7 +338,7 @@ final class JobSimulation {
 
         /** Pauses widen the recorded intervals, so the run may also belong to a neighboring tick. */
         private void skipQuietly() {
-            check(runs.values().stream().anyMatch(run -> !run.instance().equals(id)), SILENT);
+            check(recorders.stream().anyMatch(other -> !other.equals(id)), SILENT);
             gone = true;
         }
     }

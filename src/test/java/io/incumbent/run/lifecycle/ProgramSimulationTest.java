@@ -125,7 +125,7 @@ class ProgramSimulationTest {
             this.policy =
                     new ProgramPolicy(seed % 2 == 0, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
             this.lifecycle = seed % 3 == 0
-                    ? new JobLifecycle(policy, Optional.of(Duration.ofSeconds(20)))
+                    ? new JobLifecycle(policy, Optional.of(Duration.ofSeconds(20)), Optional.empty())
                     : new ProgramLifecycle(policy);
             this.state = lifecycle.initialState(now);
         }

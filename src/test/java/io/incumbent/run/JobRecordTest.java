@@ -1,0 +1,127 @@
+package io.incumbent.run;
+
+import static java.time.Duration.ofHours;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.incumbent.election.FencedTestLeadership;
+import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.run.lifecycle.ProgramEvent.RunsChecked;
+import io.incumbent.run.lifecycle.RunDecision;
+import io.incumbent.run.lifecycle.RunResult;
+import io.incumbent.stores.NeedsServers;
+import io.incumbent.stores.PostgresServer;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests what an invocation stores in {@code leadership_jobs}, and what it may record after a long wait. */
+@Timeout(60)
+@NeedsServers
+class JobRecordTest {
+
+    private final String url = LeadershipStoreFixture.create().url;
+    private final FencedTestLeadership instance = FencedTestLeadership.at(url, "a", Duration.ofMinutes(1));
+
+    @AfterEach
+    void closePool() {
+        instance.close();
+    }
+
+    private static JobOptions options(Optional<Duration> expectEvery) {
+        return new JobOptions(ofHours(1), Optional.empty(), Optional.of(ofHours(10)), expectEvery, false);
+    }
+
+    private RunLog invocation(Optional<Duration> expectEvery, Duration age) {
+        var job = options(expectEvery);
+        return new RunLog(instance, instance.connections(), instance.identity(), job, List.of("true"), () -> age);
+    }
+
+    /** Checks the runs as a standby, and returns the stored interval and the year in which it was first set. */
+    private String register(Optional<Duration> expectEvery) {
+        assertThat(invocation(expectEvery, Duration.ZERO).readRuns()).isInstanceOf(RunsChecked.class);
+        var query = "SELECT concat_ws(' ', expect_every, extract(year FROM expected_since)) FROM leadership_jobs";
+        return instance.rows(query).getFirst();
+    }
+
+    @Test
+    void keepsTheIntervalUntilItIsChangedOrRemoved() {
+        assertThat(register(Optional.empty())).isEmpty();
+        assertThat(register(Optional.of(ofHours(1)))).startsWith("01:00:00 ");
+        instance.execute("UPDATE leadership_jobs SET expected_since = '2000-06-01'");
+
+        assertThat(register(Optional.empty())).isEqualTo("01:00:00 2000");
+        assertThat(register(Optional.of(Duration.ofDays(365)))).isEqualTo("8760:00:00 2000");
+        assertThat(register(Optional.of(Duration.ZERO))).isEmpty();
+    }
+
+    @Test
+    void unchangedRowIsNeitherWrittenNorLocked() throws SQLException {
+        var stored = register(Optional.of(ofHours(1)));
+        try (var other = PostgresServer.connect(url);
+                var statement = other.createStatement()) {
+            other.setAutoCommit(false);
+            statement.execute("UPDATE leadership_jobs SET succeeded_at = now()");
+
+            assertThat(register(Optional.of(ofHours(1)))).isEqualTo(stored);
+            assertThat(register(Optional.empty())).isEqualTo(stored);
+        }
+    }
+
+    @Test
+    void onlyASuccessAdvancesTheTimeOfTheLastSuccess() {
+        var term = instance.acquireLeadership();
+        var log = invocation(Optional.empty(), Duration.ZERO);
+        log.recordRun();
+        var matches = "SELECT count(*) FROM leadership_jobs JOIN leadership_history ON succeeded_at = run_ended_at";
+
+        for (var failure : List.of(new RunResult.Exited(3), new RunResult.TimedOut(), new RunResult.Stopped())) {
+            log.recordResult(term, failure);
+            assertThat(instance.rows(matches)).containsExactly("0");
+            instance.execute(
+                    "UPDATE leadership_history SET run_outcome = NULL, run_ended_at = NULL, run_exit_code = NULL");
+        }
+        log.recordResult(term, new RunResult.Exited(0));
+
+        assertThat(instance.rows(matches)).containsExactly("1");
+    }
+
+    @Test
+    void invocationThatWasPausedPastItsStartDeadlineRecordsNoRun() {
+        instance.acquireLeadership();
+
+        assertThat(invocation(Optional.empty(), ofHours(11)).recordRun())
+                .isEqualTo(new RunsChecked(new RunDecision.TooLate()));
+        assertThat(instance.rows("SELECT count(run_started_at) FROM leadership_history"))
+                .containsExactly("0");
+    }
+
+    @Test
+    void findsTheRunOfItsWindowAfterManyLaterTerms() {
+        instance.acquireLeadership();
+        invocation(Optional.empty(), ofHours(9)).recordRun();
+        instance.execute("UPDATE leadership_history SET instance = 'b', gained_at = now() - interval '9 h'", """
+                INSERT INTO leadership_history (group_name, term, bid, instance, hostname, gained_at, gained_reason,
+                                                lost_at, lost_reason)
+                SELECT group_name, term + n, 'c/' || n, 'c', 'h', gained_at + n * interval '1 min', 'elected',
+                       now(), 'shutdown'
+                  FROM leadership_history, generate_series(1, 300) n
+                """);
+
+        var checked = (RunsChecked) invocation(Optional.empty(), ofHours(9)).readRuns();
+
+        assertThat(checked.decision()).isInstanceOf(RunDecision.Skip.class);
+    }
+
+    @Test
+    void retentionMustCoverTheWindowAndTheStartDeadline() {
+        var job = options(Optional.empty());
+
+        job.requireCoveredBy(ofHours(11));
+        assertThatThrownBy(() -> job.requireCoveredBy(ofHours(10))).hasMessageContaining("--start-deadline");
+    }
+}
