@@ -52,3 +52,15 @@ WITH o AS (
 UPDATE instance_metadata m SET candidacy = CASE WHEN o.action = 'cordon' THEN 'cordoned' ELSE 'standing' END
   FROM o WHERE m.instance = o.instance AND m.group_name = o.group_name
    AND (m.candidacy = 'cordoned' OR (o.action = 'cordon' AND m.candidacy <> 'draining'));
+
+-- name: select_job
+-- Returns a row if the group currently runs a job. As in the history, the short terms of invocations that skipped the
+-- job are ignored. A row in leadership_jobs proves less: earlier releases write none, and it outlives the job.
+SELECT l.released_at IS NULL AND l.expires_at <= clock_timestamp() AS expired
+  FROM leadership l
+ WHERE l.group_name = :group_name
+   AND (SELECT h.run_started_at IS NOT NULL FROM leadership_history h
+         WHERE h.group_name = l.group_name AND h.term >= l.term - 1000
+           AND (h.run_started_at IS NULL AND h.lost_reason IN ('shutdown', 'unverified')
+                AND h.lost_at - h.gained_at < interval '1 minute') IS NOT TRUE
+         ORDER BY h.term DESC LIMIT 1);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -64,8 +65,10 @@ record OperatorCommands(Invocation invocation, ElectionSource source) {
             invocation.warn("handover in progress. Follow it with 'incumbent status'. Repeating the command without"
                     + " --term can make the next leader step down too.");
         }
-        if (result.response().hasNonNull("warning")) {
-            invocation.warn(LogText.oneLine(result.response().path("warning").asText()));
+        for (var field : List.of("warning", "notice")) {
+            if (result.response().hasNonNull(field)) {
+                invocation.warn(LogText.oneLine(result.response().path(field).asText()));
+            }
         }
         invocation.print(result.response(), formatter.apply(result.response()));
         return result.inProgress() ? ExitCode.IN_PROGRESS : ExitCode.SUCCESS;

@@ -2,6 +2,7 @@ package io.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,6 +47,18 @@ class UnconfirmedChangeTest {
     void failsOnlyIfTheInstanceRejectedTheChange(int exitCode, int status, String body) {
         try (var api = new StubApi().respond("/leadership/step-down", status, body)) {
             assertThat(api.run("step-down").exitCode()).isEqualTo(exitCode);
+        }
+    }
+
+    @Test
+    void noticeGoesToStandardErrorAndLeavesJsonIntact() {
+        var response = "{\"notice\":\"Not suspended.\"}";
+        try (var api = new StubApi().respond("/leadership/pause", 200, response)) {
+            var result = api.run("pause -o json");
+
+            assertThat(result.exitCode()).isZero();
+            assertThat(result.err()).contains("Not suspended.");
+            assertThat(result.out()).isEqualToIgnoringWhitespace(response);
         }
     }
 }

@@ -28,6 +28,7 @@ record CommandTable(ConnectionPool connections, String group) {
     private static final SqlStatement SET_PAUSED = SqlStatement.load(FILE, "set_paused");
     private static final SqlStatement SET_CORDONED = SqlStatement.load(FILE, "set_cordoned");
     private static final SqlStatement SELECT_PENDING_HANDOVER = SqlStatement.load(FILE, "select_pending_handover");
+    private static final SqlStatement SELECT_JOB = SqlStatement.load(FILE, "select_job");
     private static final SqlStatement SELECT_SLOW_STOP = SqlStatement.load("election/history.sql", "select_slow_stop");
 
     /**
@@ -55,6 +56,14 @@ record CommandTable(ConnectionPool connections, String group) {
         return queryFirst(
                 SELECT_LEADER.with("group_name", group),
                 row -> new Leader(row.getString("instance"), row.getLong("term"), row.getBoolean("held")));
+    }
+
+    /** @param termExpired whether the latest term expired without being released, as after a crash */
+    record Job(boolean termExpired) {}
+
+    /** Returns the group's job, or empty if the group does not run one. */
+    Optional<Job> job() throws SQLException {
+        return queryFirst(SELECT_JOB.with("group_name", group), row -> new Job(row.getBoolean("expired")));
     }
 
     /** Stores a step-down or a transfer, and returns its ID. */

@@ -51,9 +51,10 @@ public final class DatabaseOnlyOperator {
     public Result execute(String action, Optional<String> instance, String body)
             throws SQLException, InterruptedException {
         return switch (dispatch(action, instance, body)) {
-            case Outcome.Done(var leader, var slowStop) -> new Result(OperatorResource.toJson(leader, slowStop), false);
+            case Outcome.Done(var leader, var slowStop, var notice) ->
+                new Result(OperatorResource.toJson(leader, slowStop, notice), false);
             case Outcome.InProgress(var leader, var slowStop) ->
-                new Result(OperatorResource.toJson(leader, slowStop), true);
+                new Result(OperatorResource.toJson(leader, slowStop, Optional.empty()), true);
             case Outcome.Rejected(var kind, var detail) ->
                 throw new ProblemException(OperatorResource.toProblem(kind, detail));
         };

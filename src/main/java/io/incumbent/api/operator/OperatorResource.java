@@ -90,10 +90,10 @@ class OperatorResource {
 
     private static Response toResponse(Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Done(var leader, var slowStop) ->
-                Response.ok(toJson(leader, slowStop)).build();
+            case Outcome.Done(var leader, var slowStop, var notice) ->
+                Response.ok(toJson(leader, slowStop, notice)).build();
             case Outcome.InProgress(var leader, var slowStop) ->
-                Response.accepted(toJson(leader, slowStop)).build();
+                Response.accepted(toJson(leader, slowStop, Optional.empty())).build();
             case Outcome.Rejected(var kind, var detail) ->
                 toProblem(kind, detail).toResponse();
         };
@@ -103,11 +103,12 @@ class OperatorResource {
         return Problem.of(kind.startsWith("no-such-") ? 404 : 409, kind, detail);
     }
 
-    static String toJson(Optional<Leader> leader, Optional<SlowStop> slowStop) {
+    static String toJson(Optional<Leader> leader, Optional<SlowStop> slowStop, Optional<String> notice) {
         var json = new JsonObject()
                 .put("leader", leader.map(Leader::instance).orElse(null))
                 .put("term", leader.map(Leader::term).orElse(null));
         slowStop.ifPresent(stop -> json.put("work", stop.code()).put("warning", stop.warning()));
+        notice.ifPresent(text -> json.put("notice", text));
         return json.encode();
     }
 }

@@ -25,8 +25,14 @@ public interface OperatorService {
         /**
          * The command has completed, possibly through an earlier request. {@code leader} is empty if there is no
          * leader.
+         *
+         * @param notice explains an effect that the operator might expect, but that the command does not have
          */
-        record Done(Optional<Leader> leader, Optional<SlowStop> slowStop) implements Outcome {
+        record Done(Optional<Leader> leader, Optional<SlowStop> slowStop, Optional<String> notice) implements Outcome {
+
+            Done(Optional<Leader> leader, Optional<SlowStop> slowStop) {
+                this(leader, slowStop, Optional.empty());
+            }
 
             Done(Optional<Leader> leader) {
                 this(leader, Optional.empty());

@@ -184,7 +184,8 @@ final class PostgresOperatorService implements OperatorService {
         notifyInstances.run();
         boolean paused = command.action().equals("pause");
         awaitLocalPauseState(paused);
-        return new Outcome.Done(paused ? currentLeader(before) : awaitLeader(before));
+        var leader = paused ? currentLeader(before) : awaitLeader(before);
+        return new Outcome.Done(leader, Optional.empty(), JobNotice.after(command, table));
     }
 
     /** Waits briefly until this instance has seen the change, so that its next status response reflects it. */
@@ -212,7 +213,7 @@ final class PostgresOperatorService implements OperatorService {
         var before = table.latestLeader();
         table.setCordoned(command);
         notifyInstances.run();
-        return new Outcome.Done(currentLeader(before));
+        return new Outcome.Done(currentLeader(before), Optional.empty(), JobNotice.after(command, table));
     }
 
     /** Waits up to {@link #ELECTION_TIMEOUT} for a leader to be elected after failover has been resumed. */
