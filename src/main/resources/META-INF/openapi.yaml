@@ -2270,6 +2270,9 @@ components:
             if it did not stop within the time limit. More values may be added. Omitted otherwise."}
         warning: {type: string, examples: [The leader's work is still stopping.],
           description: Explains `work` to an operator. Omitted if `work` is.}
+        notice: {type: string, examples: [A cordon does not affect this job's next run.],
+          description: "After a pause or a cordon, explains that the command does not affect the next run of the
+            group's job. Omitted otherwise."}
     Reason:
       description: The reason for an operator command.
       type: object
