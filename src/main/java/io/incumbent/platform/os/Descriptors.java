@@ -1,8 +1,10 @@
 package io.incumbent.platform.os;
 
 import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.util.OptionalInt;
+import java.util.concurrent.locks.LockSupport;
 
 /** System calls on files and raw file descriptors. */
 public final class Descriptors {
@@ -13,6 +15,8 @@ public final class Descriptors {
     public static final int O_APPEND = 0x400;
     static final int O_CLOEXEC = 0x80000;
 
+    private static final int O_NOCTTY = 0x100;
+    private static final int O_NONBLOCK = 0x800;
     private static final int F_GETFD = 1;
     private static final int F_SETFD = 2;
     private static final int FD_CLOEXEC = 1;
@@ -20,6 +24,9 @@ public final class Descriptors {
     private static final int LOCK_NB = 4;
     private static final int F_OK = 0;
     private static final int X_OK = 1;
+    private static final short POLLIN = 1;
+    private static final int NO_TIMEOUT = -1;
+    private static final long POLL_RETRY_NANOS = 100_000_000;
 
     private Descriptors() {}
 
@@ -44,6 +51,39 @@ public final class Descriptors {
     /** Sets close-on-exec. Returns false if the descriptor is not open, which is the only possible failure. */
     public static boolean closeOnExec(int descriptor) {
         return Libc.FCNTL.call(descriptor, F_SETFD, FD_CLOEXEC) == 0;
+    }
+
+    public static boolean isTerminal(int descriptor) {
+        return Libc.ISATTY.call(descriptor) == 1;
+    }
+
+    /** Blocks until a read would return data, the end of the input, or an error. */
+    public static void awaitReadable(int descriptor) {
+        try (var arena = Arena.ofConfined()) {
+            // A struct pollfd holds the descriptor, and one short each for the requested and the returned events.
+            var request = arena.allocateFrom(ValueLayout.JAVA_INT, descriptor, 0);
+            request.set(ValueLayout.JAVA_SHORT, Integer.BYTES, POLLIN);
+            while (Libc.POLL.call(request.address(), 1, NO_TIMEOUT) < 0) {
+                LockSupport.parkNanos(POLL_RETRY_NANOS); // An OS signal has interrupted the call.
+            }
+        }
+    }
+
+    /**
+     * Reads up to {@code length} bytes of a file. Returns no bytes if the file is unreadable or is a pipe. The path
+     * holds raw bytes, one per character.
+     */
+    public static byte[] read(String path, long offset, int length) {
+        try (var arena = Arena.ofConfined()) {
+            var buffer = arena.allocate(length);
+            int descriptor = Libc.OPEN.call(Libc.cString(arena, path), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+            if (descriptor < 0) {
+                return new byte[0];
+            }
+            int count = Libc.PREAD.call(descriptor, buffer.address(), length, offset);
+            var _ = Libc.CLOSE.call(descriptor);
+            return buffer.asSlice(0, Math.max(count, 0)).toArray(ValueLayout.JAVA_BYTE);
+        }
     }
 
     /** Returns whether a file exists. The path holds raw bytes, one per character. */

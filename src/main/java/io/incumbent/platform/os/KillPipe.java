@@ -1,8 +1,5 @@
 package io.incumbent.platform.os;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.ValueLayout;
-
 /**
  * A pipe that makes the kernel kill a process group when this process exits.
  *
@@ -29,12 +26,8 @@ public final class KillPipe {
      * @throws SystemCallException if the pipe cannot be set up, for example because the group no longer exists
      */
     public static KillPipe open(int group) {
-        KillPipe pipe;
-        try (var arena = Arena.ofConfined()) {
-            var ends = arena.allocate(ValueLayout.JAVA_INT, 2);
-            Libc.PIPE2.require("create a pipe", ends.address(), Descriptors.O_CLOEXEC);
-            pipe = new KillPipe(ends.toArray(ValueLayout.JAVA_INT));
-        }
+        var ends = Pipe.open();
+        var pipe = new KillPipe(new int[] {ends.readEnd(), ends.writeEnd()});
         // Pipe buffers count against a per-user quota, so request the smallest one. The pipe works with any size.
         var _ = Libc.FCNTL.call(pipe.ends[0], F_SETPIPE_SZ, 1);
         try {
