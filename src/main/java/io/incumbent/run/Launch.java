@@ -39,14 +39,13 @@ record Launch(
      *
      * @param variables the variables to add to the environment of this process
      * @param passSettings whether to keep Incumbent's settings in the environment
-     * @throws CommandLineException if the program is missing or not executable
+     * @throws CommandLineException if the program or its interpreter is missing or not executable
      */
     static Launch of(List<String> command, Map<String, String> variables, boolean passSettings) {
         var environment = Kernel.readProcSelf("environ", ISO_8859_1);
         var path =
                 environment.stream().filter(entry -> entry.startsWith("PATH=")).findFirst();
-        var file = ProgramFile.find(
-                command.getFirst(), path.orElse("PATH=/usr/bin:/bin").substring("PATH=".length()));
+        var file = ProgramFile.find(command.getFirst(), path.map(entry -> entry.substring("PATH=".length())));
         environment.removeIf(entry -> variables.containsKey(entry.split("=", 2)[0])
                 || (!passSettings && SETTING_VARIABLE.matcher(entry).lookingAt()));
         variables.forEach((name, value) -> environment.add(name + "=" + value));

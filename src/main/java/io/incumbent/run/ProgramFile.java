@@ -4,10 +4,8 @@ import static io.incumbent.run.CommandLineException.NOT_EXECUTABLE;
 import static io.incumbent.run.CommandLineException.NOT_FOUND;
 
 import io.incumbent.platform.os.Descriptors;
-import java.io.FileInputStream;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
+import io.incumbent.run.process.Interpreters;
+import java.util.Optional;
 
 /**
  * Finds the executable for a command in the same way as a shell. File names are raw bytes, as in {@link Launch}. Java's
@@ -15,42 +13,31 @@ import java.util.stream.Stream;
  */
 final class ProgramFile {
 
-    private static final int MAX_SHEBANG_LENGTH = 256;
+    private static final String DEFAULT_PATH = "/usr/bin:/bin";
 
     private ProgramFile() {}
 
     /**
      * Returns the path of the executable.
      *
-     * @param path the colon-separated directories to search
+     * @param path the colon-separated directories to search, if PATH is set
      * @throws CommandLineException if the command cannot be started
      */
-    static String find(String name, String path) {
-        var files = name.contains("/")
-                ? Stream.of(name)
-                : Stream.of(path.split(":")).map(directory -> pathIn(directory, name));
-        // Skip directories. A path with "/." appended exists only if it is a directory.
-        var candidates = files.filter(file -> Descriptors.exists(file) && !Descriptors.exists(file + "/."))
-                .toList();
+    static String find(String name, Optional<String> path) {
+        var candidates = Interpreters.candidates(name, path.orElse(DEFAULT_PATH));
         if (candidates.isEmpty()) {
             throw new CommandLineException(NOT_FOUND, notFoundMessage(name));
         }
-        if (hasCrlfShebang(candidates.getFirst())) {
+        var executable = candidates.stream().filter(Descriptors::isExecutable).findFirst();
+        var file = executable.orElseGet(candidates::getFirst);
+        var problem = new Interpreters(path).check(file);
+        if (problem.isPresent()) {
+            boolean notFound = executable.isPresent() && problem.get().notFound();
             throw new CommandLineException(
-                    NOT_EXECUTABLE,
-                    candidates.getFirst()
-                            + " has Windows line endings (CRLF). Convert them to LF, for example with dos2unix.");
+                    notFound ? NOT_FOUND : NOT_EXECUTABLE, problem.get().message());
         }
-        return candidates.stream()
-                .filter(Descriptors::isExecutable)
-                .findFirst()
-                .orElseThrow(() -> new CommandLineException(
-                        NOT_EXECUTABLE, candidates.getFirst() + " is not executable. Use chmod +x to fix it."));
-    }
-
-    /** Returns the path of a file in a PATH directory. An empty PATH entry means the working directory. */
-    private static String pathIn(String directory, String name) {
-        return (directory.isEmpty() ? "." : directory) + "/" + name;
+        return executable.orElseThrow(
+                () -> new CommandLineException(NOT_EXECUTABLE, file + " is not executable. Use chmod +x to fix it."));
     }
 
     /**
@@ -70,15 +57,5 @@ final class ProgramFile {
                     + name.replaceFirst("=.*", "=... COMMAND");
         }
         return name + " was not found" + (name.contains("/") ? "" : " in PATH. Specify its full path.");
-    }
-
-    /** Returns whether the file is a script whose shebang line has a Windows line ending. */
-    private static boolean hasCrlfShebang(String file) {
-        try (var content = new FileInputStream(file)) {
-            return new String(content.readNBytes(MAX_SHEBANG_LENGTH), StandardCharsets.ISO_8859_1)
-                    .matches("(?s)#![^\n]*\r\n.*");
-        } catch (IOException _) {
-            return false; // A file can be executable without being readable.
-        }
     }
 }
