@@ -87,6 +87,11 @@ final class RunOptions {
 
     private static Optional<JobOptions> readJob(Invocation invocation) {
         if (invocation.has(ONCE)) {
+            if (invocation.has(STDIN) && invocation.has(RESTART)) {
+                throw invocation.usageError("--stdin cannot be used with --restart, because a restarted job would miss"
+                        + " the input that was already read. Redirect the input inside the command instead:"
+                        + " -- sh -c 'exec COMMAND <FILE'");
+            }
             return Optional.of(new JobOptions(
                     invocation.option(WINDOW, Duration.class).orElse(JobOptions.DEFAULT_WINDOW),
                     invocation.option(TIMEOUT, Duration.class),

@@ -16,6 +16,7 @@ import io.incumbent.run.lifecycle.ProgramLifecycle;
 import io.incumbent.run.lifecycle.ProgramPolicy;
 import io.incumbent.run.lifecycle.ProgramState;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
+import io.incumbent.run.process.DiscardedInput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -47,6 +48,7 @@ public final class ProgramLoop {
     private final Ticker ticker;
     private final Loop loop;
     private final ProgramExit exit;
+    private final DiscardedInput discardedInput;
     private final Lifecycle lifecycle;
     private final Duration stopLimit;
     private final ProgramLog log = new ProgramLog();
@@ -81,13 +83,15 @@ public final class ProgramLoop {
             ProgramRecords records,
             Ticker ticker,
             Loop loop,
-            ProgramExit exit) {
+            ProgramExit exit,
+            Notices notices) {
         this.options = options;
         this.leadership = leadership;
         this.notifier = notifier;
         this.records = records;
         this.ticker = ticker;
         this.loop = loop;
+        this.discardedInput = new DiscardedInput(options.once(), notices::print);
         this.exit = exit;
         this.lifecycle = options.job()
                 .<Lifecycle>map(job -> new JobLifecycle(policy, job.timeout(), job.startDeadline()))
@@ -200,7 +204,10 @@ public final class ProgramLoop {
             apply(new ProgramEvent.Exited(CommandLineException.NOT_EXECUTABLE, false));
         } else if (!process.get().isAlive()) {
             var exited = new ProgramEvent.Exited(
-                    process.get().killAndWait(), process.get().wasKilledAtDeadline());
+                    process.get().killAndWait(),
+                    process.get().wasKilledAtDeadline(),
+                    process.get().hasJobFinished());
+            discardedInput.flush();
             process = Optional.empty();
             apply(exited);
         }
@@ -272,7 +279,7 @@ public final class ProgramLoop {
 
     private ProgramProcess prepareProcess() throws IOException {
         if (preparedProcess.filter(ProgramProcess::isAlive).isEmpty()) {
-            preparedProcess = Optional.of(ProgramProcess.prepare(options.stopTimeout(), options.once()));
+            preparedProcess = Optional.of(ProgramProcess.prepare(options));
         }
         return preparedProcess.get();
     }
@@ -287,6 +294,9 @@ public final class ProgramLoop {
                     "INCUMBENT_INSTANCE", snapshot.instance()));
             var program = prepareProcess();
             var _ = program.onExit().thenRun(loop::wake);
+            if (!options.inheritsInput()) {
+                discardedInput.watch();
+            }
             program.start(launch, trust.until());
             process = Optional.of(program);
             preparedProcess = Optional.empty();

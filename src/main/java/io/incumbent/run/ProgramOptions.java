@@ -1,6 +1,7 @@
 package io.incumbent.run;
 
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.run.process.StandardInput;
 import io.incumbent.run.protocol.KillMode;
 import io.quarkus.runtime.ImageMode;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  *
  * @param command the program and its arguments
  * @param stopTimeout how long the program has to exit after SIGTERM
+ * @param killMode which processes receive SIGTERM
  * @param restart whether to restart the program on this instance when it exits on its own
  * @param http whether this instance serves HTTP
  * @param job the options of {@code --once}, or empty if the program is a daemon
@@ -39,6 +41,10 @@ public record ProgramOptions(
 
     public boolean once() {
         return job.isPresent();
+    }
+
+    boolean inheritsInput() {
+        return job.filter(JobOptions::stdin).isPresent();
     }
 
     /** Replaces the decoded command with its bytes, which are the last elements of {@link #rawArguments}. */
@@ -73,6 +79,7 @@ public record ProgramOptions(
      * @throws CommandLineException if the command cannot be started
      */
     public void validate() {
+        var _ = StandardInput.capture();
         var _ = launch(Map.of());
     }
 

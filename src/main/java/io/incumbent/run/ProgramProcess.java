@@ -3,12 +3,15 @@ package io.incumbent.run;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.Processes;
+import io.incumbent.run.process.ProcessTree;
+import io.incumbent.run.process.StandardInput;
+import io.incumbent.run.process.SupervisorPipes;
 import io.incumbent.run.protocol.Message;
 import io.incumbent.run.protocol.Supervision;
 import io.quarkus.runtime.ImageMode;
+import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,23 +48,19 @@ final class ProgramProcess {
 
     private final Process supervisor;
     private final Instant startedAt;
-    private final DataOutputStream controlPipe;
+    private final SupervisorPipes pipes;
     private long lastSentDeadline;
     private boolean killed;
 
-    private ProgramProcess(Process supervisor) {
+    private ProgramProcess(Process supervisor, SupervisorPipes pipes) {
         this.supervisor = supervisor;
         this.startedAt = supervisor.info().startInstant().orElse(Instant.MAX);
-        this.controlPipe = new DataOutputStream(supervisor.getOutputStream());
+        this.pipes = pipes;
+        var _ = supervisor.onExit().thenRun(pipes::close);
     }
 
-    /**
-     * Starts the supervisor ahead of time, so that its startup does not delay the program.
-     *
-     * @param stopTimeout how long the program has to exit after SIGTERM
-     * @param once whether the program ends with its first process, even if that has started a daemon
-     */
-    static ProgramProcess prepare(Duration stopTimeout, boolean once) throws IOException {
+    /** Starts the supervisor ahead of time, so that its startup does not delay the program. */
+    static ProgramProcess prepare(ProgramOptions options) throws IOException {
         var command = new ArrayList<String>();
         // This path refers to the running executable, even if the file has been replaced.
         command.add("/proc/" + ProcessHandle.current().pid() + "/exe");
@@ -71,12 +70,20 @@ final class ProgramProcess {
             command.addAll(SUPERVISOR_JVM_OPTIONS);
             command.addAll(List.of("-cp", classPath(), Supervisor.class.getName()));
         }
-        command.add(Boolean.toString(once));
-        command.add(Long.toString(stopTimeout.toNanos()));
-        var builder =
-                new ProcessBuilder(command).redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT);
+        var pipes = new SupervisorPipes();
+        command.add(pipes.address());
+        command.add(Long.toString(options.stopTimeout().toNanos()));
+        command.add(Boolean.toString(options.once()));
+        command.add(options.killMode().name());
+        var input = StandardInput.capture().redirect(options.inheritsInput());
+        var builder = new ProcessBuilder(command).inheritIO().redirectInput(input);
         builder.environment().keySet().retainAll(Set.of("LD_LIBRARY_PATH", "LANG", "LC_ALL", "LC_CTYPE"));
-        return new ProgramProcess(builder.start());
+        try {
+            return new ProgramProcess(builder.start(), pipes);
+        } catch (IOException e) {
+            pipes.close();
+            throw e;
+        }
     }
 
     private static String classPath() {
@@ -93,9 +100,11 @@ final class ProgramProcess {
         Processes.becomeSubreaper(); // If the supervisor is killed, its children are reparented to this process.
         lastSentDeadline = deadline;
         resumeSupervisor();
-        ControlPipe.write(new Message.Start(deadline), controlPipe);
-        launch.write(controlPipe);
-        controlPipe.flush();
+        var bytes = new ByteArrayOutputStream();
+        var out = new DataOutputStream(bytes);
+        ControlPipe.write(new Message.Start(deadline), out);
+        launch.write(out);
+        pipes.send(bytes.toByteArray());
     }
 
     /**
@@ -110,7 +119,7 @@ final class ProgramProcess {
         }
     }
 
-    /** Sends an OS signal. SIGTERM goes to all of the program's processes, and any other signal to its main process. */
+    /** Sends an OS signal. SIGTERM stops the program, and any other signal goes to its main process. */
     void signal(int number) {
         send(number == Kernel.SIGTERM ? new Message.Terminate() : new Message.Signal(number));
     }
@@ -132,6 +141,11 @@ final class ProgramProcess {
      */
     boolean wasKilledAtDeadline() {
         return supervisor.exitValue() == Supervision.EXIT_DEADLINE_EXPIRED;
+    }
+
+    /** Returns whether a job's first process exited before any attempt to stop it. The supervisor must have exited. */
+    boolean hasJobFinished() {
+        return pipes.jobExitCode().isPresent();
     }
 
     boolean isAlive() {
@@ -174,7 +188,7 @@ final class ProgramProcess {
             }
             waited += delay;
         }
-        return supervisor.exitValue();
+        return pipes.jobExitCode().orElse(supervisor.exitValue());
     }
 
     /** Kills and reaps the processes that the supervisor has left behind, and returns whether there were any. */
@@ -220,8 +234,9 @@ final class ProgramProcess {
     private synchronized void send(Message message) {
         resumeSupervisor();
         try {
-            ControlPipe.write(message, controlPipe);
-            controlPipe.flush();
+            var bytes = new ByteArrayOutputStream();
+            ControlPipe.write(message, new DataOutputStream(bytes));
+            pipes.send(bytes.toByteArray());
         } catch (IOException _) {
             // The supervisor has exited, which the program loop detects and handles.
         }

@@ -82,7 +82,8 @@ public class ProgramService {
                 new ProgramRecords(work, runs),
                 ticker,
                 loops.create("program", Work.CALLS_STORES),
-                new ApplicationExit(leadership, history, exitListener, cleanup, notices)));
+                new ApplicationExit(leadership, history, exitListener, cleanup, notices),
+                notices));
         notifier.subscribe(() -> describeLeader(leadership.state())
                 .filter(message -> !message.equals(lastMessage))
                 .ifPresent(message -> {

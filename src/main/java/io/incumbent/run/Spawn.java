@@ -15,7 +15,6 @@ import java.util.OptionalInt;
 /** Starts the program from the supervisor, with the descriptors and limits that the {@link Launch} specifies. */
 final class Spawn {
 
-    private static final int STDIN_FILENO = 0;
     private static final int STDERR_FILENO = 2;
 
     private Spawn() {}
@@ -32,7 +31,6 @@ final class Spawn {
             }
         }
         var files = new ArrayList<OpenFile>();
-        files.add(new OpenFile(STDIN_FILENO, "/dev/null", Descriptors.O_RDONLY));
         for (var link : launch.inheritedFiles()) {
             int descriptor = Integer.parseInt(new File(link).getName());
             if (descriptor < launch.openFileLimit()) { // A descriptor above the limit cannot be opened.

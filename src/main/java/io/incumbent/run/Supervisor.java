@@ -5,32 +5,35 @@ import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.OpenFileLimit;
 import io.incumbent.platform.os.Processes;
 import io.incumbent.platform.os.SystemCallException;
+import io.incumbent.run.process.Leftovers;
+import io.incumbent.run.process.ProcessTree;
+import io.incumbent.run.process.SupervisorPipes;
+import io.incumbent.run.process.SupervisorThreads;
 import io.incumbent.run.protocol.Command;
 import io.incumbent.run.protocol.Event;
+import io.incumbent.run.protocol.KillMode;
 import io.incumbent.run.protocol.Message;
+import io.incumbent.run.protocol.Program;
 import io.incumbent.run.protocol.State;
 import io.incumbent.run.protocol.Supervision;
 import java.io.DataInputStream;
 import java.io.EOFException;
-import java.io.FileDescriptor;
-import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The supervisor process, which runs between Incumbent and the program. {@link Supervision} makes the decisions, and
- * this class performs the I/O. Incumbent controls it through standard input (see {@link ControlPipe}).
+ * this class performs the I/O. Incumbent controls it through the {@link ControlPipe}.
  *
  * <p>It is a subreaper: the kernel reparents the program's orphaned processes to it, so it has no children only when
  * the entire program has exited. It stops all of these processes when Incumbent asks it to, when Incumbent exits, and
@@ -49,28 +52,28 @@ public final class Supervisor {
     private static final List<Integer> IGNORED_SIGNALS = List.of(1, 2, 3, 10, 12, Kernel.SIGTERM);
 
     private static final int MAX_QUEUED_EVENTS = 1024;
-
-    /** How long to wait at exit for warnings to be written, because standard error may be blocked. */
-    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+    private static final int ARGUMENT_COUNT = 4;
 
     private final Supervision supervision;
+    private final SupervisorPipes.Connection pipes;
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>(MAX_QUEUED_EVENTS);
+    private final SupervisorThreads threads = new SupervisorThreads(() -> post(new Message.Kill()));
     private final Alarm alarm = new Alarm();
-    private final DeadManSwitch deadManSwitch = new DeadManSwitch(this::warn);
-    private final ExecutorService spawner = startWorker("spawner");
-    private final ExecutorService signaler = startWorker("signaler");
-    private final ExecutorService logger = startWorker("logger");
+    private final DeadManSwitch deadManSwitch = new DeadManSwitch(threads::warn);
+    private final Set<ProcessHandle> terminatedOrphans = new HashSet<>(); // Only the signaler thread uses it.
     private volatile @Nullable Launch launch;
     private volatile boolean reportedListingFailure;
 
-    private Supervisor(Supervision supervision) {
+    private Supervisor(Supervision supervision, SupervisorPipes.Connection pipes) {
         this.supervision = supervision;
+        this.pipes = pipes;
     }
 
     /**
      * Runs the supervisor and never returns.
      *
-     * @param arguments the last two are whether {@code --once} is set, and the stop timeout in nanoseconds
+     * @param arguments the last four are the address of the pipes, the stop timeout in nanoseconds, whether
+     *     {@code --once} is set, and the kill mode
      */
     public static void main(String... arguments) throws IOException, InterruptedException {
         // Rename the process so that "killall java" does not kill it.
@@ -83,32 +86,28 @@ public final class Supervisor {
             Processes.ignoreSignal(signal);
         }
         Processes.restoreDefaultAction(Kernel.SIGCHLD); // If it is ignored, the kernel discards exit codes.
-        boolean once = Boolean.parseBoolean(arguments[arguments.length - 2]);
-        var stopTimeout = Duration.ofNanos(Long.parseLong(arguments[arguments.length - 1]));
-        Runtime.getRuntime().halt(new Supervisor(new Supervision(stopTimeout, once)).run());
-    }
-
-    private static ExecutorService startWorker(String name) {
-        var threads = Thread.ofPlatform().name(name).daemon().factory();
-        var worker = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
-        worker.prestartCoreThread();
-        return worker;
+        var values = List.of(arguments).subList(arguments.length - ARGUMENT_COUNT, arguments.length);
+        var pipes = SupervisorPipes.connect(values.get(0));
+        var supervision = new Supervision(
+                Duration.ofNanos(Long.parseLong(values.get(1))),
+                Boolean.parseBoolean(values.get(2)),
+                KillMode.valueOf(values.get(3)));
+        Runtime.getRuntime().halt(pipes.isPresent() ? new Supervisor(supervision, pipes.get()).run() : 0);
     }
 
     private int run() throws InterruptedException {
-        startWorker("control-pipe").execute(killOnFailure(this::readMessages));
-        startWorker("alarm").execute(killOnFailure(this::watchAlarm));
+        threads.start("control-pipe", this::readMessages);
+        threads.start("alarm", this::watchAlarm);
         int exitCode;
         try {
             warmUp();
             exitCode = runStateMachine();
         } catch (RuntimeException | Error e) {
             killAll();
-            warn("the supervisor failed: " + e);
+            threads.warn("the supervisor failed: " + e);
             exitCode = Supervision.EXIT_SURVIVORS; // Incumbent checks for remaining processes.
         }
-        logger.shutdown();
-        var _ = logger.awaitTermination(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        threads.flushWarnings();
         return exitCode;
     }
 
@@ -123,7 +122,8 @@ public final class Supervisor {
         }
         state = supervision.step(state, new Event.Tick(), 1).state();
         var _ = supervision.step(state, new Event.NoChildrenLeft(), 1);
-        execute(new Command.KillAll()); // There are no children yet.
+        var _ = supervision.step(new State.Running(new Program.Lingering(0, 1), 1), new Event.Tick(), 1);
+        execute(new Command.KillLeftovers()); // There are no children yet.
     }
 
     private int runStateMachine() throws InterruptedException {
@@ -146,20 +146,41 @@ public final class Supervisor {
 
     private void execute(Command command) {
         switch (command) {
-            case Command.Spawn(var deadline) -> spawner.execute(killOnFailure(() -> spawnAndReap(deadline)));
+            case Command.Spawn(var deadline) -> threads.spawn(() -> spawnAndReap(deadline));
             case Command.ArmDeadManSwitch _ ->
-                submit("arm the kill switch", () -> deadManSwitch.arm(ProcessTree.groups()));
+                threads.submit("arm the kill switch", () -> deadManSwitch.arm(ProcessTree.groups()));
             case Command.SignalProcess(var pid, var number) ->
-                submit("forward an OS signal", () -> ProcessTree.signalChild(pid, number));
+                threads.submit("forward an OS signal", () -> ProcessTree.signalChild(pid, number));
             case Command.SignalChildren(var number) ->
-                submit("forward an OS signal", () -> ProcessTree.signalChildren(number));
+                threads.submit("forward an OS signal", () -> ProcessTree.signalChildren(number));
             case Command.CheckForDaemon(var session) ->
-                signaler.execute(
-                        killOnFailure(() -> post(new Event.DaemonChecked(ProcessTree.hasProcessOutside(session)))));
-            case Command.TerminateAll _ -> submit("send SIGTERM", ProcessTree::terminateAll);
+                threads.submitRequired(() -> post(new Event.DaemonChecked(ProcessTree.hasProcessOutside(session))));
+            case Command.TerminateAll _ -> threads.submit("send SIGTERM", ProcessTree::terminateAll);
+            case Command.TerminateMain(var pid) ->
+                threads.submit("send SIGTERM", () -> ProcessTree.terminateChild(pid));
+            case Command.TerminateOrphans _ ->
+                threads.submit("send SIGTERM", () -> ProcessTree.terminateNewChildren(terminatedOrphans));
+            case Command.ReportJobExit(var exitCode) -> pipes.reportJobExit(exitCode);
+            case Command.ReportLeftovers _ ->
+                threads.submit(
+                        "list the remaining processes",
+                        () -> new Leftovers().describe().ifPresent(threads::warn));
+            case Command.KillLeftovers _ -> killLeftovers();
             case Command.KillAll _ -> killAll();
             case Command.ReportSurvivors _ ->
-                warn(ProcessTree.describeSurvivors(ProcessHandle.current().descendants()));
+                threads.warn(
+                        ProcessTree.describeSurvivors(ProcessHandle.current().descendants()));
+        }
+    }
+
+    private void killLeftovers() {
+        try {
+            var leftovers = new Leftovers();
+            leftovers.kill();
+            killAll(); // Formatting the line is slow, so first kill any process that was just being forked.
+            leftovers.describe().ifPresent(threads::warn);
+        } catch (RuntimeException e) {
+            threads.warn("cannot list the remaining processes: " + e);
         }
     }
 
@@ -170,36 +191,13 @@ public final class Supervisor {
             // The processes could not be listed, for example because too many files are open. The command is repeated.
             if (!reportedListingFailure) {
                 reportedListingFailure = true;
-                warn("cannot send SIGKILL, retrying: " + e);
+                threads.warn("cannot send SIGKILL, retrying: " + e);
             }
         }
     }
 
-    /** Runs an action whose failure does not affect the deadline. The actions run in the order of submission. */
-    private void submit(String description, Runnable action) {
-        signaler.execute(killOnFailure(() -> {
-            try {
-                action.run();
-            } catch (RuntimeException e) {
-                warn("cannot " + description + ": " + e);
-            }
-        }));
-    }
-
-    /** Wraps a task that supervision depends on, so that the program is killed if the task fails. */
-    private Runnable killOnFailure(Runnable task) {
-        return () -> {
-            try {
-                task.run();
-            } catch (RuntimeException | Error e) {
-                post(new Message.Kill());
-                warn("killing the program because the supervisor failed: " + e);
-            }
-        };
-    }
-
     private void readMessages() {
-        var pipe = new DataInputStream(new FileInputStream(FileDescriptor.in));
+        var pipe = new DataInputStream(pipes.messages());
         try {
             while (true) {
                 var message = ControlPipe.read(pipe);
@@ -210,7 +208,7 @@ public final class Supervisor {
             }
         } catch (IOException e) {
             if (!(e instanceof EOFException)) {
-                warn("cannot read from the control pipe: " + e);
+                threads.warn("cannot read from the control pipe: " + e);
             }
             post(new Event.PipeClosed());
         }
@@ -226,14 +224,15 @@ public final class Supervisor {
     private void spawnAndReap(long deadline) {
         var program = Objects.requireNonNull(launch);
         if (!alarm.resumesProcess()) {
-            warn("timer_create failed or is missing (it requires glibc 2.34). If both Incumbent and incumbent-guard"
-                    + " receive SIGSTOP, the program keeps running until one of them is resumed.");
+            threads.warn(
+                    "timer_create failed or is missing (it requires glibc 2.34). If both Incumbent and incumbent-guard"
+                            + " receive SIGSTOP, the program keeps running until one of them is resumed.");
         }
         OptionalInt pid;
         try {
             pid = Spawn.start(program, deadline);
         } catch (IOException | SystemCallException e) {
-            warn("cannot start " + program.file() + ": " + e.getMessage());
+            threads.warn("cannot start " + program.file() + ": " + e.getMessage());
             post(new Event.SpawnFailed());
             return;
         }
@@ -241,7 +240,7 @@ public final class Supervisor {
             post(new Event.SpawnSkipped());
             return;
         }
-        submit("raise the limit on open files for the kill switch", OpenFileLimit::raise);
+        threads.submit("raise the limit on open files for the kill switch", OpenFileLimit::raise);
         post(new Event.Spawned(pid.getAsInt()));
         for (var exit = Processes.awaitChild(); exit.isPresent(); exit = Processes.awaitChild()) {
             post(new Event.ChildExited(exit.get().pid(), exit.get().exitCode()));
@@ -254,12 +253,6 @@ public final class Supervisor {
             events.put(event);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e); // Nothing interrupts these threads.
-        }
-    }
-
-    private void warn(String message) {
-        if (!logger.isShutdown()) {
-            logger.execute(() -> System.err.println("incumbent: " + message));
         }
     }
 }

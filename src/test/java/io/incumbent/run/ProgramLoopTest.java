@@ -84,7 +84,8 @@ class ProgramLoopTest {
                 new ProgramRecords(eligibility.work(), Optional.empty()),
                 ticker,
                 new Loops(ticker, new SimpleMeterRegistry()).create("program", Work.CALLS_STORES),
-                exit);
+                exit,
+                _ -> {});
     }
 
     static Stream<Error> unexpectedErrors() {

@@ -87,6 +87,7 @@ class ProgramOptionsTest {
             run --restart --            | No command specified. Example: incumbent run -- python3 bot.py
             run --timeout 1h a          | --timeout applies only to a job. Add --once.
             run --once --window 0s a    | '--window': '0s'. Specify a duration from 100
+            run --once --stdin --restart a | --stdin cannot be used with --restart
             run --restrat sleep 1       | Unknown option: '--restrat'. Did you mean --restart?
             run --stop-timeout=ten a    | '--stop-timeout': 'ten'. Specify a number and a unit, such as 500ms, 10s
             run --stop-timeout=-1s a    | '--stop-timeout': '-1s'. Specify a number and a unit, such as 500ms, 10s

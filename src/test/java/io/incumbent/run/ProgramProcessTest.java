@@ -318,21 +318,6 @@ class ProgramProcessTest {
         }
     }
 
-    @Test
-    @Extended
-    void jobEndsWithItsFirstProcess() throws Exception {
-        var script = """
-                mkfifo "$FOLDER/fifo" "$FOLDER/ready"
-                setsid "$SH" -c 'echo >"$FOLDER/ready"; read -r never <>"$FOLDER/fifo"' &
-                read -r line <"$FOLDER/ready"
-                """;
-        try (var program =
-                SupervisedProgram.start(directory, List.of("env", "ONCE=1"), LONG_TIMEOUT, LONG_TIMEOUT, script)) {
-            assertThat(program.awaitExitStatus()).isZero();
-            assertThat(program.runningPids()).isEmpty();
-        }
-    }
-
     /** The wrapper uses {@code exec}, as systemd does, so no parent process has the same settings. */
     @Test
     void programInheritsLimitUmaskAndIgnoredSignals() throws Exception {

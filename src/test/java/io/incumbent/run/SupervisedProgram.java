@@ -3,6 +3,8 @@ package io.incumbent.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.run.process.DiscardedInput;
+import io.incumbent.run.protocol.KillMode;
 import io.incumbent.run.protocol.Supervision;
 import io.incumbent.stores.RunningExecutables;
 import io.quarkus.bootstrap.graal.ImageInfo;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Scanner;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -101,6 +104,7 @@ final class SupervisedProgram implements AutoCloseable {
         for (var type : List.of(
                 Supervisor.class,
                 Supervision.class,
+                DiscardedInput.class,
                 Kernel.class,
                 SupervisedProgram.class,
                 ImageMode.class,
@@ -127,7 +131,8 @@ final class SupervisedProgram implements AutoCloseable {
     /**
      * The process that stands in for Incumbent. It reads integer commands from standard input. A positive number sends
      * that OS signal, zero kills the program, and {@code -n} moves the deadline to {@code n} seconds from now. The
-     * environment variable {@code ONCE} stands for {@code --once}.
+     * environment variable {@code ONCE} stands for {@code --once}, and {@code MIXED} for {@code --kill-mode=mixed}.
+     * If {@code INPUT} is {@code inherit} or {@code discard}, standard input holds data instead of commands.
      */
     static final class Incumbent {
 
@@ -135,8 +140,12 @@ final class SupervisedProgram implements AutoCloseable {
 
         public static void main(String... arguments) throws Exception {
             var _ = InheritedFiles.all();
-            var program = ProgramProcess.prepare(
-                    Duration.ofMillis(Long.parseLong(arguments[1])), System.getenv("ONCE") != null);
+            var options = options(Duration.ofMillis(Long.parseLong(arguments[1])));
+            var discardedInput = new DiscardedInput(options.once(), System.err::println);
+            if ("discard".equals(System.getenv("INPUT"))) {
+                discardedInput.watch();
+            }
+            var program = ProgramProcess.prepare(options);
             var commandLine = Kernel.readProcSelf("cmdline", StandardCharsets.ISO_8859_1);
             var command = commandLine.subList(commandLine.size() - arguments.length + 2, commandLine.size());
             program.start(
@@ -149,6 +158,9 @@ final class SupervisedProgram implements AutoCloseable {
                 program.extendDeadline(deadlineAfter(LONG_TIMEOUT));
             }
             Thread.ofPlatform().daemon().start(() -> {
+                if (System.getenv("INPUT") != null) {
+                    return;
+                }
                 for (var commands = new Scanner(System.in, StandardCharsets.US_ASCII); commands.hasNextInt(); ) {
                     int number = commands.nextInt();
                     if (number == 0) {
@@ -166,7 +178,17 @@ final class SupervisedProgram implements AutoCloseable {
                 System.err.println("exiting because " + reason);
                 System.exit(GAVE_UP);
             });
-            System.exit(program.wasKilledAtDeadline() ? EXPIRED : status);
+            discardedInput.flush();
+            System.exit(program.wasKilledAtDeadline() && !program.hasJobFinished() ? EXPIRED : status);
+        }
+
+        private static ProgramOptions options(Duration stopTimeout) {
+            boolean stdin = "inherit".equals(System.getenv("INPUT"));
+            var job = Optional.ofNullable(System.getenv("ONCE"))
+                    .map(_ ->
+                            new JobOptions(Duration.ZERO, Optional.empty(), Optional.empty(), Optional.empty(), stdin));
+            var killMode = System.getenv("MIXED") == null ? KillMode.CONTROL_GROUP : KillMode.MIXED;
+            return new ProgramOptions(List.of(), stopTimeout, killMode, false, false, job, false);
         }
 
         private static long deadlineAfter(Duration time) {

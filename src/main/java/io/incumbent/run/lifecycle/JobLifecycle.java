@@ -189,9 +189,8 @@ public final class JobLifecycle implements Lifecycle {
         if (run.program() instanceof ProgramState.Starting starting && starting.failures() == 0) {
             return new RunResult.NotStarted();
         }
-        return run.program() instanceof ProgramState.Running
-                        && event instanceof ProgramEvent.Exited(int exitCode, boolean deadlineExpired)
-                        && !deadlineExpired
+        return event instanceof ProgramEvent.Exited(int exitCode, boolean deadlineExpired, boolean jobFinished)
+                        && (jobFinished || (run.program() instanceof ProgramState.Running && !deadlineExpired))
                 ? new RunResult.Exited(exitCode)
                 : stopReason;
     }

@@ -48,6 +48,12 @@ public sealed interface ProgramEvent {
      * All of the program's processes are gone, or the program could not be started.
      *
      * @param deadlineExpired whether the supervisor killed the program because the validity period ended
+     * @param jobFinished whether a job's first process exited on its own, even if other processes were stopped later
      */
-    record Exited(int exitCode, boolean deadlineExpired) implements ProgramEvent {}
+    record Exited(int exitCode, boolean deadlineExpired, boolean jobFinished) implements ProgramEvent {
+
+        public Exited(int exitCode, boolean deadlineExpired) {
+            this(exitCode, deadlineExpired, false);
+        }
+    }
 }

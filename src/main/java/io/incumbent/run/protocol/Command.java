@@ -21,6 +21,21 @@ public sealed interface Command {
     /** Sends SIGTERM to all processes. */
     record TerminateAll() implements Command {}
 
+    /** Sends SIGTERM to the main process. */
+    record TerminateMain(int pid) implements Command {}
+
+    /** Sends SIGTERM to the processes that were reparented to the supervisor, unless they have already received it. */
+    record TerminateOrphans() implements Command {}
+
+    /** Notifies Incumbent that a job's first process has exited on its own, which determines the job's outcome. */
+    record ReportJobExit(int exitCode) implements Command {}
+
+    /** Logs the processes that have outlived a job's first process, and are about to receive SIGTERM. */
+    record ReportLeftovers() implements Command {}
+
+    /** Kills and logs the processes that have outlived a job's first process. One pass does both, to avoid a delay. */
+    record KillLeftovers() implements Command {}
+
     /** Sends SIGKILL to all processes. One pass can miss a process that is just being forked. */
     record KillAll() implements Command {}
 

@@ -12,7 +12,7 @@ public sealed interface Message extends Event {
     /** Forwards an OS signal to the program's main process. */
     record Signal(int number) implements Message {}
 
-    /** Sends SIGTERM to all of the program's processes, and SIGKILL after the stop timeout. */
+    /** Sends SIGTERM according to the {@link KillMode}, and SIGKILL to all processes after the stop timeout. */
     record Terminate() implements Message {}
 
     /** Kills all of the program's processes immediately. */

@@ -1,5 +1,6 @@
 package io.incumbent.run.protocol;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** What the supervisor knows about the program's processes. */
@@ -32,6 +33,31 @@ public sealed interface Program {
      */
     record Daemon(int exitCode) implements Program {}
 
+    /**
+     * A job's first process has exited on its own. Any remaining processes may be finishing its work, such as
+     * delivering mail, and do not affect the exit code.
+     *
+     * @param stopAt when their grace period ends
+     */
+    record Lingering(int exitCode, long stopAt) implements Program {}
+
     /** The main process has exited. Any remaining processes do not affect the exit code. */
     record Finished(int exitCode) implements Program {}
+
+    /** Returns what is known about the program after an event. */
+    default Program after(Event event) {
+        return switch (this) {
+            case Spawning _ when event instanceof Event.Spawned(var pid) -> new Foreground(pid);
+            case Spawning(var pending)
+            when event instanceof Message.Signal(var number) && !pending.contains(number) -> {
+                var signals = new ArrayList<>(pending);
+                signals.add(number);
+                yield new Spawning(List.copyOf(signals));
+            }
+            case Foreground(var mainPid)
+            when event instanceof Event.ChildExited(var pid, var exitCode) && pid == mainPid -> new Finished(exitCode);
+            case Daemon _ when event instanceof Event.ChildExited exited -> new Daemon(exited.exitCode());
+            case Spawning _, Foreground _, Detaching _, Daemon _, Lingering _, Finished _ -> this;
+        };
+    }
 }

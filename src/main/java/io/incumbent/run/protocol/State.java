@@ -28,7 +28,11 @@ public sealed interface State {
     record Running(Program program, long deadline) implements State {
         @Override
         public long wakeAt() {
-            return program instanceof Program.Detaching detaching ? Math.min(deadline, detaching.checkAt()) : deadline;
+            return switch (program) {
+                case Program.Detaching detaching -> Math.min(deadline, detaching.checkAt());
+                case Program.Lingering lingering -> Math.min(deadline, lingering.stopAt());
+                case Program.Spawning _, Program.Foreground _, Program.Daemon _, Program.Finished _ -> deadline;
+            };
         }
     }
 

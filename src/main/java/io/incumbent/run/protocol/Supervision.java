@@ -1,9 +1,14 @@
 package io.incumbent.run.protocol;
 
+import static io.incumbent.run.protocol.SignalRouting.forward;
+import static io.incumbent.run.protocol.SignalRouting.onSpawned;
+import static io.incumbent.run.protocol.SignalRouting.sigterm;
+
 import io.incumbent.run.protocol.Program.Daemon;
 import io.incumbent.run.protocol.Program.Detaching;
 import io.incumbent.run.protocol.Program.Finished;
 import io.incumbent.run.protocol.Program.Foreground;
+import io.incumbent.run.protocol.Program.Lingering;
 import io.incumbent.run.protocol.Program.Spawning;
 import io.incumbent.run.protocol.State.AwaitingDeadline;
 import io.incumbent.run.protocol.State.Exited;
@@ -12,7 +17,6 @@ import io.incumbent.run.protocol.State.Killing;
 import io.incumbent.run.protocol.State.Running;
 import io.incumbent.run.protocol.State.Terminating;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -42,6 +46,9 @@ public final class Supervision {
     /** The maximum time that a daemon is expected to need between forking and creating its own session. */
     static final Duration DAEMONIZE_GRACE = Duration.ofSeconds(1);
 
+    /** How long the processes that outlive a job's first process have to finish. */
+    static final Duration LEFTOVER_GRACE = Duration.ofSeconds(5);
+
     static final Duration NEW_DEADLINE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration MIN_KILL_RETRY_DELAY = Duration.ofMillis(1);
@@ -49,16 +56,18 @@ public final class Supervision {
 
     private final long stopTimeoutNanos;
     private final boolean once;
+    private final KillMode killMode;
 
     /**
      * Creates the state machine.
      *
      * @param stopTimeout how long the program has to exit after SIGTERM
-     * @param once whether the program is a job, which ends with its first process even if that has started a daemon
+     * @param once whether the program is a job, which cannot daemonize
      */
-    public Supervision(Duration stopTimeout, boolean once) {
+    public Supervision(Duration stopTimeout, boolean once, KillMode killMode) {
         this.stopTimeoutNanos = stopTimeout.toNanos();
         this.once = once;
+        this.killMode = killMode;
     }
 
     /** Returns the delay in nanoseconds before the next SIGKILL. Waiting as long as before doubles it each time. */
@@ -79,7 +88,21 @@ public final class Supervision {
                     case Killing killing -> whileKilling(killing, event);
                     case Exited _ -> Step.to(state);
                 };
-        return now >= step.state().wakeAt() ? step.then(onTimeout(step.state(), now)) : step;
+        // With a stop timeout of zero, SIGKILL is due as soon as the grace period has ended.
+        for (int i = 0; i < 2 && now >= step.state().wakeAt(); i++) {
+            step = step.then(onTimeout(step.state(), now));
+        }
+        return state instanceof Running(Lingering _, var _) ? reportLeftovers(step) : step;
+    }
+
+    /** If the step ends the grace period, the remaining processes must be listed before they are stopped. */
+    private static Step reportLeftovers(Step step) {
+        return switch (step.state()) {
+            case Terminating next ->
+                Step.to(next, new Command.ReportLeftovers()).then(step);
+            case Killing next -> Step.to(next, new Command.KillLeftovers()).then(step);
+            case Idle _, AwaitingDeadline _, Running _, Exited _ -> step;
+        };
     }
 
     private static Step beforeStart(State state, Event event, long now) {
@@ -107,7 +130,7 @@ public final class Supervision {
     }
 
     private Step whileRunning(Running state, Event event, long now) {
-        var program = update(state.program(), event);
+        var program = state.program().after(event);
         var next = new Running(program, state.deadline());
         return switch (event) {
             case Message.ExtendDeadline(var deadline) ->
@@ -117,13 +140,8 @@ public final class Supervision {
             case Message.Kill _ -> kill(program, false, 0, now);
             case Event.Spawned(var pid) -> onSpawned(next, state.program(), pid);
             case Event.ChildExited(var pid, var exitCode)
-            when program instanceof Finished -> {
-                boolean mayHaveDaemonized = exitCode == 0 && !once;
-                yield mayHaveDaemonized
-                        ? Step.to(new Running(new Detaching(pid, now + DAEMONIZE_GRACE.toNanos(), 0), state.deadline()))
-                        : terminate(next, now);
-            }
-            // This is not part of update(), because a background process that the supervisor stops has not failed.
+            when program instanceof Finished -> onMainExited(next, pid, exitCode, now);
+            // This is not part of after(), because a background process that the supervisor stops has not failed.
             case Event.ChildExited(var _, var exitCode)
             when program instanceof Detaching(var session, var checkAt, var _) && exitCode != 0 ->
                 Step.to(new Running(new Detaching(session, checkAt, exitCode), state.deadline()));
@@ -137,8 +155,19 @@ public final class Supervision {
         };
     }
 
-    private static Step whileTerminating(Terminating state, Event event, long now) {
-        var program = update(state.program(), event);
+    private Step onMainExited(Running state, int pid, int exitCode, long now) {
+        if (once && now < state.deadline()) {
+            var lingering = new Lingering(exitCode, now + LEFTOVER_GRACE.toNanos());
+            return Step.to(new Running(lingering, state.deadline()), new Command.ReportJobExit(exitCodeOf(lingering)));
+        }
+        boolean mayHaveDaemonized = exitCode == 0 && !once;
+        return mayHaveDaemonized
+                ? Step.to(new Running(new Detaching(pid, now + DAEMONIZE_GRACE.toNanos(), 0), state.deadline()))
+                : terminate(state, now);
+    }
+
+    private Step whileTerminating(Terminating state, Event event, long now) {
+        var program = state.program().after(event);
         var next = new Terminating(program, state.deadline(), state.killAt());
         return switch (event) {
             case Message.ExtendDeadline(var deadline) ->
@@ -147,8 +176,9 @@ public final class Supervision {
                         new Command.ArmDeadManSwitch());
             case Message.Signal(var number) -> forward(next, program, number);
             case Message.Kill _ -> kill(program, false, 0, now);
-            case Event.Spawned(var pid) ->
-                onSpawned(next, state.program(), pid).then(Step.to(next, new Command.TerminateAll()));
+            case Event.Spawned(var pid) -> onSpawned(next, state.program(), pid).then(sigterm(next, killMode));
+            case Event.ChildExited _
+            when killMode == KillMode.MIXED && !(program instanceof Foreground) -> sigterm(next, killMode);
             case Event.SpawnFailed _ -> Step.to(new Exited(EXIT_SPAWN_FAILED));
             case Event.SpawnSkipped _ -> Step.to(new Exited(EXIT_DEADLINE_EXPIRED));
             case Event.NoChildrenLeft _ -> Step.to(new Exited(exitCodeOf(program)));
@@ -162,7 +192,7 @@ public final class Supervision {
     }
 
     private static Step whileKilling(Killing state, Event event) {
-        var program = update(state.program(), event);
+        var program = state.program().after(event);
         var next = new Killing(program, state.expired(), state.waited(), state.retryAt());
         return switch (event) {
             case Event.Spawned _ -> Step.to(next, new Command.KillAll());
@@ -176,7 +206,7 @@ public final class Supervision {
         };
     }
 
-    private static Step onTimeout(State state, long now) {
+    private Step onTimeout(State state, long now) {
         return switch (state) {
             case AwaitingDeadline _ -> Step.to(new Exited(EXIT_DEADLINE_EXPIRED));
             case Running(Detaching detaching, var deadline)
@@ -185,6 +215,8 @@ public final class Supervision {
                         new Running(new Detaching(detaching.session(), State.NEVER, detaching.exitCode()), deadline),
                         new Command.ArmDeadManSwitch(),
                         new Command.CheckForDaemon(detaching.session()));
+            case Running running
+            when running.program() instanceof Lingering && now < running.deadline() -> terminate(running, now);
             case Running running -> kill(running.program(), true, 0, now);
             case Terminating terminating -> kill(terminating.program(), now >= terminating.deadline(), 0, now);
             case Killing killing
@@ -195,46 +227,9 @@ public final class Supervision {
         };
     }
 
-    /** Records what an event reveals about the program. */
-    private static Program update(Program program, Event event) {
-        return switch (program) {
-            case Spawning _ when event instanceof Event.Spawned(var pid) -> new Foreground(pid);
-            case Spawning(var pending)
-            when event instanceof Message.Signal(var number) && !pending.contains(number) -> {
-                var signals = new ArrayList<>(pending);
-                signals.add(number);
-                yield new Spawning(List.copyOf(signals));
-            }
-            case Foreground(var mainPid)
-            when event instanceof Event.ChildExited(var pid, var exitCode) && pid == mainPid -> new Finished(exitCode);
-            case Daemon _ when event instanceof Event.ChildExited exited -> new Daemon(exited.exitCode());
-            case Spawning _, Foreground _, Detaching _, Daemon _, Finished _ -> program;
-        };
-    }
-
-    private static Step onSpawned(State next, Program previous, int pid) {
-        var commands = new ArrayList<Command>();
-        commands.add(new Command.ArmDeadManSwitch());
-        if (previous instanceof Spawning(var pendingSignals)) {
-            for (int number : pendingSignals) {
-                commands.add(new Command.SignalProcess(pid, number));
-            }
-        }
-        return new Step(next, List.copyOf(commands));
-    }
-
-    private static Step forward(State next, Program program, int number) {
-        return switch (program) {
-            case Spawning _ -> Step.to(next); // The signal is pending until the main process exists.
-            case Foreground(var pid) -> Step.to(next, new Command.SignalProcess(pid, number));
-            case Detaching _, Daemon _, Finished _ -> Step.to(next, new Command.SignalChildren(number));
-        };
-    }
-
     private Step terminate(Running state, long now) {
         var next = new Terminating(state.program(), state.deadline(), now + stopTimeoutNanos);
-        // A program that is being spawned receives SIGTERM as soon as it exists.
-        return state.program() instanceof Spawning ? Step.to(next) : Step.to(next, new Command.TerminateAll());
+        return sigterm(next, killMode);
     }
 
     private static Step kill(Program program, boolean expired, long waited, long now) {
@@ -246,6 +241,7 @@ public final class Supervision {
         int exitCode =
                 switch (program) {
                     case Finished(var code) -> code;
+                    case Lingering lingering -> lingering.exitCode();
                     case Daemon(var code) -> code;
                     case Detaching detaching -> detaching.exitCode();
                     // The kernel did not report the exit of the main process, so do not claim that it succeeded.

@@ -7,6 +7,8 @@
  * <ul>
  *   <li>The program is started at most once, and only before the deadline.
  *   <li>After the deadline, the stop timeout or a kill request, all processes are killed repeatedly until none is left.
+ *   <li>In mixed mode, no other process receives SIGTERM while the main process is running.
+ *   <li>Processes that outlive a job's first process get a grace period, and are reported if they are stopped.
  *   <li>The supervisor exits only when all processes are gone, or after it has reported those that it cannot kill.
  *   <li>The exit code is that of the program, unless the program was killed at the deadline or could not be killed.
  * </ul>

@@ -117,6 +117,22 @@ class JobLifecycleTest {
     }
 
     @Test
+    void timeoutAfterTheFirstProcessHasExitedDoesNotChangeTheOutcome() {
+        start();
+        sleep();
+
+        assertThat(on(LEADER)).endsWith(new Terminate(false));
+        assertEndsWith(on(new Exited(0, false, true)), new RunResult.Exited(0));
+    }
+
+    @Test
+    void deadlineAfterTheFirstProcessHasExitedDoesNotChangeTheOutcome() {
+        start();
+
+        assertEndsWith(on(new Exited(3, true, true)), new RunResult.Exited(3));
+    }
+
+    @Test
     void jobIsNotStartedAgainAfterAnAbandonedSwitchover() {
         start();
 

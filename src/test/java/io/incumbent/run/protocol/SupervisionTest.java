@@ -14,7 +14,7 @@ class SupervisionTest {
     private static final long DEADLINE = Duration.ofMinutes(1).toNanos();
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    private Supervision supervision = new Supervision(STOP_TIMEOUT, false);
+    private Supervision supervision = new Supervision(STOP_TIMEOUT, false, KillMode.CONTROL_GROUP);
     private State state = new State.Idle();
     private long now;
 
@@ -34,16 +34,48 @@ class SupervisionTest {
         apply(new Event.Spawned(PID));
     }
 
+    private void finishFirstProcess(Duration stopTimeout) {
+        supervision = new Supervision(stopTimeout, true, KillMode.CONTROL_GROUP);
+        start();
+        assertThat(apply(new Event.ChildExited(PID, 0))).containsExactly(new Command.ReportJobExit(0));
+    }
+
     @Test
-    void jobEndsWithItsFirstProcess() {
-        supervision = new Supervision(STOP_TIMEOUT, true);
+    void jobEndsAsSoonAsRemainingProcessesHaveFinished() {
+        finishFirstProcess(STOP_TIMEOUT);
+
+        assertThat(apply(new Event.ChildExited(PID + 1, 3))).isEmpty();
+        assertThat(apply(new Event.NoChildrenLeft())).isEmpty();
+        assertThat(state).isEqualTo(new State.Exited(0));
+    }
+
+    @Test
+    void remainingProcessesAreReportedAndStoppedAfterFiveSeconds() {
+        finishFirstProcess(STOP_TIMEOUT);
+
+        assertThat(awaitAlarm()).containsExactly(new Command.ReportLeftovers(), new Command.TerminateAll());
+        assertThat(Duration.ofNanos(now)).hasSeconds(5);
+        assertThat(awaitAlarm()).containsExactly(new Command.KillAll());
+    }
+
+    @Test
+    void remainingProcessesAreReportedEvenWithoutStopTimeout() {
+        finishFirstProcess(Duration.ZERO);
+
+        assertThat(awaitAlarm()).startsWith(new Command.KillLeftovers());
+    }
+
+    @Test
+    void mixedModeSignalsOtherProcessesOnlyAfterMainProcessHasExited() {
+        supervision = new Supervision(STOP_TIMEOUT, false, KillMode.MIXED);
         start();
 
-        assertThat(apply(new Event.ChildExited(PID, 0))).containsExactly(new Command.TerminateAll());
-        apply(new Event.ChildExited(PID + 1, 143));
-        apply(new Event.NoChildrenLeft());
-
-        assertThat(state).isEqualTo(new State.Exited(0));
+        assertThat(apply(new Event.PipeClosed())).containsExactly(new Command.TerminateMain(PID));
+        assertThat(apply(new Event.ChildExited(PID + 1, 0))).isEmpty();
+        now += STOP_TIMEOUT.toNanos() / 2;
+        assertThat(apply(new Event.ChildExited(PID, 143))).containsExactly(new Command.TerminateOrphans());
+        assertThat(awaitAlarm()).containsExactly(new Command.KillAll());
+        assertThat(now).isEqualTo(STOP_TIMEOUT.toNanos());
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 
 /**
  * Runs the supervisor's state machine in virtual time, against a model of Incumbent and of a process tree. A seed
@@ -23,12 +24,13 @@ final class SupervisorSimulation {
 
     private record Action(long time, long sequence, Runnable task) {}
 
-    private record ModelProcess(int pid, boolean daemon, boolean ignoresSigterm, boolean unkillable) {}
+    private record ModelProcess(int pid, int parent, boolean daemon, boolean ignoresSigterm, boolean unkillable) {}
 
     private final SplittableRandom random;
     private final Supervision machine;
     private final long stopTimeout;
     private final boolean once;
+    private final boolean mixed;
     private final Queue<Action> agenda =
             new PriorityQueue<>(Comparator.comparingLong(Action::time).thenComparingLong(Action::sequence));
     private final Queue<Event> inbox = new ArrayDeque<>();
@@ -45,6 +47,10 @@ final class SupervisorSimulation {
     private long firstKillAt = NEVER;
     private long lastKillAt;
     private long mainExitedAt = NEVER;
+    private long graceEndsAt = NEVER;
+    private boolean jobExitReported;
+    private boolean leftoversReported;
+    private boolean newOrphans;
     private boolean killRequested;
     private boolean spawnRequested;
     private boolean spawning;
@@ -58,7 +64,8 @@ final class SupervisorSimulation {
         random = new SplittableRandom(seed);
         stopTimeout = upTo(4000);
         once = chance(30);
-        machine = new Supervision(Duration.ofNanos(stopTimeout), once);
+        mixed = chance(40);
+        machine = new Supervision(Duration.ofNanos(stopTimeout), once, mixed ? KillMode.MIXED : KillMode.CONTROL_GROUP);
     }
 
     /** Runs until the supervisor exits, and returns its exit code. */
@@ -118,6 +125,8 @@ final class SupervisorSimulation {
         var step = machine.step(state, event, now);
         state = step.state();
         step.commands().forEach(this::execute);
+        check(jobExitReported == (graceEndsAt != NEVER), "only a job that exits on its own has a result");
+        check(leftoversReported == (jobExitReported && (terminated || firstKillAt != NEVER)), "leftovers are reported");
         if (spawnRequested && !(state instanceof State.Exited)) {
             checkProgress();
         }
@@ -138,20 +147,23 @@ final class SupervisorSimulation {
             case Event.ChildExited(var pid, var exitCode) -> {
                 boolean failedOnItsOwn =
                         exitCode != 0 && mainExitedAt != NEVER && stopRequestedAt == NEVER && firstKillAt == NEVER;
-                if (pid == MAIN_PID || daemonized || failedOnItsOwn) {
+                if (pid == MAIN_PID || daemonized || (failedOnItsOwn && !once)) {
                     expectedExitCode =
                             exitCode == Supervision.EXIT_DEADLINE_EXPIRED ? Supervision.EXIT_REMAPPED : exitCode;
                 }
                 if (pid == MAIN_PID) {
                     mainExitedAt = now;
-                    if (once || exitCode != 0) {
+                    if (once && stopRequestedAt == NEVER && firstKillAt == NEVER && now < deadline) {
+                        graceEndsAt = now + 5000 * MILLISECOND;
+                    } else if (once || exitCode != 0) {
                         stopRequestedAt = Math.min(stopRequestedAt, now);
                     }
                 }
+                newOrphans = mainExitedAt != NEVER;
             }
             case Message.Signal _, Event.Tick _, Event.NoChildrenLeft _ -> {}
         }
-        if (event instanceof Event.DaemonChecked(var found) && !found) {
+        if (now >= graceEndsAt || (event instanceof Event.DaemonChecked(var found) && !found)) {
             stopRequestedAt = Math.min(stopRequestedAt, now);
         }
     }
@@ -165,6 +177,8 @@ final class SupervisorSimulation {
         if (firstKillAt == NEVER) {
             check(now < killDueAt() && state.wakeAt() <= killDueAt(), "processes are killed on time");
             check(terminated || spawning || stopRequestedAt == NEVER, "processes receive SIGTERM");
+            check(!mixed || !terminated || !newOrphans, "orphans receive SIGTERM");
+            check(terminated || state.wakeAt() <= graceEndsAt, "the grace period ends on time");
         } else {
             check(state.wakeAt() <= lastKillAt + MAX_KILL_DELAY, "SIGKILL is repeated");
         }
@@ -188,11 +202,26 @@ final class SupervisorSimulation {
                 after(chance(15) ? upTo(6000) : upTo(5), () -> spawn(notAfter));
             }
             case Command.TerminateAll _ -> {
-                check(stopRequestedAt != NEVER && !terminated, "SIGTERM is sent once, for a reason");
-                terminated = true;
-                processes.stream()
-                        .filter(process -> !process.ignoresSigterm() && !process.unkillable())
-                        .forEach(process -> after(upTo(2000), () -> exit(process, 143)));
+                check(!mixed, "mixed mode spares the other processes");
+                terminate(!terminated, _ -> true);
+            }
+            case Command.TerminateMain(var pid) ->
+                terminate(mixed && !terminated && pid == MAIN_PID, process -> process.pid() == pid);
+            case Command.TerminateOrphans _ -> {
+                check(mainExitedAt != NEVER, "mixed mode spares the other processes");
+                newOrphans = false;
+                terminate(mixed, process -> processes.stream().noneMatch(other -> other.pid() == process.parent()));
+            }
+            case Command.ReportJobExit(var exitCode) -> {
+                check(!jobExitReported && exitCode == expectedExitCode, "the exit code is correct");
+                jobExitReported = true;
+            }
+            case Command.ReportLeftovers _, Command.KillLeftovers _ -> {
+                check(!leftoversReported && !terminated && firstKillAt == NEVER, "leftovers are reported first");
+                leftoversReported = true;
+                if (command instanceof Command.KillLeftovers) {
+                    killAll();
+                }
             }
             case Command.KillAll _ -> killAll();
             case Command.CheckForDaemon _ -> {
@@ -205,6 +234,15 @@ final class SupervisorSimulation {
             }
             case Command.ArmDeadManSwitch _, Command.SignalProcess _, Command.SignalChildren _ -> {}
         }
+    }
+
+    private void terminate(boolean allowed, Predicate<ModelProcess> recipients) {
+        check(stopRequestedAt != NEVER && allowed, "SIGTERM is sent once, for a reason");
+        terminated = true;
+        processes.stream()
+                .filter(recipients)
+                .filter(process -> !process.ignoresSigterm() && !process.unkillable())
+                .forEach(process -> after(upTo(2000), () -> exit(process, 143)));
     }
 
     private void killAll() {
@@ -228,11 +266,11 @@ final class SupervisorSimulation {
             return;
         }
         inbox.add(new Event.Spawned(MAIN_PID));
-        fork(false);
+        fork(0, false);
     }
 
-    private void fork(boolean daemon) {
-        var process = new ModelProcess(nextPid++, daemon, chance(30), chance(2));
+    private void fork(int parent, boolean daemon) {
+        var process = new ModelProcess(nextPid++, parent, daemon, chance(30), chance(2));
         processes.add(process);
         if (!process.unkillable() && chance(60)) {
             int exitCode =
@@ -242,7 +280,7 @@ final class SupervisorSimulation {
         while (nextPid < MAIN_PID + 8 && chance(55)) {
             after(upTo(1000), () -> {
                 if (processes.contains(process)) {
-                    fork(daemon || chance(50));
+                    fork(process.pid(), daemon || chance(50));
                 }
             });
         }

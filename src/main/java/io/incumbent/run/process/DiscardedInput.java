@@ -1,0 +1,43 @@
+package io.incumbent.run.process;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Prints one line when standard input has data that the program does not receive. A separate thread waits for the data
+ * and prints the line, because the producer may be slow and standard error may be blocked.
+ */
+public final class DiscardedInput {
+
+    private static final Duration PRINT_TIMEOUT = Duration.ofSeconds(2);
+
+    private final StandardInput input = StandardInput.capture();
+    private final Thread watcher;
+
+    /** @param once whether the program is a job */
+    public DiscardedInput(boolean once, Consumer<String> notices) {
+        var message = once
+                ? "standard input is not passed to the job. Add --stdin to pass it, or redirect it from /dev/null."
+                : "standard input is not passed to the program, and --stdin requires --once."
+                        + " Redirect the input inside the command instead: -- sh -c 'exec COMMAND <FILE'";
+        watcher = Thread.ofPlatform().name("program-input").daemon().unstarted(() -> {
+            if (input.awaitData()) {
+                notices.accept(message);
+            }
+        });
+    }
+
+    /** Starts watching when the program first starts, so that standbys and skipped invocations print nothing. */
+    public void watch() {
+        if (watcher.getState() == Thread.State.NEW) {
+            watcher.start();
+        }
+    }
+
+    /** Waits for the line if it is due, because this process may be about to exit. */
+    public void flush() throws InterruptedException {
+        if (watcher.isAlive() && input.hasData()) {
+            var _ = watcher.join(PRINT_TIMEOUT);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.incumbent.run.process;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/** A snapshot of the processes that have outlived a job's first process. */
+public final class Leftovers {
+
+    private final List<ProcessHandle> processes =
+            ProcessHandle.current().descendants().toList();
+    private final List<String> names = new ArrayList<>();
+
+    public Leftovers() {
+        for (int i = 0; i < Math.min(processes.size(), ProcessTree.MAX_REPORTED_PROCESSES); i++) {
+            names.add(nameOf(processes.get(i)));
+        }
+    }
+
+    /** Returns the name without the arguments, which may contain secrets. */
+    private static String nameOf(ProcessHandle process) {
+        // The + operator is linked on first use, which would delay SIGKILL.
+        try (var file = new FileInputStream(String.join("/", "/proc", Long.toString(process.pid()), "comm"))) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (IOException _) {
+            return "exited";
+        }
+    }
+
+    public void kill() {
+        for (var process : processes) {
+            process.destroyForcibly();
+        }
+    }
+
+    /** Returns the line to log, or empty if there are no processes. */
+    public Optional<String> describe() {
+        if (processes.isEmpty()) {
+            return Optional.empty();
+        }
+        var list = new StringJoiner(", ");
+        for (int i = 0; i < names.size(); i++) {
+            list.add(processes.get(i).pid() + " (" + names.get(i).replaceAll("\\p{Cc}", "?") + ")");
+        }
+        if (processes.size() > names.size()) {
+            list.add("and " + (processes.size() - names.size()) + " more");
+        }
+        return Optional.of(
+                "stopping processes that the job left running: " + list + ". Make the job wait for them or stop them.");
+    }
+}
