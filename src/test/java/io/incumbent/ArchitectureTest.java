@@ -185,7 +185,8 @@ class ArchitectureTest {
                 .containsExactlyInAnyOrder(
                         "ChannelListener.java: \"LISTEN \"",
                         "ChannelListener.java: \"UNLISTEN \"",
-                        "ClaimVariant.java: SqlStatement.source", "EachGroup.java: TEMPLATE",
+                        "ClaimVariant.java: SqlStatement.source",
+                        "EachGroup.java: TEMPLATE",
                         "PoolerCheck.java: \"LISTEN \"",
                         "PoolerCheck.java: \"NOTIFY \"",
                         "PoolerCheck.java: \"UNLISTEN \"",

@@ -62,10 +62,21 @@ public final class Main {
                 prepareToStart();
                 runProgram(options, args);
             }
-            case Action.Observe() -> { prepareToStart(); System.setProperty("quarkus.config.profile.parent", "observe"); checkInstanceSettings(); allowReadOnlySessions();
- Quarkus.run(null, Main::exit, RunMode.OBSERVE.toArguments(List.of())); }
-case Action.ListGroups options -> { prepareToStart(); useRunProfile(); checkInstanceSettings(); allowReadOnlySessions(); queryDatabase(GroupsCommand.class, GroupsCommand.toParameters(options)); }
-case Action.Migrate() -> {
+            case Action.Observe() -> {
+                prepareToStart();
+                System.setProperty("quarkus.config.profile.parent", "observe");
+                checkInstanceSettings();
+                allowReadOnlySessions();
+                Quarkus.run(null, Main::exit, RunMode.OBSERVE.toArguments(List.of()));
+            }
+            case Action.ListGroups options -> {
+                prepareToStart();
+                useRunProfile();
+                checkInstanceSettings();
+                allowReadOnlySessions();
+                queryDatabase(GroupsCommand.class, GroupsCommand.toParameters(options));
+            }
+            case Action.Migrate() -> {
                 prepareToStart();
                 checkInstanceSettings();
                 disableHttp();
@@ -97,9 +108,11 @@ case Action.Migrate() -> {
     }
 
     /** The driver takes a session with default_transaction_read_only for a standby. The queries detect a real one. */
-private static void allowReadOnlySessions() { System.setProperty("quarkus.datasource.jdbc.additional-jdbc-properties.targetServerType", "preferPrimary"); }
+    private static void allowReadOnlySessions() {
+        System.setProperty("quarkus.datasource.jdbc.additional-jdbc-properties.targetServerType", "preferPrimary");
+    }
 
-private static void discardOutput() {
+    private static void discardOutput() {
         System.setProperty("quarkus.log.console.level", "OFF");
         System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
     }
@@ -177,9 +190,11 @@ private static void discardOutput() {
         });
     }
 
-    private static void checkInstanceSettings() { checkConfigFiles(() -> new ConfigFiles(Path.of(""), System.getenv()).check()); }
+    private static void checkInstanceSettings() {
+        checkConfigFiles(() -> new ConfigFiles(Path.of(""), System.getenv()).check());
+    }
 
-/** Runs a check and prints its warnings. Exits if the check fails. */
+    /** Runs a check and prints its warnings. Exits if the check fails. */
     private static void checkConfigFiles(Supplier<List<String>> check) {
         try {
             check.get().forEach(Main::printWarning);

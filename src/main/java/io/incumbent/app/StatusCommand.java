@@ -102,9 +102,7 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
     @Override
     public JsonNode history(Map<String, String> parameters) {
         var params = parse(parameters);
-        return query(() -> database.history(
-                params.historyFilter(),
-                params.limit()));
+        return query(() -> database.history(params.historyFilter(), params.limit()));
     }
 
     private static QueryParams parse(Map<String, String> parameters) {

@@ -16,16 +16,16 @@ public sealed interface Action {
     record Run(ProgramOptions options) implements Action {}
 
     /** Starts an observer. */
-record Observe() implements Action {}
+    record Observe() implements Action {}
 
-/**
- * Lists all groups with {@link GroupsReport}.
- *
- * @param check whether the exit code reports that a group needs attention
- */
-record ListGroups(boolean json, boolean check) implements Action {}
+    /**
+     * Lists all groups with {@link GroupsReport}.
+     *
+     * @param check whether the exit code reports that a group needs attention
+     */
+    record ListGroups(boolean json, boolean check) implements Action {}
 
-/** Applies the database migrations. */
+    /** Applies the database migrations. */
     record Migrate() implements Action {}
 
     /**

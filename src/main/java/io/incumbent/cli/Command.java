@@ -67,11 +67,15 @@ enum Command {
             incumbent groups
             incumbent groups --check -o json"""),
 
-OBSERVE(Group.MONITOR, "Serve a web page and metrics for every group and job.", """
+    OBSERVE(
+            Group.MONITOR,
+            "Serve a web page and metrics for every group and job.",
+            """
             The page is on port 8080, and the metrics are at /q/metrics on port 9000. The observer only reads from \
-            PostgreSQL. It never joins an election and needs no Redis.""", "incumbent observe --port 8090"),
+            PostgreSQL. It never joins an election and needs no Redis.""",
+            "incumbent observe --port 8090"),
 
-STEP_DOWN(
+    STEP_DOWN(
             Group.MANAGE,
             "Hand over leadership to any standby (switchover).",
             """
@@ -172,7 +176,8 @@ STEP_DOWN(
     enum Group {
         SETUP("Set up and run"),
         INSPECT("Inspect the election"),
-        MONITOR("Monitor all groups"), MANAGE("Manage the election"),
+        MONITOR("Monitor all groups"),
+        MANAGE("Manage the election"),
         QUEUE("Manage the signal queue"),
         OTHER("Other commands");
 
@@ -267,9 +272,18 @@ STEP_DOWN(
                         SUCCESS, "Success.",
                         FAILURE, "The request failed or was rejected. The reason is printed.",
                         UNREACHABLE, "The instance could not be reached.");
-            case GROUPS -> Map.of(SUCCESS, "Success.", FAILURE, "A setting is invalid.", ExitCode.NEEDS_ATTENTION, "A group needs attention (--check only).", UNREACHABLE, "PostgreSQL could not be queried.");
-case OBSERVE -> Map.of(FAILURE, "The observer could not start.");
-case SMOKE_TEST -> Map.of(SUCCESS, "The test passed.", FAILURE, "The test failed.");
+            case GROUPS ->
+                Map.of(
+                        SUCCESS,
+                        "Success.",
+                        FAILURE,
+                        "A setting is invalid.",
+                        ExitCode.NEEDS_ATTENTION,
+                        "A group needs attention (--check only).",
+                        UNREACHABLE,
+                        "PostgreSQL could not be queried.");
+            case OBSERVE -> Map.of(FAILURE, "The observer could not start.");
+            case SMOKE_TEST -> Map.of(SUCCESS, "The test passed.", FAILURE, "The test failed.");
             case COMPLETION, VERSION, HELP -> Map.of(SUCCESS, "Success.");
         };
     }

@@ -93,8 +93,14 @@ final class Dispatcher {
         var command = Command.named(parsed.commandSpec().name()).orElseThrow();
         var invocation = new Invocation(command, parsed, group(root), out, err);
         if (root.hasMatchedOption(Options.PORT)) {
-            throw invocation.usageError(command == Command.OBSERVE ? "Put --port after 'observe'." : "--port applies only to starting an instance, not to a command."); }
-if (command.group == Command.Group.MONITOR && root.hasMatchedOption(Options.GROUP)) { throw invocation.usageError("This command covers all groups. For one group, use 'incumbent status'."); }
+            throw invocation.usageError(
+                    command == Command.OBSERVE
+                            ? "Put --port after 'observe'."
+                            : "--port applies only to starting an instance, not to a command.");
+        }
+        if (command.group == Command.Group.MONITOR && root.hasMatchedOption(Options.GROUP)) {
+            throw invocation.usageError("This command covers all groups. For one group, use 'incumbent status'.");
+        }
         // The native runtime interprets the program's arguments unless "run" comes first.
         if (command == Command.RUN && !arguments.getFirst().equals(command.commandName())) {
             throw invocation.usageError("Put the options after 'run', as in: incumbent run --config FILE -- COMMAND");
@@ -116,15 +122,20 @@ if (command.group == Command.Group.MONITOR && root.hasMatchedOption(Options.GROU
     }
 
     private static Action withPort(ParseResult parsed, Action action) {
-if (parsed.hasMatchedOption(Options.PORT)) { Integer port = parsed.matchedOption(Options.PORT).getValue(); System.setProperty("quarkus.http.port", port.toString()); }
-return action;
+        if (parsed.hasMatchedOption(Options.PORT)) {
+            Integer port = parsed.matchedOption(Options.PORT).getValue();
+            System.setProperty("quarkus.http.port", port.toString());
+        }
+        return action;
     }
 
     private Action execute(Invocation invocation) {
         return switch (invocation.command()) {
             case RUN -> new Action.Run(RunOptions.read(invocation));
             case CHECK -> new Action.Check(invocation.wantsJson(), invocation.has(Options.ALL));
-            case MIGRATE -> new Action.Migrate(); case GROUPS -> new Action.ListGroups(invocation.wantsJson(), invocation.has(Options.CHECK)); case OBSERVE -> withPort(invocation.parsed(), new Action.Observe());
+            case MIGRATE -> new Action.Migrate();
+            case GROUPS -> new Action.ListGroups(invocation.wantsJson(), invocation.has(Options.CHECK));
+            case OBSERVE -> withPort(invocation.parsed(), new Action.Observe());
             case STATUS,
                     INSTANCES,
                     HISTORY,

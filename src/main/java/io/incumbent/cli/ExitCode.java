@@ -5,7 +5,8 @@ public final class ExitCode {
 
     public static final int SUCCESS = 0;
     public static final int FAILURE = 1;
-    public static final int NO_LEADER = 2; public static final int NEEDS_ATTENTION = 2;
+    public static final int NO_LEADER = 2;
+    public static final int NEEDS_ATTENTION = 2;
     public static final int UNREACHABLE = 3;
 
     /** The change has not been confirmed, but it may have been made or may still be made. */

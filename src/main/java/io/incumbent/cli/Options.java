@@ -23,7 +23,8 @@ final class Options {
     static final String JSON = "--json";
     static final String OUTPUT = "--output";
     static final String ALL = "--all";
-    static final String CHECK = "--check"; static final String QUIET = "--quiet";
+    static final String CHECK = "--check";
+    static final String QUIET = "--quiet";
 
     static final String REASON = "--reason";
     static final String FOR = "--for";
@@ -77,7 +78,9 @@ final class Options {
             all.addAll(output());
         }
         all.add(config());
-        if (command.group != Command.Group.MONITOR) { all.add(group()); }
+        if (command.group != Command.Group.MONITOR) {
+            all.add(group());
+        }
         all.add(help());
         return all;
     }
@@ -93,8 +96,9 @@ final class Options {
             case INSTANCES -> List.of(duration(STALE_AFTER, Duration.ofMillis(1), Duration.ofDays(365), """
                         Treat an instance as stale if its last heartbeat is older than this. Default: the instance's \
                         own setting."""));
-            case HISTORY -> history(); case GROUPS -> List.of(flag(CHECK, "Exit with code 2 if any group needs attention."));
-case OBSERVE -> List.of(integer(PORT, "PORT", 0, MAX_PORT, "Serve the page on this port. Default: 8080."));
+            case HISTORY -> history();
+            case GROUPS -> List.of(flag(CHECK, "Exit with code 2 if any group needs attention."));
+            case OBSERVE -> List.of(integer(PORT, "PORT", 0, MAX_PORT, "Serve the page on this port. Default: 8080."));
             case STEP_DOWN -> List.of(reason(), duration(FOR, Duration.ZERO, Duration.ofDays(1), """
                     Keep the former leader ineligible for this long, such as 10m (at most 24h), even if the new leader \
                     crashes. The cooldown applies only once a successor has taken over. To end it early, run \

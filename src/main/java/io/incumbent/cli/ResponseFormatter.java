@@ -27,7 +27,8 @@ final class ResponseFormatter {
                 + line("Group: ", model.path("group"))
                 + termLine(model.path("leader"))
                 + workLine(model.path("work").path("state"))
-                + jobLine(model.path("job")) + outageLine(model.path("outage"))
+                + jobLine(model.path("job"))
+                + outageLine(model.path("outage"))
                 + SignalFormatter.deliveries(model.path("deliveries"));
         return lines.isEmpty()
                 ? ""
@@ -38,12 +39,15 @@ final class ResponseFormatter {
     }
 
     private static String jobLine(JsonNode job) {
- if (!job.isObject()) { return ""; }
- var deadline = job.hasNonNull("overdueAt") ? " (overdue after %s)".formatted(time(job, "overdueAt")) : "";
- return "Last success: %s%s%n".formatted(job.hasNonNull("lastSuccessAt") ? time(job, "lastSuccessAt") : "none", deadline);
-}
+        if (!job.isObject()) {
+            return "";
+        }
+        var deadline = job.hasNonNull("overdueAt") ? " (overdue after %s)".formatted(time(job, "overdueAt")) : "";
+        return "Last success: %s%s%n"
+                .formatted(job.hasNonNull("lastSuccessAt") ? time(job, "lastSuccessAt") : "none", deadline);
+    }
 
-private static String workLine(JsonNode state) {
+    private static String workLine(JsonNode state) {
         return switch (state.asText()) {
             case "stopped" -> "Work: not running" + System.lineSeparator();
             case "overdue" -> "Work: stopping (overdue)" + System.lineSeparator();
@@ -175,13 +179,18 @@ private static String workLine(JsonNode state) {
     }
 
     /** The host comes last, because a terminal may truncate the line. */
-static String runResult(JsonNode run) { var result =
+    static String runResult(JsonNode run) {
+        var result =
                 switch (text(run, "outcome")) {
                     case "exited" -> "exit code " + text(run, "exitCode");
                     case "unknown" -> "unknown outcome";
-                    default -> outcome(run) + (run.hasNonNull("exitCode") ? " (" + text(run, "exitCode") + ")" : ""); }; return result + " on " + text(run, "hostname"); }
+                    default -> outcome(run) + (run.hasNonNull("exitCode") ? " (" + text(run, "exitCode") + ")" : "");
+                };
+        return result + " on " + text(run, "hostname");
+    }
 
-private static String[] runRow(JsonNode entry, JsonNode run) { return new String[] {
+    private static String[] runRow(JsonNode entry, JsonNode run) {
+        return new String[] {
             text(entry, "term"),
             text(entry, "instance"),
             time(run, "startedAt"),

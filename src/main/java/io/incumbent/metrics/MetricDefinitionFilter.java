@@ -33,17 +33,25 @@ class MetricDefinitionFilter implements MeterFilter {
 
     private final Map<String, MetricDefinition> definitions = MetricDefinition.ALL.stream()
             .collect(Collectors.toUnmodifiableMap(MetricDefinition::name, Function.identity()));
-    private final Tag group; private final RunMode runMode;
+    private final Tag group;
+    private final RunMode runMode;
 
-    MetricDefinitionFilter(@ConfigProperty(name = "incumbent.election.group", defaultValue = "default") String group, RunMode runMode) { this.runMode = runMode;
+    MetricDefinitionFilter(
+            @ConfigProperty(name = "incumbent.election.group", defaultValue = "default") String group,
+            RunMode runMode) {
+        this.runMode = runMode;
         this.group = Tag.of("group", group);
     }
 
     /** An observer is not an instance. With an instance's metrics, it would look like a group without a leader. */
-@Override
-public MeterFilterReply accept(Meter.Id id) { return runMode == RunMode.OBSERVE && id.getName().startsWith("incumbent.") ? MeterFilterReply.DENY : MeterFilterReply.NEUTRAL; }
+    @Override
+    public MeterFilterReply accept(Meter.Id id) {
+        return runMode == RunMode.OBSERVE && id.getName().startsWith("incumbent.")
+                ? MeterFilterReply.DENY
+                : MeterFilterReply.NEUTRAL;
+    }
 
-@Override
+    @Override
     public Meter.Id map(Meter.Id id) {
         var definition = definitions.get(id.getName());
         if (definition == null) {

@@ -81,9 +81,15 @@ public record Document(Path path, String text) {
                 .toList();
     }
 
-    public String blockStartingWith(String start) { return blocks().stream().map(Block::text).filter(block -> block.startsWith(start)).findFirst().orElseThrow(); }
+    public String blockStartingWith(String start) {
+        return blocks().stream()
+                .map(Block::text)
+                .filter(block -> block.startsWith(start))
+                .findFirst()
+                .orElseThrow();
+    }
 
-Stream<String> blocks(String language) {
+    Stream<String> blocks(String language) {
         return blocks().stream()
                 .filter(block -> block.language().equals(language))
                 .map(Block::text);

@@ -1,8 +1,8 @@
 package io.incumbent.metrics;
 
-import io.incumbent.platform.config.RunMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.platform.config.RunMode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Test;
 

@@ -72,7 +72,7 @@ class MetricsDocumentTest {
     @Test
     void documentedMetricsMatchScrape() {
         // ObserverTest checks the remaining section.
-var document = Document.read(Path.of("docs/metrics.md")).text().replaceFirst("(?s)## Observer.*?## ", "");
+        var document = Document.read(Path.of("docs/metrics.md")).text().replaceFirst("(?s)## Observer.*?## ", "");
         var documented = new TreeMap<String, Metric>();
         METRIC_ROW
                 .matcher(document)

@@ -1,9 +1,9 @@
 package io.incumbent.api.access;
 
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.api.http.EarlyRejection;
 import io.incumbent.api.http.HttpDate;
 import io.incumbent.api.http.Problem;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.LogText;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.quarkus.runtime.LaunchMode;
@@ -38,18 +38,22 @@ class EndpointCheck {
 
     private static final String ENDPOINT_KEY = Endpoint.class.getName();
 
-    private final NotFoundHints hints; private final boolean observer;
+    private final NotFoundHints hints;
+    private final boolean observer;
 
-    EndpointCheck(NotFoundHints hints, RunMode runMode) { this.observer = runMode == RunMode.OBSERVE;
+    EndpointCheck(NotFoundHints hints, RunMode runMode) {
+        this.observer = runMode == RunMode.OBSERVE;
         this.hints = hints;
     }
 
-    void install(@Observes Router router) { var endpoints = observer ? Endpoints.OBSERVER : Endpoints.MAIN;
+    void install(@Observes Router router) {
+        var endpoints = observer ? Endpoints.OBSERVER : Endpoints.MAIN;
         router.route().order(MATCH_ORDER).handler(context -> match(context, endpoints));
         router.route().order(AFTER_AUTHORIZATION_ORDER).handler(EndpointCheck::afterAuthorization);
     }
 
-    void installOnManagement(@Observes ManagementInterface management) { var endpoints = observer ? Endpoints.OBSERVER_MANAGEMENT : Endpoints.MANAGEMENT;
+    void installOnManagement(@Observes ManagementInterface management) {
+        var endpoints = observer ? Endpoints.OBSERVER_MANAGEMENT : Endpoints.MANAGEMENT;
         management.router().route().order(MATCH_ORDER).handler(context -> match(context, endpoints));
     }
 

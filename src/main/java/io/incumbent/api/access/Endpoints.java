@@ -65,15 +65,28 @@ public final class Endpoints {
             new Endpoint(GET, "/q/openapi.yaml", PUBLIC)));
 
     /** The endpoints on the API port of {@code incumbent observe}. */
-public static final Endpoints OBSERVER = new Endpoints(List.of(
- new Endpoint(GET, "/", PUBLIC), new Endpoint(GET, "/access", PUBLIC), new Endpoint(GET, "/runbooks", PUBLIC),
- new Endpoint(GET, "/groups", VIEW_INSTANCES), new Endpoint(GET, "/groups/{group}/status", VIEW_INSTANCES),
- new Endpoint(GET, "/groups/{group}/leadership/history", VIEW_INSTANCES, "instance", "reason", "from", "to", "cursor", "limit")));
+    public static final Endpoints OBSERVER = new Endpoints(List.of(
+            new Endpoint(GET, "/", PUBLIC),
+            new Endpoint(GET, "/access", PUBLIC),
+            new Endpoint(GET, "/runbooks", PUBLIC),
+            new Endpoint(GET, "/groups", VIEW_INSTANCES),
+            new Endpoint(GET, "/groups/{group}/status", VIEW_INSTANCES),
+            new Endpoint(
+                    GET,
+                    "/groups/{group}/leadership/history",
+                    VIEW_INSTANCES,
+                    "instance",
+                    "reason",
+                    "from",
+                    "to",
+                    "cursor",
+                    "limit")));
 
-/** An observer has no readiness probe, because being ready means being the leader. */
-static final Endpoints OBSERVER_MANAGEMENT = new Endpoints(List.of(new Endpoint(GET, "/q/health/live", PUBLIC), new Endpoint(GET, "/q/metrics", PUBLIC)));
+    /** An observer has no readiness probe, because being ready means being the leader. */
+    static final Endpoints OBSERVER_MANAGEMENT = new Endpoints(
+            List.of(new Endpoint(GET, "/q/health/live", PUBLIC), new Endpoint(GET, "/q/metrics", PUBLIC)));
 
-/** The read-only endpoints on the management port, for health probes and metrics. */
+    /** The read-only endpoints on the management port, for health probes and metrics. */
     static final Endpoints MANAGEMENT = new Endpoints(Stream.of(
                     "/q/health",
                     "/q/health/live",

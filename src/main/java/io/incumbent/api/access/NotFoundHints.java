@@ -40,16 +40,19 @@ final class NotFoundHints {
 
     private Optional<String> hint(String path, Endpoints searched) {
         if (searched.equals(Endpoints.OBSERVER) || searched.equals(Endpoints.OBSERVER_MANAGEMENT)) {
- return Optional.of("This is an observer, not an instance. It serves /groups on " + mainPort + ", and /q/metrics and /q/health/live on " + managementPort + ".");
-}
-if (!Endpoints.MANAGEMENT.match(path).isEmpty()) {
+            return Optional.of("This is an observer, not an instance. It serves /groups on " + mainPort
+                    + ", and /q/metrics and /q/health/live on " + managementPort + ".");
+        }
+        if (!Endpoints.MANAGEMENT.match(path).isEmpty()) {
             return Optional.of("It is served on " + managementPort + ".");
         }
         if (!Endpoints.MAIN.match(path).isEmpty()) {
             return Optional.of("It is served on " + mainPort + ".");
         }
-        if (!Endpoints.OBSERVER.match(path).isEmpty()) { return Optional.of("An instance shows only its own group. To see all groups, run 'incumbent observe'."); }
-var conventional = conventionalPathHint(path).map(hint -> hint + " on " + managementPort + ".");
+        if (!Endpoints.OBSERVER.match(path).isEmpty()) {
+            return Optional.of("An instance shows only its own group. To see all groups, run 'incumbent observe'.");
+        }
+        var conventional = conventionalPathHint(path).map(hint -> hint + " on " + managementPort + ".");
         return searched.equals(Endpoints.MANAGEMENT)
                 ? conventional.or(() ->
                         Optional.of("This port serves only /q/health and /q/metrics. The API is on " + mainPort + "."))

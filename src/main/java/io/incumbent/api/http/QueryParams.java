@@ -1,8 +1,8 @@
 package io.incumbent.api.http;
 
-import io.incumbent.election.history.LeadershipQueries;
 import static java.time.temporal.ChronoUnit.MICROS;
 
+import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Position;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.signal.DeliveryStatus;
@@ -203,5 +203,7 @@ public record QueryParams(Map<String, List<String>> parameters) {
         return Optional.of(pattern.matcher(value)).filter(Matcher::matches);
     }
 
-public LeadershipQueries.Filter historyFilter() { return new LeadershipQueries.Filter(instance(), reason(), from(), to(), historyCursor()); }
+    public LeadershipQueries.Filter historyFilter() {
+        return new LeadershipQueries.Filter(instance(), reason(), from(), to(), historyCursor());
+    }
 }

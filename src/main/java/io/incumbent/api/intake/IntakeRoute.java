@@ -1,10 +1,10 @@
 package io.incumbent.api.intake;
 
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.api.body.BodyBudget;
 import io.incumbent.api.body.BodyReader;
 import io.incumbent.api.http.EarlyRejection;
 import io.incumbent.api.http.Problem;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.webhook.intake.Intake;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
@@ -81,9 +81,10 @@ class IntakeRoute {
         this.bodyReader = new BodyReader(vertx, config.maxBodyBytes(), readTimeout, budget, responses.overloaded());
     }
 
-    void install(@Observes Router router, RunMode runMode) { if (runMode == RunMode.OBSERVE) {
-return; // Some of these routes run before the path is checked against the list of endpoints.
-}
+    void install(@Observes Router router, RunMode runMode) {
+        if (runMode == RunMode.OBSERVE) {
+            return; // Some of these routes run before the path is checked against the list of endpoints.
+        }
         router.post(PATH).order(BEFORE_VALIDATION_ORDER).handler(rejectionRecorder::observe);
         router.post(PATH).order(RECEIVE_ORDER).handler(this::receive);
         for (var method : List.of(HttpMethod.OPTIONS, HttpMethod.GET, HttpMethod.HEAD)) {

@@ -1,28 +1,27 @@
 package io.incumbent.api.observer;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.incumbent.api.status.StatusResponse;
+import io.incumbent.election.history.JobRun;
+import io.incumbent.election.status.Evidence;
+import io.incumbent.election.status.GroupStatus;
+import io.incumbent.election.status.JobStatus;
+import io.incumbent.election.status.StatusEvaluator;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.election.status.WorkHealth;
-import java.util.Comparator;
-import java.time.temporal.ChronoUnit;
-import io.incumbent.platform.database.connection.EachGroup;
-import java.time.Instant;
-import io.incumbent.election.status.StatusEvaluator;
-import io.incumbent.webhook.query.DeliveryState;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
-import java.util.Objects;
-import io.incumbent.election.status.Evidence;
-import io.incumbent.api.status.StatusResponse;
-import org.jspecify.annotations.Nullable;
-import io.incumbent.election.status.JobStatus;
-import java.util.List;
-import io.incumbent.election.status.GroupStatus;
-import io.incumbent.election.history.JobRun;
-import io.quarkus.runtime.annotations.RegisterForReflection;
-import io.incumbent.platform.database.query.QueryRunner;
-import java.util.Optional;
-import io.incumbent.election.protocol.Role.Leader;
-import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.incumbent.platform.database.connection.EachGroup;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
+import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.webhook.query.DeliveryState;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response of {@code GET /groups}. The fields are documented in META-INF/openapi.yaml.
@@ -32,40 +31,66 @@ import io.incumbent.platform.database.query.DatabaseUnavailableException;
 @RegisterForReflection
 public record GroupList(Instant asOf, List<Entry> groups) {
 
- /** An excerpt of the status of one group. The fields that are not serialized are for the metrics. */
- @RegisterForReflection
- public record Entry(String group, GroupStatus.State state, String title, String reason, List<GroupStatus.Problem> problems,
-   GroupStatus.@Nullable Leader leader, int standbys, @Nullable JobRun lastRun, @Nullable JobStatus job,
-   @JsonIgnore Optional<Integer> lastExitCode, @JsonIgnore long consecutiveFailures) {}
+    /** An excerpt of the status of one group. The fields that are not serialized are for the metrics. */
+    @RegisterForReflection
+    public record Entry(
+            String group,
+            GroupStatus.State state,
+            String title,
+            String reason,
+            List<GroupStatus.Problem> problems,
+            GroupStatus.@Nullable Leader leader,
+            int standbys,
+            @Nullable JobRun lastRun,
+            @Nullable JobStatus job,
+            @JsonIgnore Optional<Integer> lastExitCode,
+            @JsonIgnore long consecutiveFailures) {}
 
- /**
-  * Reads and evaluates every group in the database.
-  *
-  * @throws DatabaseUnavailableException if PostgreSQL cannot be queried
-  */
- public static GroupList read(QueryRunner runner) {
-  var asOf = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-  var groups = StatusReader.allGroups(runner);
-  var deliveries = DeliveryState.readEach(runner, EachGroup.named(groups.stream().map(Evidence::group).toList()));
-  var entries = groups.stream().map(evidence -> evaluate(evidence, deliveries.apply(evidence.group())))
-    .sorted(Comparator.comparing(entry -> entry.problems().isEmpty())).toList();
-  return new GroupList(asOf, entries);
- }
+    /**
+     * Reads and evaluates every group in the database.
+     *
+     * @throws DatabaseUnavailableException if PostgreSQL cannot be queried
+     */
+    public static GroupList read(QueryRunner runner) {
+        var asOf = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        var groups = StatusReader.allGroups(runner);
+        var deliveries = DeliveryState.readEach(
+                runner, EachGroup.named(groups.stream().map(Evidence::group).toList()));
+        var entries = groups.stream()
+                .map(evidence -> evaluate(evidence, deliveries.apply(evidence.group())))
+                .sorted(Comparator.comparing(entry -> entry.problems().isEmpty()))
+                .toList();
+        return new GroupList(asOf, entries);
+    }
 
- /** Says why {@link #read} failed, and how to fix it. */
-public static String explain(RuntimeException failure, DatabaseErrorMessage errors) {
- return switch (failure) {
-  case DatabaseUnavailableException e when e.isMissingTable() -> "Incumbent's tables are missing or outdated. Use the same database settings as the instances, or run" + " 'incumbent migrate'.";
-  case DatabaseUnavailableException e when e.isMissingPrivilege() -> "the role lacks SELECT on a table. See docs/monitoring.md#all-groups for the required privileges.";
-  default -> errors.explain(failure).withoutRetry().text();
- };
-}
+    /** Says why {@link #read} failed, and how to fix it. */
+    public static String explain(RuntimeException failure, DatabaseErrorMessage errors) {
+        return switch (failure) {
+            case DatabaseUnavailableException e
+            when e.isMissingTable() ->
+                "Incumbent's tables are missing or outdated. Use the same database settings as the instances, or run"
+                        + " 'incumbent migrate'.";
+            case DatabaseUnavailableException e
+            when e.isMissingPrivilege() ->
+                "the role lacks SELECT on a table. See docs/monitoring.md#all-groups for the required privileges.";
+            default -> errors.explain(failure).withoutRetry().text();
+        };
+    }
 
-private static Entry evaluate(Evidence evidence, DeliveryState deliveries) {
-  var status = StatusResponse.withDeliveries(StatusEvaluator.evaluate(evidence), deliveries);
-  var runs = status.job() == null ? List.<JobRun>of() : evidence.runs();
-  return new Entry(status.group(), status.state(), status.title(), status.reason(), status.problems(), status.leader(),
-    Objects.requireNonNullElse(status.standbys(), 0), runs.isEmpty() ? null : runs.getFirst(), status.job(),
-    JobRun.lastEnded(runs).map(JobRun::exitCode), status.state() == GroupStatus.State.IDLE ? 0 : new WorkHealth(evidence.work()).consecutiveFailures());
- }
+    private static Entry evaluate(Evidence evidence, DeliveryState deliveries) {
+        var status = StatusResponse.withDeliveries(StatusEvaluator.evaluate(evidence), deliveries);
+        var runs = status.job() == null ? List.<JobRun>of() : evidence.runs();
+        return new Entry(
+                status.group(),
+                status.state(),
+                status.title(),
+                status.reason(),
+                status.problems(),
+                status.leader(),
+                Objects.requireNonNullElse(status.standbys(), 0),
+                runs.isEmpty() ? null : runs.getFirst(),
+                status.job(),
+                JobRun.lastEnded(runs).map(JobRun::exitCode),
+                status.state() == GroupStatus.State.IDLE ? 0 : new WorkHealth(evidence.work()).consecutiveFailures());
+    }
 }

@@ -1,18 +1,17 @@
 package io.incumbent.api.observer;
 
-import java.util.List;
-import jakarta.inject.Singleton;
-import java.util.ArrayList;
-import io.incumbent.platform.config.RunMode;
-import java.util.function.Function;
-import java.util.Optional;
-import io.incumbent.election.status.JobStatus;
-import io.prometheus.client.Collector;
-
-import io.prometheus.client.GaugeMetricFamily;
 import io.incumbent.api.observer.GroupList.Entry;
+import io.incumbent.election.status.JobStatus;
+import io.incumbent.platform.config.RunMode;
+import io.prometheus.client.Collector;
+import io.prometheus.client.GaugeMetricFamily;
 import io.quarkus.runtime.Startup;
 import jakarta.inject.Provider;
+import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Exposes the list of groups to Prometheus. It uses a collector instead of gauges, so that all series of a scrape come
@@ -22,51 +21,88 @@ import jakarta.inject.Provider;
 @Startup
 final class GroupMetrics {
 
- private record Metric(String name, String help, Function<Entry, Optional<? extends Number>> value) {}
+    private record Metric(String name, String help, Function<Entry, Optional<? extends Number>> value) {}
 
- private static final List<Metric> PER_GROUP = List.of(
-  new Metric("incumbent_group_needs_attention", "1 if the group has a problem, otherwise 0", group -> Optional.of(group.problems().isEmpty() ? 0 : 1)),
-  new Metric("incumbent_group_standbys", "Instances that can take over", group -> Optional.of(group.standbys())),
-  new Metric("incumbent_work_consecutive_failures", "Consecutive times that the group's work has failed within a minute of starting, capped at 20", group -> Optional.of(group.consecutiveFailures())),
-  new Metric("incumbent_job_failed", "1 if the last run that has ended did not succeed, otherwise 0", group -> jobOf(group).map(job -> job.failed() ? 1 : 0)),
-  new Metric("incumbent_job_overdue", "1 if the job has not succeeded as often as --expect-every requires, otherwise 0", group -> jobOf(group).map(job -> job.overdue() ? 1 : 0)),
-  new Metric("incumbent_job_last_success_timestamp_seconds", "Unix time at which the last successful run ended", group -> jobOf(group).map(JobStatus::lastSuccessAt).map(time -> time.toEpochMilli() / 1e3)),
-  new Metric("incumbent_job_last_exit_code", "Exit code of the last run that has ended", Entry::lastExitCode));
+    private static final List<Metric> PER_GROUP = List.of(
+            new Metric(
+                    "incumbent_group_needs_attention",
+                    "1 if the group has a problem, otherwise 0",
+                    group -> Optional.of(group.problems().isEmpty() ? 0 : 1)),
+            new Metric(
+                    "incumbent_group_standbys", "Instances that can take over", group -> Optional.of(group.standbys())),
+            new Metric(
+                    "incumbent_work_consecutive_failures",
+                    "Consecutive times that the group's work has failed within a minute of starting, capped at 20",
+                    group -> Optional.of(group.consecutiveFailures())),
+            new Metric(
+                    "incumbent_job_failed",
+                    "1 if the last run that has ended did not succeed, otherwise 0",
+                    group -> jobOf(group).map(job -> job.failed() ? 1 : 0)),
+            new Metric(
+                    "incumbent_job_overdue",
+                    "1 if the job has not succeeded as often as --expect-every requires, otherwise 0",
+                    group -> jobOf(group).map(job -> job.overdue() ? 1 : 0)),
+            new Metric(
+                    "incumbent_job_last_success_timestamp_seconds",
+                    "Unix time at which the last successful run ended",
+                    group -> jobOf(group).map(JobStatus::lastSuccessAt).map(time -> time.toEpochMilli() / 1e3)),
+            new Metric(
+                    "incumbent_job_last_exit_code", "Exit code of the last run that has ended", Entry::lastExitCode));
 
- @SuppressWarnings("deprecation") // This is the registry that Quarkus serves.
-GroupMetrics(RunMode runMode, Provider<io.micrometer.prometheus.PrometheusMeterRegistry> registry, GroupListCache cache) {
-  if (runMode == RunMode.OBSERVE) { registry.get().getPrometheusRegistry().register(new GroupCollector(cache)); }
- }
+    @SuppressWarnings("deprecation") // This is the registry that Quarkus serves.
+    GroupMetrics(
+            RunMode runMode,
+            Provider<io.micrometer.prometheus.PrometheusMeterRegistry> registry,
+            GroupListCache cache) {
+        if (runMode == RunMode.OBSERVE) {
+            registry.get().getPrometheusRegistry().register(new GroupCollector(cache));
+        }
+    }
 
- private static Optional<JobStatus> jobOf(Entry group) { return Optional.ofNullable(group.job()); }
+    private static Optional<JobStatus> jobOf(Entry group) {
+        return Optional.ofNullable(group.job());
+    }
 
- private static final class GroupCollector extends Collector implements Collector.Describable {
+    private static final class GroupCollector extends Collector implements Collector.Describable {
 
-  private final GroupListCache cache;
+        private final GroupListCache cache;
 
-  GroupCollector(GroupListCache cache) { this.cache = cache; }
+        GroupCollector(GroupListCache cache) {
+            this.cache = cache;
+        }
 
-  /** Without a description, the registration would wait for PostgreSQL. */
-  @Override
-  public List<MetricFamilySamples> describe() { return families(Optional.empty()); }
+        /** Without a description, the registration would wait for PostgreSQL. */
+        @Override
+        public List<MetricFamilySamples> describe() {
+            return families(Optional.empty());
+        }
 
-  @Override
-  public List<MetricFamilySamples> collect() { return families(cache.get()); }
- }
+        @Override
+        public List<MetricFamilySamples> collect() {
+            return families(cache.get());
+        }
+    }
 
- static List<Collector.MetricFamilySamples> families(Optional<GroupList> list) {
-  var groups = list.map(GroupList::groups).orElse(List.of());
-  var up = new GaugeMetricFamily("incumbent_observer_database_up", "1 if the observer could read the groups from PostgreSQL, otherwise 0", list.isPresent() ? 1 : 0);
-  var states = new GaugeMetricFamily("incumbent_group_state", "Always 1. The label gives the state of the group", List.of("group", "state"));
-  groups.forEach(group -> states.addMetric(List.of(group.group(), group.state().code()), 1));
-  var families = new ArrayList<Collector.MetricFamilySamples>(List.of(up, states));
-  for (var metric : PER_GROUP) {
-   var family = new GaugeMetricFamily(metric.name(), metric.help(), List.of("group"));
-   for (var group : groups) {
-    metric.value().apply(group).ifPresent(value -> family.addMetric(List.of(group.group()), value.doubleValue()));
-   }
-   families.add(family);
-  }
-  return families;
- }
+    static List<Collector.MetricFamilySamples> families(Optional<GroupList> list) {
+        var groups = list.map(GroupList::groups).orElse(List.of());
+        var up = new GaugeMetricFamily(
+                "incumbent_observer_database_up",
+                "1 if the observer could read the groups from PostgreSQL, otherwise 0",
+                list.isPresent() ? 1 : 0);
+        var states = new GaugeMetricFamily(
+                "incumbent_group_state", "Always 1. The label gives the state of the group", List.of("group", "state"));
+        groups.forEach(
+                group -> states.addMetric(List.of(group.group(), group.state().code()), 1));
+        var families = new ArrayList<Collector.MetricFamilySamples>(List.of(up, states));
+        for (var metric : PER_GROUP) {
+            var family = new GaugeMetricFamily(metric.name(), metric.help(), List.of("group"));
+            for (var group : groups) {
+                metric.value()
+                        .apply(group)
+                        .ifPresent(value -> family.addMetric(List.of(group.group()), value.doubleValue()));
+            }
+            families.add(family);
+        }
+        return families;
+    }
 }

@@ -1,19 +1,19 @@
 package io.incumbent.api.status;
 
-import io.incumbent.election.history.PostgresLeadershipQueries;
-import jakarta.inject.Inject;
-import io.incumbent.platform.database.query.QueryRunner;
-import io.incumbent.webhook.query.PostgresSignalQueries;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.api.http.QueryParams;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.LeadershipQueries.Position;
+import io.incumbent.election.history.PostgresLeadershipQueries;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
+import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.webhook.query.PostgresSignalQueries;
 import io.incumbent.webhook.query.SignalQueries;
+import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,13 +30,19 @@ public final class DatabaseOnlyStatus {
     private final String group;
     private final ObjectMapper json;
 
-    @Inject DatabaseOnlyStatus(
-            LeadershipQueries queries, SignalQueries signalQueries, InstanceIdentity identity, ObjectMapper json) { this(queries, signalQueries, identity.group(), json); }
+    @Inject
+    DatabaseOnlyStatus(
+            LeadershipQueries queries, SignalQueries signalQueries, InstanceIdentity identity, ObjectMapper json) {
+        this(queries, signalQueries, identity.group(), json);
+    }
 
-/** Creates the responses for the group of the given runner. */
-public DatabaseOnlyStatus(QueryRunner runner, ObjectMapper json) { this(new PostgresLeadershipQueries(runner), new PostgresSignalQueries(runner), runner.group(), json); }
+    /** Creates the responses for the group of the given runner. */
+    public DatabaseOnlyStatus(QueryRunner runner, ObjectMapper json) {
+        this(new PostgresLeadershipQueries(runner), new PostgresSignalQueries(runner), runner.group(), json);
+    }
 
-private DatabaseOnlyStatus(LeadershipQueries queries, SignalQueries signalQueries, String group, ObjectMapper json) {
+    private DatabaseOnlyStatus(
+            LeadershipQueries queries, SignalQueries signalQueries, String group, ObjectMapper json) {
         this.reader = new StatusReader(queries, Optional::empty);
         this.signalQueries = signalQueries;
         this.group = group;

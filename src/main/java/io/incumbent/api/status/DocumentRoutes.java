@@ -1,10 +1,10 @@
 package io.incumbent.api.status;
 
-import io.incumbent.platform.config.RunMode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.incumbent.platform.config.Resources;
+import io.incumbent.platform.config.RunMode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
@@ -37,7 +37,10 @@ class DocumentRoutes {
     private static final String OPENAPI = "/META-INF/openapi.yaml";
 
     private enum Document {
-        WEB_UI, GROUPS_UI, RUNBOOKS, OPENAPI_YAML,
+        WEB_UI,
+        GROUPS_UI,
+        RUNBOOKS,
+        OPENAPI_YAML,
         OPENAPI_JSON
     }
 
@@ -48,7 +51,12 @@ class DocumentRoutes {
         this.vertx = vertx;
     }
 
-    void install(@Observes Router router, RunMode runMode) { if (runMode == RunMode.OBSERVE) { route(router, "/", context -> sendWebUi(context, Document.GROUPS_UI)); } else { route(router, "/", this::sendWebUiToBrowser); }
+    void install(@Observes Router router, RunMode runMode) {
+        if (runMode == RunMode.OBSERVE) {
+            route(router, "/", context -> sendWebUi(context, Document.GROUPS_UI));
+        } else {
+            route(router, "/", this::sendWebUiToBrowser);
+        }
         route(router, "/runbooks", context -> send(context, Document.RUNBOOKS));
         route(
                 router,
@@ -68,11 +76,17 @@ class DocumentRoutes {
 
     private void sendWebUiToBrowser(RoutingContext context) {
         if (accepts(context, "text/html")) {
-            sendWebUi(context, Document.WEB_UI); } else { context.next(); } }
+            sendWebUi(context, Document.WEB_UI);
+        } else {
+            context.next();
+        }
+    }
 
-private void sendWebUi(RoutingContext context, Document page) {
-// The page sets all other CSP directives in a <meta> tag, where browsers ignore frame-ancestors.
-context.response().putHeader("Content-Security-Policy", "frame-ancestors 'none'"); send(context, page); }
+    private void sendWebUi(RoutingContext context, Document page) {
+        // The page sets all other CSP directives in a <meta> tag, where browsers ignore frame-ancestors.
+        context.response().putHeader("Content-Security-Policy", "frame-ancestors 'none'");
+        send(context, page);
+    }
 
     private static boolean wantsJson(RoutingContext context) {
         return "json".equalsIgnoreCase(context.request().getParam("format")) || accepts(context, "application/json");
@@ -106,7 +120,7 @@ context.response().putHeader("Content-Security-Policy", "frame-ancestors 'none'"
                 switch (document) {
                     case WEB_UI -> Resources.readString("/META-INF/page.html");
                     case GROUPS_UI -> Resources.readString("/META-INF/groups.html");
-case RUNBOOKS -> Resources.readString("/META-INF/runbooks.html");
+                    case RUNBOOKS -> Resources.readString("/META-INF/runbooks.html");
                     case OPENAPI_YAML -> Resources.readString(OPENAPI);
                     case OPENAPI_JSON ->
                         new YAMLMapper().readTree(Resources.readString(OPENAPI)).toPrettyString();

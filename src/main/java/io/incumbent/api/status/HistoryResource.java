@@ -3,7 +3,6 @@ package io.incumbent.api.status;
 import io.incumbent.api.http.QueryParams;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.history.LeadershipQueries;
-import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.LeadershipQueries.Position;
 import io.incumbent.election.status.InstanceStatus;
 import io.incumbent.election.status.StatusReader;

@@ -1,6 +1,5 @@
 package io.incumbent.api.status;
 
-import io.incumbent.webhook.query.DeliveryState;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -10,6 +9,7 @@ import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.webhook.query.DeliveryHealth;
 import io.incumbent.webhook.query.DeliveryPause;
+import io.incumbent.webhook.query.DeliveryState;
 import io.incumbent.webhook.query.SignalQueries;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
@@ -34,18 +34,20 @@ public record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<Deliv
 
     static StatusResponse of(GroupStatus election, DeliveryHealth deliveries) {
         var state = new DeliveryState(deliveries.failing(), deliveries.pauses());
-return new StatusResponse(withDeliveries(election, state), Optional.of(deliveries)); }
+        return new StatusResponse(withDeliveries(election, state), Optional.of(deliveries));
+    }
 
-/** Returns a status whose verdict takes the deliveries into account. */
-public static GroupStatus withDeliveries(GroupStatus election, DeliveryState deliveries) {
-var status = election;
+    /** Returns a status whose verdict takes the deliveries into account. */
+    public static GroupStatus withDeliveries(GroupStatus election, DeliveryState deliveries) {
+        var status = election;
         if (!deliveries.pauses().isEmpty()) {
             status = amend(
                     status,
                     status.state(),
                     "delivery paused",
                     "Delivery is paused for %s.".formatted(describe(deliveries.pauses())),
-                    "Run 'incumbent queue resume' when the target is ready.", List.of());
+                    "Run 'incumbent queue resume' when the target is ready.",
+                    List.of());
         }
         if (deliveries.failing()) {
             status = amend(
@@ -53,7 +55,8 @@ var status = election;
                     status.state() == State.HEALTHY ? State.DEGRADED : status.state(),
                     "deliveries failing",
                     "Every recent delivery has failed.",
-                    "Check the target. To see the errors, run 'incumbent signals --status failed' or '--status dead'.", List.of(GroupStatus.Problem.DELIVERIES_FAILING));
+                    "Check the target. To see the errors, run 'incumbent signals --status failed' or '--status dead'.",
+                    List.of(GroupStatus.Problem.DELIVERIES_FAILING));
         }
         return status;
     }
@@ -63,12 +66,19 @@ var status = election;
     }
 
     /** An existing action is kept, because it concerns a condition that is more urgent or already known. */
-    private static GroupStatus amend(GroupStatus status, State state, String label, String sentence, String action, List<GroupStatus.Problem> problems) {
+    private static GroupStatus amend(
+            GroupStatus status,
+            State state,
+            String label,
+            String sentence,
+            String action,
+            List<GroupStatus.Problem> problems) {
         return status.withVerdict(
                 state,
                 "%s (%s)".formatted(status.title(), label),
                 status.reason() + " " + sentence,
-                status.action() == null ? action : status.action(), problems);
+                status.action() == null ? action : status.action(),
+                problems);
     }
 
     private static String describe(List<DeliveryPause> pauses) {

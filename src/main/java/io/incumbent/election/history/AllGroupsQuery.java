@@ -1,58 +1,84 @@
 package io.incumbent.election.history;
 
-import io.incumbent.platform.database.connection.SqlStatement;
-import java.util.List;
-import java.sql.SQLException;
-import io.incumbent.platform.database.connection.EachGroup;
-import java.util.stream.Collectors;
-import java.util.function.Function;
-import java.util.TreeSet;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
-import io.incumbent.platform.database.query.QueryRunner;
-import java.util.Optional;
-import java.sql.ResultSet;
 import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.incumbent.election.history.LeadershipQueries.Filter;
+import io.incumbent.platform.database.connection.EachGroup;
 import io.incumbent.platform.database.connection.EachGroup.Column;
+import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.query.QueryRunner;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Reads every group in the database, with a number of statements that does not depend on the number of groups. */
 public final class AllGroupsQuery {
 
- private static final SqlStatement SELECT_GROUPS = SqlStatement.load("election/history.sql", "select_groups");
+    private static final SqlStatement SELECT_GROUPS = SqlStatement.load("election/history.sql", "select_groups");
 
- /**
-  * What is stored about one group.
-  *
-  * @param history only the newest entry of the snapshot's term, which shows whether the group is idle
-  */
- public record Group(String name, GroupSnapshot snapshot, List<Entry> history, List<JobRun> runs, WorkSnapshot work, Optional<JobRecord> job) {}
+    /**
+     * What is stored about one group.
+     *
+     * @param history only the newest entry of the snapshot's term, which shows whether the group is idle
+     */
+    public record Group(
+            String name,
+            GroupSnapshot snapshot,
+            List<Entry> history,
+            List<JobRun> runs,
+            WorkSnapshot work,
+            Optional<JobRecord> job) {}
 
- private AllGroupsQuery() {}
+    private AllGroupsQuery() {}
 
- /** Returns the groups by name, each with at most the given number of runs. */
- public static List<Group> read(QueryRunner runner, int maxRuns) {
-  var names = new TreeSet<>(runner.query(SELECT_GROUPS, row -> row.getString("group_name")));
-  var jobs = JobRecord.read(runner, Optional.empty());
-  names.addAll(jobs.keySet());
-  var snapshots = readSnapshots(runner, EachGroup.named(names));
-  // The other statements run later, so they must ignore terms that the snapshots do not include.
-  var groups = new EachGroup(names.stream().collect(Collectors.toMap(name -> name, name -> snapshots.apply(name).term().map(TermRow::term).orElse(0L))));
-  var history = runner.queryEach(groups, PostgresLeadershipQueries.historyStatement(Column.NAME, Filter.NONE, Column.NEXT_TERM, 1), PostgresLeadershipQueries::readEntry);
-  var runs = runner.queryEach(groups, PostgresLeadershipQueries.runsStatement(Column.NAME, Column.TERM, maxRuns), PostgresLeadershipQueries::readRun);
-  var work = runner.queryEach(groups, WorkSnapshotQuery.statement(Column.NAME), WorkSnapshotQuery::readRow);
-  return names.stream().map(name -> new Group(name, snapshots.apply(name), history.apply(name), runs.apply(name), WorkSnapshotQuery.combine(work.apply(name)), Optional.ofNullable(jobs.get(name)))).toList();
- }
+    /** Returns the groups by name, each with at most the given number of runs. */
+    public static List<Group> read(QueryRunner runner, int maxRuns) {
+        var names = new TreeSet<>(runner.query(SELECT_GROUPS, row -> row.getString("group_name")));
+        var jobs = JobRecord.read(runner, Optional.empty());
+        names.addAll(jobs.keySet());
+        var snapshots = readSnapshots(runner, EachGroup.named(names));
+        // The other statements run later, so they must ignore terms that the snapshots do not include.
+        var groups = new EachGroup(names.stream()
+                .collect(Collectors.toMap(
+                        name -> name,
+                        name -> snapshots.apply(name).term().map(TermRow::term).orElse(0L))));
+        var history = runner.queryEach(
+                groups,
+                PostgresLeadershipQueries.historyStatement(Column.NAME, Filter.NONE, Column.NEXT_TERM, 1),
+                PostgresLeadershipQueries::readEntry);
+        var runs = runner.queryEach(
+                groups,
+                PostgresLeadershipQueries.runsStatement(Column.NAME, Column.TERM, maxRuns),
+                PostgresLeadershipQueries::readRun);
+        var work = runner.queryEach(groups, WorkSnapshotQuery.statement(Column.NAME), WorkSnapshotQuery::readRow);
+        return names.stream()
+                .map(name -> new Group(
+                        name,
+                        snapshots.apply(name),
+                        history.apply(name),
+                        runs.apply(name),
+                        WorkSnapshotQuery.combine(work.apply(name)),
+                        Optional.ofNullable(jobs.get(name))))
+                .toList();
+    }
 
- private static Function<String, GroupSnapshot> readSnapshots(QueryRunner runner, EachGroup groups) {
-  var statement = GroupSnapshotQuery.statement(Column.NAME, GroupSnapshotQuery.Instances.NOT_STOPPED);
-  return runner.queryEach(groups, statement, AllGroupsQuery::readRowOfPrimary).andThen(GroupSnapshotQuery::combine);
- }
+    private static Function<String, GroupSnapshot> readSnapshots(QueryRunner runner, EachGroup groups) {
+        var statement = GroupSnapshotQuery.statement(Column.NAME, GroupSnapshotQuery.Instances.NOT_STOPPED);
+        return runner.queryEach(groups, statement, AllGroupsQuery::readRowOfPrimary)
+                .andThen(GroupSnapshotQuery::combine);
+    }
 
- private static GroupSnapshotQuery.Row readRowOfPrimary(ResultSet result) throws SQLException {
-  var row = GroupSnapshotQuery.readRow(result);
-  if (!row.primary()) {
-   throw new SQLException("connected to a PostgreSQL standby, which may be out of date", PostgresLeadershipQueries.READ_ONLY_TRANSACTION);
-  }
-  return row;
- }
+    private static GroupSnapshotQuery.Row readRowOfPrimary(ResultSet result) throws SQLException {
+        var row = GroupSnapshotQuery.readRow(result);
+        if (!row.primary()) {
+            throw new SQLException(
+                    "connected to a PostgreSQL standby, which may be out of date",
+                    PostgresLeadershipQueries.READ_ONLY_TRANSACTION);
+        }
+        return row;
+    }
 }

@@ -23,11 +23,14 @@ public final class GroupSnapshotQuery {
     record Row(Instant now, boolean primary, Optional<TermRow> term, Optional<InstanceRow> instance) {}
 
     /** Which instances to read. */
-enum Instances { ALL, NOT_STALE,
-/** Omits stopped instances, except the latest leader. A job leaves many, and they never affect the state. */
-NOT_STOPPED }
+    enum Instances {
+        ALL,
+        NOT_STALE,
+        /** Omits stopped instances, except the latest leader. A job leaves many, and they never affect the state. */
+        NOT_STOPPED
+    }
 
-private GroupSnapshotQuery() {}
+    private GroupSnapshotQuery() {}
 
     /** Reads the term and the instances that are not stale. */
     public static GroupSnapshot readWithoutStaleInstances(Connection connection, String group) throws SQLException {
@@ -37,7 +40,8 @@ private GroupSnapshotQuery() {}
     static SqlStatement statement(Object group, Instances instances) {
         return SELECT_SNAPSHOT
                 .with("group_name", group)
-                .with("include_stale", instances != Instances.NOT_STALE).with("include_stopped", instances != Instances.NOT_STOPPED)
+                .with("include_stale", instances != Instances.NOT_STALE)
+                .with("include_stopped", instances != Instances.NOT_STOPPED)
                 .with("frequent_heartbeats_prefix", InstanceTable.FREQUENT_HEARTBEATS_PREFIX);
     }
 

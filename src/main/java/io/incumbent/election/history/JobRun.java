@@ -1,6 +1,5 @@
 package io.incumbent.election.history;
 
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.incumbent.platform.database.connection.Sql;
 import io.quarkus.runtime.annotations.RegisterForReflection;
@@ -8,6 +7,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -37,11 +37,15 @@ public record JobRun(
     public static final String UNKNOWN = "unknown";
 
     /** Returns the newest run that is no longer running, given runs with the newest first. */
-public static Optional<JobRun> lastEnded(List<JobRun> runs) { return runs.stream().filter(run -> !run.outcome.equals(RUNNING)).findFirst(); }
+    public static Optional<JobRun> lastEnded(List<JobRun> runs) {
+        return runs.stream().filter(run -> !run.outcome.equals(RUNNING)).findFirst();
+    }
 
-public boolean succeeded() { return Integer.valueOf(0).equals(exitCode); }
+    public boolean succeeded() {
+        return Integer.valueOf(0).equals(exitCode);
+    }
 
-/** Reads the run from a row of {@code select_history} or {@code select_runs}, if a job started in that term. */
+    /** Reads the run from a row of {@code select_history} or {@code select_runs}, if a job started in that term. */
     static Optional<JobRun> read(ResultSet row) throws SQLException {
         var startedAt = Sql.optionalInstant(row, "run_started_at");
         if (startedAt.isEmpty()) {

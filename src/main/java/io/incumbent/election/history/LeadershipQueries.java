@@ -47,8 +47,8 @@ public interface LeadershipQueries {
     /** Reads the state and the latest failures of the work. */
     WorkSnapshot work();
 
-/** Reads the record of the group's job, if it has one. */
-Optional<JobRecord> job();
+    /** Reads the record of the group's job, if it has one. */
+    Optional<JobRecord> job();
 
     /**
      * The latest term at the time of the query.

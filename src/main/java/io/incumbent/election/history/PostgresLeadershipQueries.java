@@ -19,8 +19,6 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
     /** The SQLSTATE {@code read_only_sql_transaction}. */
     static final String READ_ONLY_TRANSACTION = "25006";
 
-    
-
     /** How many terms are searched for a run. Each invocation that is elected and skips the job uses up one term. */
     private static final int SEARCHED_TERMS = 10_000;
 
@@ -38,10 +36,12 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
     @Override
     public List<Entry> history(Filter filter, int limit) {
         var query = historyStatement(runner.group(), filter, filter.after().map(Position::term), limit);
-return runner.query(query, PostgresLeadershipQueries::readEntry); }
+        return runner.query(query, PostgresLeadershipQueries::readEntry);
+    }
 
-static SqlStatement historyStatement(Object group, Filter filter, Object afterTerm, int limit) {
-return SELECT_HISTORY.with("group_name", group)
+    static SqlStatement historyStatement(Object group, Filter filter, Object afterTerm, int limit) {
+        return SELECT_HISTORY
+                .with("group_name", group)
                 .with("instance", filter.instance())
                 .with("reason", filter.reason())
                 .with("since", filter.from())
@@ -54,13 +54,15 @@ return SELECT_HISTORY.with("group_name", group)
 
     @Override
     public List<JobRun> runs(long lastTerm, int limit) {
-        return runner.query(runsStatement(runner.group(), lastTerm, limit), PostgresLeadershipQueries::readRun); }
+        return runner.query(runsStatement(runner.group(), lastTerm, limit), PostgresLeadershipQueries::readRun);
+    }
 
-static SqlStatement runsStatement(Object group, Object lastTerm, int limit) { return SELECT_RUNS.with("group_name", group)
+    static SqlStatement runsStatement(Object group, Object lastTerm, int limit) {
+        return SELECT_RUNS
+                .with("group_name", group)
                 .with("last_term", lastTerm)
                 .with("searched_terms", SEARCHED_TERMS)
                 .with("limit", limit);
-        
     }
 
     @Override
@@ -73,8 +75,9 @@ static SqlStatement runsStatement(Object group, Object lastTerm, int limit) { re
 
     @Override
     public GroupSnapshot snapshot() {
-        return GroupSnapshotQuery.combine(
-                runner.query(GroupSnapshotQuery.statement(runner.group(), GroupSnapshotQuery.Instances.ALL), GroupSnapshotQuery::readRow));
+        return GroupSnapshotQuery.combine(runner.query(
+                GroupSnapshotQuery.statement(runner.group(), GroupSnapshotQuery.Instances.ALL),
+                GroupSnapshotQuery::readRow));
     }
 
     @Override
@@ -91,16 +94,20 @@ static SqlStatement runsStatement(Object group, Object lastTerm, int limit) { re
     }
 
     @Override
-public Optional<JobRecord> job() {
- try { return JobRecord.read(runner, Optional.of(runner.group())).values().stream().findFirst();
- } catch (DatabaseUnavailableException e) {
-  // A role that could run "incumbent status" before migration 16 must still be able to.
-  if (e.isMissingPrivilege()) { return Optional.empty(); }
-  throw e;
- }
-}
+    public Optional<JobRecord> job() {
+        try {
+            return JobRecord.read(runner, Optional.of(runner.group())).values().stream()
+                    .findFirst();
+        } catch (DatabaseUnavailableException e) {
+            // A role that could run "incumbent status" before migration 16 must still be able to.
+            if (e.isMissingPrivilege()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
 
-private static Optional<LatestTerm> readLatestTerm(ResultSet row) throws SQLException {
+    private static Optional<LatestTerm> readLatestTerm(ResultSet row) throws SQLException {
         if (row.getBoolean("standby")) {
             throw new SQLException(
                     "connected to a PostgreSQL standby, which may not have the latest term", READ_ONLY_TRANSACTION);
@@ -115,9 +122,11 @@ private static Optional<LatestTerm> readLatestTerm(ResultSet row) throws SQLExce
                         Duration.ofMillis(row.getLong("trusted_millis"))));
     }
 
-    static JobRun readRun(ResultSet row) throws SQLException { return JobRun.read(row).orElseThrow(); }
+    static JobRun readRun(ResultSet row) throws SQLException {
+        return JobRun.read(row).orElseThrow();
+    }
 
-static Entry readEntry(ResultSet row) throws SQLException {
+    static Entry readEntry(ResultSet row) throws SQLException {
         return new Entry(
                 row.getString("kind"),
                 row.getLong("term"),

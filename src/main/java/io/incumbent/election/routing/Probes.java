@@ -1,9 +1,9 @@
 package io.incumbent.election.routing;
 
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.LeadershipState.PublicRole;
+import io.incumbent.platform.config.RunMode;
 import io.smallrye.health.api.AsyncHealthCheck;
 import io.smallrye.health.api.HealthGroup;
 import io.smallrye.mutiny.Uni;

@@ -1,8 +1,8 @@
 package io.incumbent.election.status;
 
-import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot;
+import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.incumbent.election.history.WorkSnapshot;
@@ -30,5 +30,6 @@ public record Evidence(
         Optional<GroupSnapshot> snapshot,
         List<Entry> history,
         List<JobRun> runs,
-        WorkSnapshot work, Optional<JobRecord> job,
+        WorkSnapshot work,
+        Optional<JobRecord> job,
         Optional<String> leaderlessImpact) {}

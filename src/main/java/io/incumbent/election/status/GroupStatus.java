@@ -1,6 +1,5 @@
 package io.incumbent.election.status;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.WorkSnapshot;
@@ -8,6 +7,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code GET /status} says about the election. The fields are documented in META-INF/openapi.yaml. */
@@ -29,10 +29,13 @@ public record GroupStatus(
         @Nullable Outage outage,
         @Nullable List<InstanceStatus> instances,
         @Nullable List<JobRun> runs,
-        @Nullable Work work, @Nullable JobStatus job, List<Problem> problems) {
+        @Nullable Work work,
+        @Nullable JobStatus job,
+        List<Problem> problems) {
 
     /** Returns a copy with another verdict, for conditions that are outside the election. */
-    public GroupStatus withVerdict(State state, String title, String reason, @Nullable String action, List<Problem> moreProblems) {
+    public GroupStatus withVerdict(
+            State state, String title, String reason, @Nullable String action, List<Problem> moreProblems) {
         return new GroupStatus(
                 group,
                 asOf,
@@ -49,7 +52,10 @@ public record GroupStatus(
                 pause,
                 outage,
                 instances,
-                runs, work, job, Stream.concat(problems.stream(), moreProblems.stream()).toList());
+                runs,
+                work,
+                job,
+                Stream.concat(problems.stream(), moreProblems.stream()).toList());
     }
 
     /** The overall state of the group. */
@@ -76,15 +82,23 @@ public record GroupStatus(
     }
 
     /** Why a group needs attention. A pause and a missing standby do not count, because they can be intentional. */
-@RegisterForReflection
-public enum Problem { NO_LEADER, WORK_FAILING, JOB_FAILED, JOB_OVERDUE, DELIVERIES_FAILING,
-/** The state is degraded or unknown, and no other problem of the election or the work explains it. */
-DEGRADED;
+    @RegisterForReflection
+    public enum Problem {
+        NO_LEADER,
+        WORK_FAILING,
+        JOB_FAILED,
+        JOB_OVERDUE,
+        DELIVERIES_FAILING,
+        /** The state is degraded or unknown, and no other problem of the election or the work explains it. */
+        DEGRADED;
 
-@JsonValue
-public String code() { return name().toLowerCase(Locale.ROOT); } }
+        @JsonValue
+        public String code() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
-/** The current leader. */
+    /** The current leader. */
     @RegisterForReflection
     public record Leader(String instance, String name, String hostname, long term, Instant since) {}
 

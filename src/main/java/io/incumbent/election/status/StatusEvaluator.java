@@ -1,10 +1,9 @@
 package io.incumbent.election.status;
 
-import io.incumbent.election.history.JobRecord;
-import java.util.ArrayList;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
+import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.GroupStatus.Pause;
@@ -12,6 +11,7 @@ import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,7 +51,8 @@ public final class StatusEvaluator {
 
     private GroupStatus status() {
         var job = job();
-var summary = job.map(known -> Jobs.withProblems(summary(), known, evidence.runs())).orElseGet(this::summary);
+        var summary = job.map(known -> Jobs.withProblems(summary(), known, evidence.runs()))
+                .orElseGet(this::summary);
         return new GroupStatus(
                 evidence.group(),
                 evidence.asOf(),
@@ -70,23 +71,35 @@ var summary = job.map(known -> Jobs.withProblems(summary(), known, evidence.runs
                 ongoingOutage().or(this::lastOutage).orElse(null),
                 roles.isPresent() ? listedInstances() : null,
                 roles.isPresent() ? evidence.runs() : null,
-                work.describe(leader).orElse(null), job.orElse(null), problems(summary.state(), job)); }
+                work.describe(leader).orElse(null),
+                job.orElse(null),
+                problems(summary.state(), job));
+    }
 
-/** Old runs alone do not make a job, because the group may now be used for something else. */
-private Optional<JobStatus> job() {
- return evidence.job().or(() -> Optional.of(JobRecord.EMPTY).filter(_ -> isIdle() || leader.filter(this::runsJob).isPresent()))
-   .flatMap(job -> evidence.snapshot().map(snapshot -> JobStatus.of(job, evidence.runs(), snapshot.now())));
-}
+    /** Old runs alone do not make a job, because the group may now be used for something else. */
+    private Optional<JobStatus> job() {
+        return evidence.job()
+                .or(() -> Optional.of(JobRecord.EMPTY)
+                        .filter(_ -> isIdle() || leader.filter(this::runsJob).isPresent()))
+                .flatMap(
+                        job -> evidence.snapshot().map(snapshot -> JobStatus.of(job, evidence.runs(), snapshot.now())));
+    }
 
-private List<Problem> problems(State state, Optional<JobStatus> job) {
- var problems = new ArrayList<Problem>();
- if (state == State.NO_LEADER) { problems.add(Problem.NO_LEADER); }
- if (state != State.IDLE && work.keepsFailing()) { problems.add(Problem.WORK_FAILING); }
- job.filter(JobStatus::failed).ifPresent(_ -> problems.add(Problem.JOB_FAILED));
- job.filter(JobStatus::overdue).ifPresent(_ -> problems.add(Problem.JOB_OVERDUE));
- if (problems.isEmpty() && (state == State.DEGRADED || state == State.UNKNOWN)) { problems.add(Problem.DEGRADED); }
- return List.copyOf(problems);
-}
+    private List<Problem> problems(State state, Optional<JobStatus> job) {
+        var problems = new ArrayList<Problem>();
+        if (state == State.NO_LEADER) {
+            problems.add(Problem.NO_LEADER);
+        }
+        if (state != State.IDLE && work.keepsFailing()) {
+            problems.add(Problem.WORK_FAILING);
+        }
+        job.filter(JobStatus::failed).ifPresent(_ -> problems.add(Problem.JOB_FAILED));
+        job.filter(JobStatus::overdue).ifPresent(_ -> problems.add(Problem.JOB_OVERDUE));
+        if (problems.isEmpty() && (state == State.DEGRADED || state == State.UNKNOWN)) {
+            problems.add(Problem.DEGRADED);
+        }
+        return List.copyOf(problems);
+    }
 
     private Summary summary() {
         var summarizer = new Summarizer(evidence, roles, instances, pause, work);
@@ -96,7 +109,9 @@ private List<Problem> problems(State state, Optional<JobStatus> job) {
         if (roles.isEmpty()) {
             return summarizer.leaderUnknown();
         }
-        return isIdle() ? Jobs.idle(evidence.runs().getFirst(), pause.isPresent()) : summarizer.noLeader(ongoingOutage());
+        return isIdle()
+                ? Jobs.idle(evidence.runs().getFirst(), pause.isPresent())
+                : summarizer.noLeader(ongoingOutage());
     }
 
     /** Every invocation of a job leaves a stopped instance behind, so only the most recent leader is listed. */

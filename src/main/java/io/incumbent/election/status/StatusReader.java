@@ -1,8 +1,7 @@
 package io.incumbent.election.status;
 
-import io.incumbent.platform.database.query.QueryRunner;
-import io.incumbent.election.history.AllGroupsQuery;
 import io.incumbent.election.LeadershipState;
+import io.incumbent.election.history.AllGroupsQuery;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.LeadershipQueries;
@@ -11,6 +10,7 @@ import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
+import io.incumbent.platform.database.query.QueryRunner;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -57,12 +57,25 @@ public final class StatusReader {
                 .orElse(List.of());
         var work = snapshot.isPresent() ? queries.work() : WorkSnapshot.NONE;
         var job = snapshot.flatMap(_ -> queries.job());
-return StatusEvaluator.evaluate(new Evidence(group, now(), local, snapshot, history, runs, work, job, leaderlessImpact)); }
+        return StatusEvaluator.evaluate(
+                new Evidence(group, now(), local, snapshot, history, runs, work, job, leaderlessImpact));
+    }
 
-/** Returns the evidence for the state of every group, by name. It omits past outages and stopped instances. */
-public static List<Evidence> allGroups(QueryRunner runner) {
- return AllGroupsQuery.read(runner, RECENT_RUNS).stream().map(group -> new Evidence(group.name(), now(), Optional.empty(), Optional.of(group.snapshot()), group.history(), group.runs(), group.work(), group.job(), Optional.empty())).toList();
-}
+    /** Returns the evidence for the state of every group, by name. It omits past outages and stopped instances. */
+    public static List<Evidence> allGroups(QueryRunner runner) {
+        return AllGroupsQuery.read(runner, RECENT_RUNS).stream()
+                .map(group -> new Evidence(
+                        group.name(),
+                        now(),
+                        Optional.empty(),
+                        Optional.of(group.snapshot()),
+                        group.history(),
+                        group.runs(),
+                        group.work(),
+                        group.job(),
+                        Optional.empty()))
+                .toList();
+    }
 
     /** Returns what this instance knows about the group without querying PostgreSQL. */
     public GroupStatus statusWithoutDatabase(String group) {
@@ -74,7 +87,8 @@ public static List<Evidence> allGroups(QueryRunner runner) {
                 List.of(),
                 List.of(),
                 WorkSnapshot.NONE,
-                Optional.empty(), Optional.empty()));
+                Optional.empty(),
+                Optional.empty()));
     }
 
     /**

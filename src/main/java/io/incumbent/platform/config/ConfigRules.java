@@ -65,9 +65,11 @@ public final class ConfigRules {
         return value;
     }
 
-    public static boolean isValidName(String value) { return NAME_PATTERN.matcher(value).matches(); }
+    public static boolean isValidName(String value) {
+        return NAME_PATTERN.matcher(value).matches();
+    }
 
-/** Returns whether the URL is an HTTP or HTTPS URL with a host and a valid port, and no credentials or fragment. */
+    /** Returns whether the URL is an HTTP or HTTPS URL with a host and a valid port, and no credentials or fragment. */
     public static boolean isHttpUrl(URI url) {
         return ServerAddress.of(url).isPresent() && url.getRawFragment() == null;
     }

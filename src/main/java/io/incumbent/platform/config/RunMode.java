@@ -12,9 +12,9 @@ public enum RunMode {
     SERVE,
     /** Like {@link #SERVE}, and also runs a program while it is the leader: {@code incumbent run}. */
     RUN,
-/** Serves the status of all groups, which it only reads from PostgreSQL: {@code incumbent observe}. */
-OBSERVE,
-/** Sets up the schema and exits: {@code incumbent migrate}. */
+    /** Serves the status of all groups, which it only reads from PostgreSQL: {@code incumbent observe}. */
+    OBSERVE,
+    /** Sets up the schema and exits: {@code incumbent migrate}. */
     MIGRATE,
     /** Tests the configuration against the stores and exits: {@code incumbent check}. */
     CHECK,

@@ -34,7 +34,7 @@ public class PostgresSignalQueries implements SignalQueries {
     private static final SqlStatement SELECT_BODY_SIZE =
             SqlStatement.of("SELECT max(octet_length(body)) FROM signals WHERE id = :id");
     private static final SqlStatement SELECT_TRAFFIC = SqlStatement.load(FILE, "select_traffic");
-    
+
     private static final SqlStatement SELECT_OLDEST_WAITING = SqlStatement.load(FILE, "select_oldest_waiting");
 
     private final QueryRunner runner;
@@ -87,10 +87,7 @@ public class PostgresSignalQueries implements SignalQueries {
         double oldestSeconds = runner.query(
                         SELECT_OLDEST_WAITING.with("group_name", runner.group()), row -> row.getLong(1) / 1e3)
                 .getFirst();
-        return new DeliveryHealth(
-                counts().dead(),
-                oldestSeconds,
-                state.failing(), state.pauses());
+        return new DeliveryHealth(counts().dead(), oldestSeconds, state.failing(), state.pauses());
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.incumbent.api.access;
 
-import io.incumbent.platform.config.RunMode;
 import static io.incumbent.api.http.Requests.at;
 import static io.incumbent.api.http.Requests.problem;
 import static io.restassured.RestAssured.given;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.api.http.RawRequest;
 import io.incumbent.api.http.RouteServer;
+import io.incumbent.platform.config.RunMode;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

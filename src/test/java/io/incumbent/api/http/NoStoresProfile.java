@@ -1,6 +1,5 @@
 package io.incumbent.api.http;
 
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.api.intake.StubIntake;
 import io.incumbent.api.operator.TestOperatorService;
 import io.incumbent.api.queue.TestQueue;
@@ -11,6 +10,7 @@ import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.time.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -62,7 +62,8 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.api.operator.DatabaseOnlyOperator",
                         "io.incumbent.webhook.operations.PostgresQueueOperations",
                         "io.incumbent.app.CheckCommand",
-                        "io.incumbent.app.GroupsCommand", "io.incumbent.app.HealthCommand",
+                        "io.incumbent.app.GroupsCommand",
+                        "io.incumbent.app.HealthCommand",
                         "io.incumbent.app.MigrateCommand",
                         "io.incumbent.app.ProxiedWork",
                         "io.incumbent.proxy.ProxyBeans",
@@ -71,7 +72,8 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.app.StatusCommand",
                         "io.incumbent.app.VerifyInstanceCommand",
                         "io.incumbent.api.status.DatabaseOnlyStatus",
-                        "io.incumbent.api.observer.**", "io.incumbent.check.**",
+                        "io.incumbent.api.observer.**",
+                        "io.incumbent.check.**",
                         "io.incumbent.election.wiring.**",
                         "io.incumbent.election.monitoring.LeadershipLogConfig",
                         "io.incumbent.election.history.HistoryRetentionJob",
@@ -163,9 +165,14 @@ public class NoStoresProfile implements QuarkusTestProfile {
         @Produces
         @Alternative
         @Singleton
-        RunMode runMode() { return RunMode.SERVE; }
+        RunMode runMode() {
+            return RunMode.SERVE;
+        }
 
-@Produces @Alternative @Singleton LeaseStoreType leaseStoreType() {
+        @Produces
+        @Alternative
+        @Singleton
+        LeaseStoreType leaseStoreType() {
             return LeaseStoreType.REDIS;
         }
 

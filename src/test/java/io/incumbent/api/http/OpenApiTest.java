@@ -1,6 +1,5 @@
 package io.incumbent.api.http;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.api.access.Endpoints;
@@ -10,6 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class OpenApiTest {
@@ -29,7 +29,8 @@ class OpenApiTest {
                         queryParameterNames((JsonObject) method.getValue()))));
 
         var implemented = new TreeMap<String, Set<String>>();
-        for (var endpoint : Stream.concat(Endpoints.MAIN.all().stream(), Endpoints.OBSERVER.all().stream()).toList()) {
+        for (var endpoint : Stream.concat(Endpoints.MAIN.all().stream(), Endpoints.OBSERVER.all().stream())
+                .toList()) {
             if (!endpoint.path().startsWith("/q/")) {
                 var parameters = Set.copyOf(endpoint.parameters());
                 implemented.put(endpoint.method() + " " + endpoint.path(), parameters);

@@ -1,6 +1,5 @@
 package io.incumbent.api.intake;
 
-import io.incumbent.platform.config.RunMode;
 import static io.incumbent.api.http.Requests.at;
 import static io.incumbent.api.http.Requests.post;
 import static io.incumbent.api.http.Requests.problem;
@@ -16,6 +15,7 @@ import io.incumbent.api.http.NoStoresProfile;
 import io.incumbent.api.http.Problem;
 import io.incumbent.api.http.RouteServer;
 import io.incumbent.election.Term;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.IntakeResult;

@@ -28,7 +28,10 @@ class StatusResponseTest {
                 null,
                 null,
                 List.of(),
-                List.of(), null, null, List.of());
+                List.of(),
+                null,
+                null,
+                List.of());
 
         var failing = StatusResponse.of(healthy, new DeliveryHealth(0, 0, true, List.of()))
                 .election();
@@ -36,7 +39,7 @@ class StatusResponseTest {
         assertThat(failing.state()).isEqualTo(GroupStatus.State.DEGRADED);
         assertThat(failing.title()).isEqualTo("Leader: a (deliveries failing)");
         assertThat(failing.problems()).containsExactly(GroupStatus.Problem.DELIVERIES_FAILING);
-assertThat(failing.action()).startsWith("Check the target.");
+        assertThat(failing.action()).startsWith("Check the target.");
         assertThat(StatusResponse.of(healthy, new DeliveryHealth(43, 0, false, List.of()))
                         .election())
                 .isEqualTo(healthy);

@@ -1,9 +1,9 @@
 package io.incumbent.api.status;
 
-import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
+import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.WorkSnapshot;
@@ -143,9 +143,12 @@ public class TestLeadershipQueries implements LeadershipQueries {
     }
 
     @Override
-    public Optional<JobRecord> job() { return Optional.empty(); }
+    public Optional<JobRecord> job() {
+        return Optional.empty();
+    }
 
-@Override public WorkSnapshot work() {
+    @Override
+    public WorkSnapshot work() {
         return returnOrThrow(WORK);
     }
 

@@ -1,18 +1,18 @@
 package io.incumbent.election.history;
 
-import io.incumbent.platform.database.query.QueryRunner;
-import io.incumbent.api.observer.GroupList;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.incumbent.api.observer.GroupList;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.status.GroupStatus;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.election.wiring.LeadershipStoreProfile;
+import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -45,7 +45,8 @@ class JobRunsTest {
     @Inject
     ObjectMapper json;
 
-@Inject QueryRunner runner;
+    @Inject
+    QueryRunner runner;
 
     private String url;
 
@@ -53,7 +54,8 @@ class JobRunsTest {
     void clearTables() throws InterruptedException {
         database.awaitReady();
         url = ConfigProvider.getConfig().getValue("incumbent.database.url", String.class);
-        PostgresServer.execute(url, "TRUNCATE leadership, leadership_history, leadership_gap, instance_metadata, leadership_jobs");
+        PostgresServer.execute(
+                url, "TRUNCATE leadership, leadership_history, leadership_gap, instance_metadata, leadership_jobs");
     }
 
     /** The last column lists the gaps, oldest first. */
@@ -138,7 +140,8 @@ class JobRunsTest {
     @CsvSource({
         "success, new, standing, 1 s, IDLE, idle",
         "success, new, draining, 3 h, IDLE, idle",
-        "success, new, ineligible, 3 h, IDLE, idle", "success, new, standing, 3 h, NO_LEADER, outage",
+        "success, new, ineligible, 3 h, IDLE, idle",
+        "success, new, standing, 3 h, NO_LEADER, outage",
         "success, new, cordoned, 3 h, NO_LEADER, outage",
         "killed, i1, standing, 1 s, NO_LEADER, outage"
     })
@@ -163,8 +166,8 @@ class JobRunsTest {
     }
 
     /** The first run was 23 hours ago. The columns after the terms are the interval and two ages from its record. */
-@ParameterizedTest
-@CsvSource(delimiter = '|', textBlock = """
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             success                 | NULL   | NULL    | NULL    | []
             failure success skip    | NULL   | NULL    | NULL    | []
             success failure skip    | NULL   | NULL    | NULL    | [JOB_FAILED]
@@ -178,38 +181,41 @@ class JobRunsTest {
             failure                 | 48     | 99      | 47      | [JOB_FAILED]
             daemonKilled            | 1      | 2       | NULL    | [NO_LEADER, JOB_OVERDUE]
             """)
-void reportsFailedAndOverdueJob(String terms, String hours, String expectedSince, String succeeded, String problems) {
- insertTerms(terms);
- PostgresServer.execute(url, """
+    void reportsFailedAndOverdueJob(
+            String terms, String hours, String expectedSince, String succeeded, String problems) {
+        insertTerms(terms);
+        PostgresServer.execute(url, """
                 INSERT INTO leadership_jobs SELECT 'orders', %s * h, now() - %s * h, now() - %s * h
                   FROM (SELECT interval '1 h') unit (h)""".formatted(hours, expectedSince, succeeded));
 
- assertThat(status().problems()).hasToString(problems);
- assertThat(GroupList.read(runner).groups()).extracting(GroupList.Entry::state, GroupList.Entry::reason, GroupList.Entry::job).containsExactly(tuple(status().state(), status().reason(), status().job()));
-}
+        assertThat(status().problems()).hasToString(problems);
+        assertThat(GroupList.read(runner).groups())
+                .extracting(GroupList.Entry::state, GroupList.Entry::reason, GroupList.Entry::job)
+                .containsExactly(tuple(status().state(), status().reason(), status().job()));
+    }
 
-@Test
-void failureIsReportedUntilNextRunSucceeds() {
- insertTerms("failure killed");
- PostgresServer.execute(url, "UPDATE leadership SET renewed_at = now(), expires_at = now() + ttl");
+    @Test
+    void failureIsReportedUntilNextRunSucceeds() {
+        insertTerms("failure killed");
+        PostgresServer.execute(url, "UPDATE leadership SET renewed_at = now(), expires_at = now() + ttl");
 
- assertThat(status().state()).isEqualTo(State.DEGRADED);
- assertThat(status().reason()).endsWith("The job's last run, on host-1, exited with code 3.");
- assertThat(status().runbook()).isEqualTo("IncumbentJobFailed");
-}
+        assertThat(status().state()).isEqualTo(State.DEGRADED);
+        assertThat(status().reason()).endsWith("The job's last run, on host-1, exited with code 3.");
+        assertThat(status().runbook()).isEqualTo("IncumbentJobFailed");
+    }
 
-@Test
-void idleStatusMentionsPause() {
- insertTerms("success");
- PostgresServer.execute(url, """
+    @Test
+    void idleStatusMentionsPause() {
+        insertTerms("success");
+        PostgresServer.execute(url, """
                 WITH pause AS (INSERT INTO leadership_orders (group_name, term, action, ordered_by)
                                VALUES ('orders', 1, 'pause', 'test') RETURNING id)
                 UPDATE leadership SET paused_by = (SELECT id FROM pause)""");
 
- assertThat(status().reason()).endsWith("paused, but that does not prevent the next run.");
-}
+        assertThat(status().reason()).endsWith("paused, but that does not prevent the next run.");
+    }
 
-private StatusReader reader() {
+    private StatusReader reader() {
         return new StatusReader(queries, Optional::empty);
     }
 

@@ -84,7 +84,8 @@ final class SimulatedStatusEvidence {
                 partitioned
                         ? WorkSnapshot.NONE
                         : simulation.stores().workTables().snapshot(store.termRow(this::toInstant), this::toInstant),
-                Optional.empty(), Optional.empty());
+                Optional.empty(),
+                Optional.empty());
     }
 
     private GroupSnapshot snapshot() {

@@ -254,8 +254,8 @@ class StatusEvaluatorTest {
     }
 
     private GroupStatus evaluate(Optional<GroupSnapshot> snapshot) {
-        return StatusEvaluator.evaluate(
-                new Evidence("orders", NOW, local, snapshot, history, List.of(), work, Optional.empty(), Optional.empty()));
+        return StatusEvaluator.evaluate(new Evidence(
+                "orders", NOW, local, snapshot, history, List.of(), work, Optional.empty(), Optional.empty()));
     }
 
     private static GroupSnapshot snapshot(TermRow term, InstanceRow... instances) {

@@ -1,17 +1,18 @@
 package io.incumbent.platform.database.connection;
 
-import java.util.Arrays;
-import java.util.List;
-import org.postgresql.PGStatement;
-import java.util.ArrayList;
-import java.util.Collection;
+import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.stream.Collectors;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import java.sql.Connection;
+import org.postgresql.PGStatement;
+
 /**
  * Runs a query that is written for one group on many groups in a single statement, as a lateral subquery. The list of
  * all groups therefore uses the same SQL as the status of each group, and cannot disagree with it.
@@ -46,14 +47,17 @@ public record EachGroup(Map<String, Long> terms) {
     }
 
     /** Returns the rows of each group that has any, in the order of the query. */
-    public <T> Map<String, List<T>> query(Connection connection, SqlStatement query, Sql.RowMapper<T> mapper) throws SQLException {
+    public <T> Map<String, List<T>> query(Connection connection, SqlStatement query, Sql.RowMapper<T> mapper)
+            throws SQLException {
         var values = new ArrayList<@Nullable Object>();
         values.add(terms.keySet().toArray(String[]::new));
         values.add(terms.values().stream().mapToLong(Long::longValue).toArray());
         var statement = connection.prepareStatement(TEMPLATE.formatted(toSubquery(query, values)));
         statement.unwrap(PGStatement.class).setPrepareThreshold(0); // The best plan depends on the number of groups.
-        return Sql.query(statement, row -> Map.entry(row.getString("each_name"), mapper.read(row)), values.toArray(), 0).stream()
-                .collect(Collectors.groupingBy(Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+        return Sql.query(statement, row -> Map.entry(row.getString("each_name"), mapper.read(row)), values.toArray(), 0)
+                .stream()
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
     }
 
     /** Replaces the placeholders that are bound to a column, and appends the values of the others to the list. */

@@ -219,7 +219,8 @@ public final class SqlStatement {
                 .toArray();
     }
 
-    @Nullable Object[] boundValues() {
+    @Nullable
+    Object[] boundValues() {
         int missing = Arrays.asList(values).indexOf(null);
         if (missing >= 0) {
             throw new IllegalStateException("parameter :" + names.get(missing) + " is not bound in: " + text);

@@ -1,6 +1,7 @@
 package io.incumbent.platform.database.query;
 
 import java.sql.SQLException;
+
 /** Thrown when a query fails or times out, or when the circuit breaker is open. */
 public final class DatabaseUnavailableException extends RuntimeException {
 
@@ -8,10 +9,16 @@ public final class DatabaseUnavailableException extends RuntimeException {
         super("the database is unavailable", cause);
     }
 
-/** Returns whether a table is missing. During an upgrade, the CLI is replaced before the database is migrated. */
-public boolean isMissingTable() { return hasSqlState("42P01"); }
+    /** Returns whether a table is missing. During an upgrade, the CLI is replaced before the database is migrated. */
+    public boolean isMissingTable() {
+        return hasSqlState("42P01");
+    }
 
-public boolean isMissingPrivilege() { return hasSqlState("42501"); }
+    public boolean isMissingPrivilege() {
+        return hasSqlState("42501");
+    }
 
-private boolean hasSqlState(String state) { return getCause() instanceof SQLException cause && state.equals(cause.getSQLState()); }
+    private boolean hasSqlState(String state) {
+        return getCause() instanceof SQLException cause && state.equals(cause.getSQLState());
+    }
 }

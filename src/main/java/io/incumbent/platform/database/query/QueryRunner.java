@@ -1,9 +1,8 @@
 package io.incumbent.platform.database.query;
 
-import io.incumbent.platform.database.connection.EachGroup;
-import java.util.function.Function;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.database.connection.EachGroup;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
@@ -17,6 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
@@ -67,13 +67,19 @@ public class QueryRunner {
         this.guard = builder.build();
     }
 
-private QueryRunner(QueryRunner shared, String group) {
- this.connections = shared.connections; this.group = group; this.acquisitionTimeout = shared.acquisitionTimeout;
- this.maxConcurrentQueries = shared.maxConcurrentQueries; this.permits = shared.permits; this.guard = shared.guard;
-}
+    private QueryRunner(QueryRunner shared, String group) {
+        this.connections = shared.connections;
+        this.group = group;
+        this.acquisitionTimeout = shared.acquisitionTimeout;
+        this.maxConcurrentQueries = shared.maxConcurrentQueries;
+        this.permits = shared.permits;
+        this.guard = shared.guard;
+    }
 
-/** Returns a runner for another group that shares the limits and the circuit breaker of this one. */
-public QueryRunner forGroup(String name) { return new QueryRunner(this, name); }
+    /** Returns a runner for another group that shares the limits and the circuit breaker of this one. */
+    public QueryRunner forGroup(String name) {
+        return new QueryRunner(this, name);
+    }
 
     /**
      * Returns whether an error counts toward opening the circuit breaker. A busy pool and invalid input do not count.
@@ -94,18 +100,19 @@ public QueryRunner forGroup(String name) { return new QueryRunner(this, name); }
      * @throws PoolExhaustedException if no connection became free in time
      */
     public <T> List<T> query(SqlStatement statement, Sql.RowMapper<T> mapper) {
- return run(connection -> statement.query(connection, mapper));
-}
+        return run(connection -> statement.query(connection, mapper));
+    }
 
-/** Like {@link #query}, but for many groups at once. Returns a lookup of the rows by group name. */
-public <T> Function<String, List<T>> queryEach(EachGroup groups, SqlStatement statement, Sql.RowMapper<T> mapper) {
- var rows = run(connection -> groups.query(connection, statement, mapper));
- return name -> rows.getOrDefault(name, List.of());
-}
+    /** Like {@link #query}, but for many groups at once. Returns a lookup of the rows by group name. */
+    public <T> Function<String, List<T>> queryEach(EachGroup groups, SqlStatement statement, Sql.RowMapper<T> mapper) {
+        var rows = run(connection -> groups.query(connection, statement, mapper));
+        return name -> rows.getOrDefault(name, List.of());
+    }
 
-@SuppressWarnings("unchecked") // The guard returns the result of the callable unchanged.
-private <T> T run(ConnectionPool.Work<T> query) {
-try { return (T) guard.call(() -> runWithPermit(query), Object.class);
+    @SuppressWarnings("unchecked") // The guard returns the result of the callable unchanged.
+    private <T> T run(ConnectionPool.Work<T> query) {
+        try {
+            return (T) guard.call(() -> runWithPermit(query), Object.class);
         } catch (PoolExhaustedException e) {
             throw e;
         } catch (Exception e) {
