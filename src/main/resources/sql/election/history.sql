@@ -31,7 +31,9 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
 -- Returns one row for each of the latest failures, or a single row if there is none. This is not part of
 -- select_snapshot, which the CLI must be able to run before migration 15 has been applied.
 SELECT statement_timestamp() AS now, l.term AS latest_term, l.elected_at, l.renewed_at, i.work,
-       (SELECT max(work_stable_at) FROM instance_metadata WHERE group_name = :group_name) AS stable_at,
+       -- This matters only after a failure, and a frequent job has thousands of instances.
+       CASE WHEN f.instance IS NOT NULL
+            THEN (SELECT max(work_stable_at) FROM instance_metadata WHERE group_name = :group_name) END AS stable_at,
        f.term, f.instance, f.hostname, f.failed_at, f.cause, f.exit_code, f.quick
   FROM (SELECT) route
   LEFT JOIN leadership l ON l.group_name = :group_name

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param now when the statement ran
  * @param holder the holder of the latest term, or empty if the group has never had a leader
- * @param stableAt the latest time at which the work of any instance had been running for a minute
+ * @param stableAt the latest time at which the work of any instance had been running for a minute, if there
+ *     are failures
  * @param failures the latest failures of all instances, newest first, including those that an uncordon has cleared
  */
 public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instant> stableAt, List<Failure> failures) {

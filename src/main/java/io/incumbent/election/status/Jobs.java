@@ -65,6 +65,9 @@ final class Jobs {
                         .map(run -> lastRunSentence("The job's", run))
                         .orElse("")
                 + overdueSentence(job));
+        var overdueAction = idle
+                ? "Check that the scheduler still starts the job, and check the output of 'incumbent run'."
+                : "Check why the leader has not finished. No other run can start until it does.";
         return switch (summary.state()) {
             case DEGRADED, NO_LEADER, UNKNOWN -> explained;
             case IDLE, HEALTHY, NO_STANDBY, PAUSED ->
@@ -72,12 +75,8 @@ final class Jobs {
                                 idle ? State.IDLE : State.DEGRADED,
                                 "%s (%s)".formatted(summary.title(), job.failed() ? "last run failed" : "job overdue"),
                                 explained.reason())
-                        .withAction(
-                                failure.map(run -> "Check the job's output on %s.".formatted(run.hostname()))
-                                        .orElse(
-                                                idle
-                                                        ? "Check that the scheduler still starts the job, and check the output of 'incumbent run'."
-                                                        : "Check why the leader has not finished. No other run can start until it does."))
+                        .withAction(failure.map(run -> "Check the job's output on %s.".formatted(run.hostname()))
+                                .orElse(overdueAction))
                         .withRunbook(job.failed() ? "IncumbentJobFailed" : "IncumbentJobOverdue");
         };
     }

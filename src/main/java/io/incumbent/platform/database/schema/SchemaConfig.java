@@ -1,6 +1,6 @@
 package io.incumbent.platform.database.schema;
 
-import io.incumbent.platform.database.connection.DatabaseUrlConverter;
+import io.incumbent.platform.database.connection.DatabaseConfig;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
@@ -35,7 +35,7 @@ public interface SchemaConfig {
      * A URL that connects directly to PostgreSQL. Set it when {@code incumbent.database.url} points to a
      * connection pooler, so that migrations and queue notifications bypass the pooler.
      */
-    @WithConverter(DatabaseUrlConverter.class)
+    @WithConverter(DatabaseConfig.UrlConverter.class)
     Optional<String> directUrl();
 
     /**

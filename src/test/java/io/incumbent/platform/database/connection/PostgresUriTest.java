@@ -39,7 +39,7 @@ class PostgresUriTest {
             postgres://h/db?sslrootcert=system                  | h/db?sslrootcert=system&sslmode=verify-full
             """)
     void translatesUri(String uri, String expected) {
-        assertThat(PostgresUri.toJdbcUrl(new DatabaseUrlConverter().convert(uri)))
+        assertThat(PostgresUri.toJdbcUrl(new DatabaseConfig.UrlConverter().convert(uri)))
                 .isEqualTo("jdbc:postgresql://" + expected);
     }
 
@@ -68,7 +68,7 @@ class PostgresUriTest {
             """)
     void rejectsUrlThatCannotWork(String url, String advice) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new DatabaseUrlConverter().convert(url))
+                .isThrownBy(() -> new DatabaseConfig.UrlConverter().convert(url))
                 .withMessageContaining(advice)
                 .withMessageNotContaining("hunter2");
     }
