@@ -49,13 +49,15 @@ final class ProgramProcess {
     private final Process supervisor;
     private final Instant startedAt;
     private final SupervisorPipes pipes;
+    private final boolean inheritsInput;
     private long lastSentDeadline;
     private boolean killed;
 
-    private ProgramProcess(Process supervisor, SupervisorPipes pipes) {
+    private ProgramProcess(Process supervisor, SupervisorPipes pipes, boolean inheritsInput) {
         this.supervisor = supervisor;
         this.startedAt = supervisor.info().startInstant().orElse(Instant.MAX);
         this.pipes = pipes;
+        this.inheritsInput = inheritsInput;
         var _ = supervisor.onExit().thenRun(pipes::close);
     }
 
@@ -79,7 +81,7 @@ final class ProgramProcess {
         var builder = new ProcessBuilder(command).inheritIO().redirectInput(input);
         builder.environment().keySet().retainAll(Set.of("LD_LIBRARY_PATH", "LANG", "LC_ALL", "LC_CTYPE"));
         try {
-            return new ProgramProcess(builder.start(), pipes);
+            return new ProgramProcess(builder.start(), pipes, options.inheritsInput());
         } catch (IOException e) {
             pipes.close();
             throw e;
@@ -105,6 +107,9 @@ final class ProgramProcess {
         ControlPipe.write(new Message.Start(deadline), out);
         launch.write(out);
         pipes.send(bytes.toByteArray());
+        if (inheritsInput) {
+            StandardInput.capture().relayTerminal(supervisor.getOutputStream());
+        }
     }
 
     /**

@@ -49,7 +49,7 @@ class ProgramInputTest {
         assertThat(directory.resolve("copy")).hasBinaryContent(data);
     }
 
-    /** A shared offset shows that the descriptor itself is inherited, which sockets and terminals depend on. */
+    /** A shared offset shows that the descriptor itself is inherited, which sockets depend on. */
     @Test
     @Extended
     void sharesFileOffsetWithCaller() throws Exception {
@@ -70,6 +70,22 @@ class ProgramInputTest {
                 .containsOnlyOnce("--stdin")
                 .endsWith("\nunread\n")
                 .hasLineCount(2);
+    }
+
+    @Test
+    @Extended
+    void reportsProducerThatHasNotWrittenYet() throws Exception {
+        assertThat(run("discard", "mkfifo fifo; cat fifo | { \"$@\"; : >fifo; }", "cat"))
+                .containsOnlyOnce("--stdin");
+    }
+
+    @Test
+    @Extended
+    void terminalIsRelayedInsteadOfInherited() throws Exception {
+        var inTerminal = "echo typed | python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' \"$@\"";
+
+        assertThat(run("inherit", inTerminal, "test -t 0 || { read -r line; echo job $line; }"))
+                .contains("job typed");
     }
 
     @Test

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Prints one line when standard input has data that the program does not receive. A separate thread waits for the data
- * and prints the line, because the producer may be slow and standard error may be blocked.
+ * Prints one line when standard input has data that the program does not receive. Separate threads wait for the data
+ * and print the line, because the producer may be slow and standard error may be blocked.
  */
 public final class DiscardedInput {
 
@@ -13,6 +13,7 @@ public final class DiscardedInput {
 
     private final StandardInput input = StandardInput.capture();
     private final Thread watcher;
+    private final Thread printer;
 
     /** @param once whether the program is a job */
     public DiscardedInput(boolean once, Consumer<String> notices) {
@@ -20,9 +21,10 @@ public final class DiscardedInput {
                 ? "standard input is not passed to the job. Add --stdin to pass it, or redirect it from /dev/null."
                 : "standard input is not passed to the program, and --stdin requires --once."
                         + " Redirect the input inside the command instead: -- sh -c 'exec COMMAND <FILE'";
+        printer = Thread.ofPlatform().name("program-input-notice").daemon().unstarted(() -> notices.accept(message));
         watcher = Thread.ofPlatform().name("program-input").daemon().unstarted(() -> {
             if (input.awaitData()) {
-                notices.accept(message);
+                report();
             }
         });
     }
@@ -36,8 +38,17 @@ public final class DiscardedInput {
 
     /** Waits for the line if it is due, because this process may be about to exit. */
     public void flush() throws InterruptedException {
-        if (watcher.isAlive() && input.hasData()) {
-            var _ = watcher.join(PRINT_TIMEOUT);
+        if (watcher.isAlive() && (input.hasProducer() || input.hasData())) {
+            report();
+        }
+        if (printer.isAlive()) {
+            var _ = printer.join(PRINT_TIMEOUT);
+        }
+    }
+
+    private synchronized void report() {
+        if (printer.getState() == Thread.State.NEW) {
+            printer.start();
         }
     }
 }
