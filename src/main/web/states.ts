@@ -14,6 +14,7 @@ const PROBLEM_LABELS: Record<string, string> = {
   work_failing: "Work failing",
   job_failed: "Job failed",
   job_overdue: "Job overdue",
+  deliveries_failing: "Deliveries failing",
 };
 
 /** Returns the labels and the color of a group. Problems take precedence, because a failed job is still `idle`. */

@@ -1890,7 +1890,7 @@ components:
           description: When a run last ended with exit code 0. Null if none has.}
         overdueAt: {type: [string, "null"], format: date-time, examples: ["2026-01-03T04:34:00Z"],
           description: When the job is overdue unless it succeeds first. Null if there is no interval.}
-        failed: {type: boolean, examples: [false], description: Whether the last run that has ended did not succeed.}
+        failed: {type: boolean, examples: [false], description: Whether the last run failed or could not start.}
         overdue: {type: boolean, examples: [false], description: Whether `overdueAt` has passed.}
     Work:
       description: The long-running program of `incumbent run`, or the work of an application session.
@@ -2007,7 +2007,8 @@ components:
           description: "One of `running`, `exited`, `timed_out`, `interrupted` or `unknown` (the term ended or expired
             before a result was recorded). More values may be added."}
         exitCode: {type: [integer, "null"], format: int32, examples: [0],
-          description: "The job's exit code, or 124 if it timed out. Null for any other outcome."}
+          description: "The job's exit code, or 124 if it timed out. Otherwise null, unless `--restart` has retried
+            the job and no result has been recorded yet. It is then the exit code of the last failed attempt."}
     LastError:
       description: The most recent failure of a store.
       type: object

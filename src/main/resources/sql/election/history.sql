@@ -157,7 +157,7 @@ SELECT term, instance, hostname, run_started_at, run_ended_at, run_outcome, run_
  ORDER BY term DESC LIMIT :limit;
 
 -- name: select_jobs
-SELECT group_name, 1000 * extract(epoch FROM expect_every) AS expect_every, expected_since, succeeded_at
+SELECT group_name, 1000 * extract(epoch FROM expect_every) AS expect_every, expected_since, succeeded_at, missed_since
   FROM leadership_jobs WHERE :group_name::text IS NULL OR group_name = :group_name;
 
 -- name: select_groups

@@ -86,7 +86,7 @@ WITH expected (tab, columns, privileges) AS (VALUES
            'run_outcome', 'run_started_at', 'term', 'work_overran'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('leadership_jobs',
-     ARRAY['expect_every', 'expected_since', 'group_name', 'succeeded_at'],
+     ARRAY['expect_every', 'expected_since', 'group_name', 'missed_since', 'succeeded_at'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('leadership_lease',
      ARRAY['bid', 'expires_at', 'group_name', 'notification_count', 'notifications', 'released_at',

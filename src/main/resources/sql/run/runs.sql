@@ -56,6 +56,16 @@ UPDATE leadership_history
        run_command_digest = :command_digest
  WHERE group_name = :group_name AND term = :term AND instance = :instance AND run_started_at IS NULL;
 
+-- name: record_miss
+UPDATE leadership_jobs
+   SET missed_since = greatest(missed_since, clock_timestamp() - :window_age_ms * interval '1 millisecond')
+ WHERE group_name = :group_name;
+
+-- name: record_restart
+-- With --restart, a run can fail indefinitely without ending. A late write does not overwrite the result.
+UPDATE leadership_history SET run_exit_code = :exit_code
+ WHERE group_name = :group_name AND instance = :instance AND run_started_at IS NOT NULL AND run_outcome IS NULL;
+
 -- name: record_result
 -- This write is not fenced. It changes only the invocation's own run, and the result remains true after the term has
 -- ended, which is the usual case for a job that an outage interrupted.

@@ -92,7 +92,7 @@ enum Command {
     PAUSE(Group.MANAGE, "Pause automatic failover (maintenance mode).", """
             If the leader crashes, there is no leader until you run 'incumbent resume'. A graceful shutdown, \
             step-down or transfer still hands over leadership as usual, but there is no failback. A pause does not \
-            suspend a job.""", """
+            suspend a job, unless its last invocation crashed.""", """
             incumbent pause --reason 'network maintenance'"""),
     RESUME(Group.MANAGE, "Resume automatic failover.", """
             Ends the maintenance mode that 'incumbent pause' started.""", "incumbent resume"),

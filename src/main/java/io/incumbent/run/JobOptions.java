@@ -1,7 +1,6 @@
 package io.incumbent.run;
 
 import io.incumbent.platform.logging.DurationText;
-import io.quarkus.runtime.configuration.ConfigurationException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -24,16 +23,15 @@ public record JobOptions(
     /** Allows for cron being late on some hosts, but excludes the previous run, which is at least a minute earlier. */
     public static final Duration DEFAULT_WINDOW = Duration.ofSeconds(30);
 
-    /** Rejects a history retention that could delete a run while another invocation must still find it. */
-    void requireCoveredBy(Duration retention) {
-        var needed = window.plus(startDeadline.orElse(Duration.ZERO));
-        if (needed.compareTo(retention) > 0) {
-            var deadline = startDeadline.map(limit -> " plus --start-deadline (" + DurationText.of(limit) + ")");
-            throw new ConfigurationException(
-                    ("--window (%s)%s is longer than incumbent.history.retention (%s), so a run could be deleted"
-                                    + " and then repeated. Use a shorter time, or keep the history for longer.")
-                            .formatted(DurationText.of(window), deadline.orElse(""), DurationText.of(retention)));
+    /** Returns an error if the retention could delete a run while another invocation must still find it. */
+    Optional<String> checkRetention(Duration retention) {
+        if (window.plus(startDeadline.orElse(Duration.ZERO)).compareTo(retention) <= 0) {
+            return Optional.empty();
         }
+        var deadline = startDeadline.map(limit -> " plus --start-deadline (" + DurationText.of(limit) + ")");
+        return Optional.of(("--window (%s)%s is longer than incumbent.history.retention (%s), so a run could be deleted"
+                        + " and then repeated. Use a shorter time, or keep the history for longer.")
+                .formatted(DurationText.of(window), deadline.orElse(""), DurationText.of(retention)));
     }
 
     String encode() {

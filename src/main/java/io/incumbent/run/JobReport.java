@@ -92,7 +92,7 @@ record JobReport(int exitCode, String message, boolean routine) {
                     case INTERRUPTED -> "it already started %s, and was interrupted";
                     case OUTCOME_UNKNOWN -> "it already started %s, and the outcome of that run is unknown";
                     case STILL_RUNNING ->
-                        "the run that started %s is still going. To stop a job that hangs, set --timeout.";
+                        "the run that started %s is still running. To stop a job that hangs, set --timeout.";
                 };
         return template.formatted(where(run));
     }

@@ -259,12 +259,14 @@ public final class ProgramLoop {
             case ProgramCommand.ExtendDeadline(long until) -> process.ifPresent(it -> it.extendDeadline(until));
             case ProgramCommand.Terminate _ -> process.ifPresent(program -> program.signal(Kernel.SIGTERM));
             case ProgramCommand.Kill _ -> process.ifPresent(ProgramProcess::kill);
-            case ProgramCommand.ReportDelayedStart _,
-                    ProgramCommand.ReportRestart _,
-                    ProgramCommand.ReportHistoryTimeout _ -> {}
+            case ProgramCommand.ReportRestart restart -> records.recordRestart(restart.exitCode());
+            case ProgramCommand.ReportDelayedStart _, ProgramCommand.ReportHistoryTimeout _ -> {}
             case ProgramCommand.StepDownAndExit(var term, int exitCode) -> exit.programExited(term, exitCode);
             case ProgramCommand.ReportUnknownOutcome(var run) -> exit.reportUnknownOutcome(run);
-            case ProgramCommand.EndJob(var ending) -> exit.jobEnded(ending);
+            case ProgramCommand.EndJob(var ending) -> {
+                records.recordEnding(ending);
+                exit.jobEnded(ending);
+            }
             case ProgramCommand.Abandon _ -> exit.abandon("the program's supervisor is still running after SIGKILL");
         }
     }

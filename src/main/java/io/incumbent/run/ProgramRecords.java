@@ -1,6 +1,7 @@
 package io.incumbent.run;
 
 import io.incumbent.election.WorkMonitor;
+import io.incumbent.run.lifecycle.JobEnding;
 import java.util.Optional;
 
 /**
@@ -13,5 +14,16 @@ record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog) {
     /** Returns the run log, which only the lifecycle of a job uses. */
     RunLog runs() {
         return runLog.orElseThrow();
+    }
+
+    void recordRestart(int exitCode) {
+        runLog.ifPresent(runs -> runs.monitoring().recordRestart(exitCode));
+    }
+
+    /** A run has already stored its result, so only an outage that prevented it is left to record. */
+    void recordEnding(JobEnding ending) {
+        if (ending instanceof JobEnding.NoLeader || ending instanceof JobEnding.Unconfirmed) {
+            runLog.ifPresent(runs -> runs.monitoring().recordMiss());
+        }
     }
 }

@@ -66,7 +66,9 @@ public class ProgramService {
         OutageLog.logRecoveriesAsWarnings();
         var options = ProgramOptions.decode(RunMode.parameters(arguments));
         var history = new ExitHistory(leadership, identity.group());
-        options.job().ifPresent(job -> job.requireCoveredBy(retention));
+        options.job().flatMap(job -> job.checkRetention(retention)).ifPresent(error -> {
+            throw new ConfigurationException(error);
+        });
         if (options.job().flatMap(JobOptions::startDeadline).isPresent()) {
             database.retryUntilStopped();
         }

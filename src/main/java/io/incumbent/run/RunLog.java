@@ -36,10 +36,11 @@ final class RunLog {
     private static final Log LOG = Log.of(RunLog.class);
 
     private static final String FILE = "run/runs.sql";
-    private static final SqlStatement REGISTER = SqlStatement.load(FILE, "register");
+
     private static final SqlStatement CLOCK = SqlStatement.load(FILE, "clock");
     private static final SqlStatement RECENT = SqlStatement.load(FILE, "recent");
     private static final SqlStatement RECORD_START = SqlStatement.load(FILE, "record_start");
+
     private static final SqlStatement RECORD_RESULT = SqlStatement.load(FILE, "record_result");
 
     /** A less precise reading of the clock is repeated, because the uncertainty widens the window. */
@@ -54,7 +55,7 @@ final class RunLog {
     private final JobOptions job;
     private final String commandDigest;
     private final Supplier<Duration> age;
-    private volatile boolean registered;
+    private final JobMonitoring monitoring;
 
     /** @param age the time since the invocation began, on a monotonic clock */
     RunLog(
@@ -69,6 +70,7 @@ final class RunLog {
         this.identity = identity;
         this.job = job;
         this.age = age;
+        this.monitoring = new JobMonitoring(connections, identity, job, age);
         // No argument can contain the separator.
         var text = identity.group() + '\0' + String.join("\0", command);
         this.commandDigest = HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
@@ -77,7 +79,7 @@ final class RunLog {
     /** Records a run unless another one is in the way. After a failure, calling this again is safe. */
     ProgramEvent recordRun() {
         try {
-            register();
+            monitoring.register();
             return leadership
                     .runFenced(this::checkAndRecord)
                     .committed()
@@ -108,7 +110,7 @@ final class RunLog {
     /** Checks the runs without recording one. */
     ProgramEvent readRuns() {
         try {
-            register();
+            monitoring.register();
             return new ProgramEvent.RunsChecked(
                     connections.withConnection(connection -> decide(connection, invocationTime(connection))));
         } catch (SQLException | RuntimeException e) {
@@ -116,17 +118,8 @@ final class RunLog {
         }
     }
 
-    /**
-     * Makes the job known to monitoring. This is not part of the fenced transaction, in which a paused process would
-     * keep the row locked.
-     */
-    private void register() throws SQLException {
-        if (!registered) {
-            connections.withConnection(connection -> REGISTER.with("group_name", identity.group())
-                    .with("expect_every_ms", job.expectEvery().map(Duration::toMillis))
-                    .execute(connection));
-            registered = true;
-        }
+    JobMonitoring monitoring() {
+        return monitoring;
     }
 
     /** Stores the result, with retries for as long as the lifecycle waits for it. */

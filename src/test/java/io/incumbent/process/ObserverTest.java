@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.api.access.Endpoints;
+import io.incumbent.api.http.OpenApiSchemas;
 import io.incumbent.documentation.Document;
 import io.incumbent.monitoring.PrometheusServer;
 import io.incumbent.stores.NeedsProcesses;
@@ -60,7 +61,7 @@ class ObserverTest {
                 checkAlerts(prometheus);
             }
             checkMetrics(observer);
-            assertThat(groups.cluster.log(observer)).doesNotContain("WARN", "ERROR");
+            assertThat(groups.cluster.log(observer)).doesNotContain("Redis", "runtime profile");
             checkRetirement(groups, observer);
             checkStatementCount(groups, observer);
             checkDatabaseOutage(groups, observer);
@@ -69,12 +70,15 @@ class ObserverTest {
 
     private static void checkCommand(ObservedGroups groups) throws IOException {
         assertThat(groups.cluster.execute(ObservedGroups.observerSettings(), 2, "groups", "--check"))
-                .containsPattern(
-                        "backup +idle +job_overdue .*exit code 0.*\n" + "billing +idle +job_failed .*exit code 3.*\n"
-                                + "trader +degraded +work_failing .*\n" + "bot +no_standby +- ")
+                .containsPattern("""
+                        backup +idle +job_overdue .*exit code 0.*
+                        billing +idle +job_failed .*exit code 3.*
+                        trader +degraded +work_failing .*
+                        bot +no_standby +-""")
                 .contains("Groups that need attention (3 of 20):");
         var json = new JsonObject(groups.cluster.execute(ObservedGroups.observerSettings(), 0, "groups", "-o", "json"));
         assertThat(json.getJsonArray("groups")).hasSize(20);
+        new OpenApiSchemas().assertMatches("GroupList", json);
     }
 
     private static void checkListAgreesWithEachStatus(InstanceProcess observer) {

@@ -2,7 +2,6 @@ package io.incumbent.run;
 
 import static java.time.Duration.ofHours;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
@@ -15,6 +14,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -91,6 +91,29 @@ class JobRecordTest {
     }
 
     @Test
+    void recordsTheExitCodeOfAFailedAttempt() {
+        instance.acquireLeadership();
+        var log = invocation(Optional.empty(), Duration.ZERO);
+        log.recordRun();
+
+        log.monitoring().recordRestart(3);
+
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(50))
+                .until(() -> instance.rows("SELECT run_exit_code FROM leadership_history"), List.of("3")::equals);
+    }
+
+    @Test
+    void invocationThatGivesUpRecordsTheJobAndTheStartOfItsWindow() {
+        invocation(Optional.of(ofHours(24)), ofHours(10)).monitoring().recordMiss();
+
+        var query = "SELECT expect_every, date_trunc('hour', now() - missed_since) FROM leadership_jobs";
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(50))
+                .until(() -> instance.rows(query), List.of("24:00:00 11:00:00")::equals);
+    }
+
+    @Test
     void invocationThatWasPausedPastItsStartDeadlineRecordsNoRun() {
         instance.acquireLeadership();
 
@@ -121,7 +144,7 @@ class JobRecordTest {
     void retentionMustCoverTheWindowAndTheStartDeadline() {
         var job = options(Optional.empty());
 
-        job.requireCoveredBy(ofHours(11));
-        assertThatThrownBy(() -> job.requireCoveredBy(ofHours(10))).hasMessageContaining("--start-deadline");
+        assertThat(job.checkRetention(ofHours(11))).isEmpty();
+        assertThat(job.checkRetention(ofHours(10)).orElseThrow()).contains("--start-deadline");
     }
 }

@@ -111,7 +111,7 @@ class RunLogTest {
 
         var report = skipReport(standby.readRuns());
         assertThat(report.routine()).isFalse();
-        assertThat(report.message()).contains("is still going", "--timeout");
+        assertThat(report.message()).contains("is still running", "--timeout");
     }
 
     @Test

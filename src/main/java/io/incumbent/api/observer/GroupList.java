@@ -68,11 +68,11 @@ public record GroupList(Instant asOf, List<Entry> groups) {
         return switch (failure) {
             case DatabaseUnavailableException e
             when e.isMissingTable() ->
-                "Incumbent's tables are missing or outdated. Use the same database settings as the instances, or run"
-                        + " 'incumbent migrate'.";
+                "Incumbent's tables were not found, or are outdated. Check the database, and that the role has the"
+                        + " schema in its search_path and USAGE on it. After an upgrade, run 'incumbent migrate'.";
             case DatabaseUnavailableException e
             when e.isMissingPrivilege() ->
-                "the role lacks SELECT on a table. See docs/monitoring.md#all-groups for the required privileges.";
+                "the role lacks CONNECT on the database or SELECT on a table. See docs/monitoring.md#all-groups.";
             default -> errors.explain(failure).withoutRetry().text();
         };
     }
@@ -90,7 +90,7 @@ public record GroupList(Instant asOf, List<Entry> groups) {
                 Objects.requireNonNullElse(status.standbys(), 0),
                 runs.isEmpty() ? null : runs.getFirst(),
                 status.job(),
-                JobRun.lastEnded(runs).map(JobRun::exitCode),
+                JobRun.lastWithResult(runs).map(JobRun::exitCode),
                 status.state() == GroupStatus.State.IDLE ? 0 : new WorkHealth(evidence.work()).consecutiveFailures());
     }
 }

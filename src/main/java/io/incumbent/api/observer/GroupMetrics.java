@@ -36,7 +36,7 @@ final class GroupMetrics {
                     group -> Optional.of(group.consecutiveFailures())),
             new Metric(
                     "incumbent_job_failed",
-                    "1 if the last run that has ended did not succeed, otherwise 0",
+                    "1 if the last run failed or could not start, otherwise 0",
                     group -> jobOf(group).map(job -> job.failed() ? 1 : 0)),
             new Metric(
                     "incumbent_job_overdue",

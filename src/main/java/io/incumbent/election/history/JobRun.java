@@ -36,9 +36,11 @@ public record JobRun(
     /** The run's term ended or expired before an outcome was recorded. */
     public static final String UNKNOWN = "unknown";
 
-    /** Returns the newest run that is no longer running, given runs with the newest first. */
-    public static Optional<JobRun> lastEnded(List<JobRun> runs) {
-        return runs.stream().filter(run -> !run.outcome.equals(RUNNING)).findFirst();
+    /** Returns the newest run that has ended or has been restarted after a failure, given the newest first. */
+    public static Optional<JobRun> lastWithResult(List<JobRun> runs) {
+        return runs.stream()
+                .filter(run -> !run.outcome.equals(RUNNING) || run.exitCode != null)
+                .findFirst();
     }
 
     public boolean succeeded() {

@@ -38,7 +38,10 @@ public record JobStatus(
                 job.expectEvery().map(Duration::toMillis).orElse(null),
                 lastSuccess.orElse(null),
                 overdueAt.orElse(null),
-                JobRun.lastEnded(runs).filter(run -> !run.succeeded()).isPresent(),
+                job.missedLastRun(runs)
+                        || JobRun.lastWithResult(runs)
+                                .filter(run -> !run.succeeded())
+                                .isPresent(),
                 overdueAt.filter(now::isAfter).isPresent());
     }
 

@@ -8,7 +8,6 @@ import io.incumbent.election.history.JobRun;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.GroupStatus.State;
-import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -51,51 +50,17 @@ final class Jobs {
 
     static Summary idle(JobRun last, boolean paused) {
         var pause = paused ? " Automatic failover is paused, but that does not prevent the next run." : "";
-        return new Summary(State.IDLE, "Idle", "The job is not running." + lastRunSentence("Its", last) + pause);
+        return new Summary(State.IDLE, "Idle", "The job is not running. " + lastRunSentence("Its", last) + pause);
     }
 
-    /** Adds a failure or a missed interval to a summary. An outage keeps its own action, because it is more urgent. */
-    static Summary withProblems(Summary summary, JobStatus job, List<JobRun> runs) {
-        if (!job.failed() && !job.overdue()) {
-            return summary;
-        }
-        var failure = JobRun.lastEnded(runs).filter(_ -> job.failed());
-        boolean idle = summary.state() == State.IDLE;
-        var explained = summary.withReasonSuffix(failure.filter(_ -> !idle)
-                        .map(run -> lastRunSentence("The job's", run))
-                        .orElse("")
-                + overdueSentence(job));
-        var overdueAction = idle
-                ? "Check that the scheduler still starts the job, and check the output of 'incumbent run'."
-                : "Check why the leader has not finished. No other run can start until it does.";
-        return switch (summary.state()) {
-            case DEGRADED, NO_LEADER, UNKNOWN -> explained;
-            case IDLE, HEALTHY, NO_STANDBY, PAUSED ->
-                new Summary(
-                                idle ? State.IDLE : State.DEGRADED,
-                                "%s (%s)".formatted(summary.title(), job.failed() ? "last run failed" : "job overdue"),
-                                explained.reason())
-                        .withAction(failure.map(run -> "Check the job's output on %s.".formatted(run.hostname()))
-                                .orElse(overdueAction))
-                        .withRunbook(job.failed() ? "IncumbentJobFailed" : "IncumbentJobOverdue");
-        };
-    }
-
-    private static String overdueSentence(JobStatus job) {
-        var interval = job.expectEveryMillis();
-        return job.overdue() && interval != null
-                ? " The job should succeed every %s, and is overdue."
-                        .formatted(DurationText.of(Duration.ofMillis(interval)))
-                : "";
-    }
-
-    private static String lastRunSentence(String owner, JobRun run) {
-        return " %s last run, on %s, %s.".formatted(owner, run.hostname(), describeResult(run));
+    static String lastRunSentence(String owner, JobRun run) {
+        return "%s last run, on %s, %s.".formatted(owner, run.hostname(), describeResult(run));
     }
 
     private static String describeResult(JobRun run) {
         return switch (run.outcome()) {
             case "exited" -> "exited with code " + run.exitCode();
+            case JobRun.RUNNING -> "exited with code %d and is being retried".formatted(run.exitCode());
             case "timed_out" -> "timed out";
             case "interrupted" -> "was interrupted";
             case JobRun.UNKNOWN -> "has an unknown outcome, because its term ended before a result was recorded";

@@ -51,7 +51,7 @@ public final class StatusEvaluator {
 
     private GroupStatus status() {
         var job = job();
-        var summary = job.map(known -> Jobs.withProblems(summary(), known, evidence.runs()))
+        var summary = job.map(known -> new JobProblems(known, evidence).amend(summary()))
                 .orElseGet(this::summary);
         return new GroupStatus(
                 evidence.group(),

@@ -128,10 +128,11 @@ record Summarizer(
             sentences.add("A standby is waiting to take over.");
         }
         evidence.leaderlessImpact().ifPresent(sentences::add);
+        var start = evidence.job().isPresent()
+                ? "Run the job again. A permanent instance would block it."
+                : "Start an instance.";
         var action = blocker.map(Blocker::action)
-                .or(() -> noCandidate
-                        ? actionForMissingStandby().or(() -> Optional.of("Start an instance."))
-                        : Optional.empty())
+                .or(() -> noCandidate ? actionForMissingStandby().or(() -> Optional.of(start)) : Optional.empty())
                 .orElse("If this persists, check the logs of the instances and their connections to the stores.");
         return new Summary(State.NO_LEADER, "No leader", String.join(" ", sentences) + pauseSentence())
                 .withAction(action)

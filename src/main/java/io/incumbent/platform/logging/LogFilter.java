@@ -11,6 +11,7 @@ import java.util.logging.Filter;
 import java.util.logging.Formatter;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
+import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logmanager.ExtLogRecord;
 import org.jboss.logmanager.ExtLogRecord.FormatStyle;
@@ -60,11 +61,12 @@ public final class LogFilter implements Filter {
     private static final String VERTX_RECORDER_CATEGORY = "io.quarkus.vertx.core.runtime.VertxCoreRecorder";
 
     /**
-     * A harmless warning that the native binary would log at every start of {@code incumbent run}. That command adds
-     * the {@code run} profile, which contains only runtime settings.
+     * A harmless warning that the native binary would log at every start of {@code incumbent run} and
+     * {@code incumbent observe}. These commands add a profile that contains only runtime settings.
      */
-    private static final String RUN_PROFILE_WARNING =
-            "The profile '[prod]' used to build the native image is different from the runtime profile '[prod, run]'";
+    private static final Pattern PROFILE_WARNING = Pattern.compile(
+            "The profile '\\[prod]' used to build the native image is different from the runtime profile"
+                    + " '\\[prod, (run|observe)]'");
 
     private static final String CONFIGURATION_CATEGORY = "io.quarkus.runtime.configuration";
 
@@ -118,7 +120,7 @@ public final class LogFilter implements Filter {
             return !text(record).contains(AFTER_SHUTDOWN_MARKER);
         }
         if (category.startsWith(CONFIGURATION_CATEGORY)) {
-            return !text(record).startsWith(RUN_PROFILE_WARNING);
+            return !PROFILE_WARNING.matcher(text(record)).lookingAt();
         }
         return DROPPED_CATEGORIES.stream().noneMatch(category::startsWith)
                 && (DEDUPLICATED_CATEGORIES.stream().noneMatch(category::startsWith) || deduplicate(record));

@@ -101,7 +101,7 @@ public final class JobLifecycle implements Lifecycle {
             case ProgramEvent.RunsChecked(RunDecision.Vacant _) ->
                 to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.empty()), goal);
             case ProgramEvent.RunsChecked(RunDecision.TooLate _) ->
-                end(goal, new JobEnding.Unconfirmed(maxWait, "the check finished too late"));
+                end(goal, new JobEnding.Unconfirmed(maxWait, "PostgreSQL responded only after the deadline"));
             case ProgramEvent.CheckFailed(var cause) ->
                 to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.of(cause)), goal);
             case ProgramEvent.Requested _, ProgramEvent.FailuresCounted _ -> to(waiting, goal);

@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Compares the examples, response fields and input limits in the OpenAPI document with the running service. */
@@ -64,6 +63,7 @@ class OpenApiExamplesTest {
     TestOperatorService operatorService;
 
     private final JsonObject document = OpenApiDocument.read();
+    private final OpenApiSchemas schemas = new OpenApiSchemas();
 
     @Test
     void servesDocumentAsYamlAndJson() throws IOException {
@@ -127,7 +127,7 @@ class OpenApiExamplesTest {
                 .extract()
                 .asString());
 
-        assertMatchesSchema(
+        schemas.assertMatches(
                 call.toString(),
                 call.operation()
                         .getJsonObject("responses")
@@ -147,38 +147,6 @@ class OpenApiExamplesTest {
         return examples.stream()
                 .map(example -> ((JsonObject) example.getValue()).getValue("value"))
                 .toList();
-    }
-
-    /** Asserts that a response has all required fields and no undocumented ones. */
-    private void assertMatchesSchema(String location, JsonObject definition, @Nullable Object response) {
-        var schema = resolve(definition);
-        switch (response) {
-            case JsonObject object
-            when schema.containsKey("properties") -> {
-                var properties = schema.getJsonObject("properties");
-                assertThat(properties.fieldNames()).as(location).containsAll(object.fieldNames());
-                assertThat(object.fieldNames())
-                        .as(location)
-                        .containsAll(schema.getJsonArray("required").stream()
-                                .map(String.class::cast)
-                                .toList());
-                object.forEach(field -> assertMatchesSchema(
-                        location + "." + field.getKey(), properties.getJsonObject(field.getKey()), field.getValue()));
-            }
-            case JsonArray array ->
-                array.forEach(element -> assertMatchesSchema(location, schema.getJsonObject("items"), element));
-            case null, default -> {}
-        }
-    }
-
-    private JsonObject resolve(JsonObject schema) {
-        var definition = schema.getJsonArray("anyOf", JsonArray.of(schema)).getJsonObject(0);
-        var reference = definition.getString("$ref");
-        return reference == null
-                ? definition
-                : document.getJsonObject("components")
-                        .getJsonObject("schemas")
-                        .getJsonObject(reference.substring(reference.lastIndexOf('/') + 1));
     }
 
     /** A number or string at its documented limit is accepted, and one beyond the limit is rejected. */
@@ -202,7 +170,7 @@ class OpenApiExamplesTest {
             var body = call.operation().getJsonObject("requestBody");
             if (body != null && !call.operation().getJsonArray("tags").contains("Signals")) {
                 var example = (JsonObject) examples(call, body).getFirst();
-                var schema = resolve(
+                var schema = schemas.resolve(
                         body.getJsonObject("content").getJsonObject(JSON).getJsonObject("schema"));
                 for (var field : schema.getJsonObject("properties")) {
                     for (var limit :
@@ -256,6 +224,7 @@ class OpenApiExamplesTest {
 
     private List<Call> calls() {
         return document.getJsonObject("paths").stream()
+                .filter(path -> !path.getKey().startsWith("/groups")) // See ObserverTest.
                 .flatMap(path -> calls(path.getKey(), (JsonObject) path.getValue()))
                 .toList();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.api.observer.GroupList;
+import io.incumbent.documentation.Document;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.status.GroupStatus;
 import io.incumbent.election.status.GroupStatus.State;
@@ -19,6 +20,7 @@ import io.incumbent.stores.PostgresServer;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import jakarta.inject.Inject;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -200,8 +202,43 @@ class JobRunsTest {
         PostgresServer.execute(url, "UPDATE leadership SET renewed_at = now(), expires_at = now() + ttl");
 
         assertThat(status().state()).isEqualTo(State.DEGRADED);
-        assertThat(status().reason()).endsWith("The job's last run, on host-1, exited with code 3.");
+        assertThat(status().reason()).startsWith("The job's last run, on host-1, exited with code 3.");
         assertThat(status().runbook()).isEqualTo("IncumbentJobFailed");
+    }
+
+    @Test
+    void runThatIsBeingRetriedHasFailed() {
+        insertTerms("success killed");
+        PostgresServer.execute(
+                url,
+                "UPDATE leadership SET renewed_at = now(), expires_at = now() + ttl",
+                "UPDATE leadership_history SET run_exit_code = 3 WHERE term = 2");
+
+        assertThat(status().problems()).containsExactly(GroupStatus.Problem.JOB_FAILED);
+        assertThat(status().reason()).contains("exited with code 3 and is being retried.");
+    }
+
+    @Test
+    void invocationThatGaveUpIsFailureUnlessAnotherHostRanTheJob() {
+        PostgresServer.execute(url, "INSERT INTO leadership_jobs (group_name, missed_since) VALUES ('orders', now())");
+        assertThat(status().action()).startsWith("Run the job again.");
+
+        insertTerms("success");
+        assertThat(status().problems()).containsExactly(GroupStatus.Problem.JOB_FAILED);
+        assertThat(status().reason()).startsWith("The job could not start");
+
+        PostgresServer.execute(url, "UPDATE leadership_jobs SET missed_since = now() - interval '24 h'");
+        assertThat(status().problems()).isEmpty();
+    }
+
+    @Test
+    void retiredJobDoesNotAffectNextUseOfItsName() {
+        insertTerms("failure skip");
+        var statements = Document.read(Path.of("docs/monitoring.md")).blockStartingWith("DELETE FROM");
+
+        PostgresServer.execute(url, statements.replace("backup", "orders"));
+
+        assertThat(status().problems()).containsExactly(GroupStatus.Problem.NO_LEADER);
     }
 
     @Test

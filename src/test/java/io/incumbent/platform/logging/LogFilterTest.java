@@ -160,6 +160,8 @@ class LogFilterTest {
 
         assertThat(isLogged(category, warning.formatted("[prod, run]"), Duration.ZERO))
                 .isFalse();
+        assertThat(isLogged(category, warning.formatted("[prod, observe]"), Duration.ZERO))
+                .isFalse();
         assertThat(isLogged(category, warning.formatted("[dev]"), Duration.ZERO))
                 .isTrue();
     }

@@ -45,8 +45,8 @@ public interface DatabaseConfig {
     boolean ignoreUrlCredentials();
 
     /**
-     * Rejects a malformed PostgreSQL URL at startup. The pools would accept any string and then wait forever for a database
-     * that cannot be reached.
+     * Rejects a malformed PostgreSQL URL at startup. The pools would accept any string and then wait forever for a
+     * database that cannot be reached.
      */
     final class UrlConverter implements Converter<String> {
 

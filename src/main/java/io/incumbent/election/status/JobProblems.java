@@ -1,0 +1,69 @@
+package io.incumbent.election.status;
+
+import io.incumbent.election.history.JobRun;
+import io.incumbent.election.status.GroupStatus.State;
+import io.incumbent.platform.logging.DurationText;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/** Adds the problems of a job to the summary of its group. */
+record JobProblems(JobStatus job, Evidence evidence) {
+
+    /** An outage keeps its title and its action, because it is more urgent. */
+    Summary amend(Summary summary) {
+        if (!job.failed() && !job.overdue()) {
+            return summary;
+        }
+        boolean idle = summary.state() == State.IDLE;
+        var reason = explain(summary.reason(), idle);
+        return switch (summary.state()) {
+            case DEGRADED, NO_LEADER, UNKNOWN ->
+                new Summary(summary.state(), summary.title(), reason, summary.action(), summary.runbook());
+            case IDLE, HEALTHY, NO_STANDBY, PAUSED ->
+                new Summary(
+                                idle ? State.IDLE : State.DEGRADED,
+                                "%s (%s)".formatted(summary.title(), job.failed() ? "last run failed" : "job overdue"),
+                                reason)
+                        .withAction(action(idle))
+                        .withRunbook(job.failed() ? "IncumbentJobFailed" : "IncumbentJobOverdue");
+        };
+    }
+
+    /** The problems come first. The reason of an idle group already describes its last run. */
+    private String explain(String reason, boolean idle) {
+        var sentences = new StringJoiner(" ");
+        if (missedLastRun()) {
+            sentences.add("The job could not start before its deadline, for example because Redis was unreachable.");
+        }
+        var interval = job.expectEveryMillis();
+        if (job.overdue() && interval != null) {
+            sentences.add("The job should succeed every %s, and is overdue."
+                    .formatted(DurationText.of(Duration.ofMillis(interval))));
+        }
+        failedRun().filter(_ -> !idle).ifPresent(run -> sentences.add(Jobs.lastRunSentence("The job's", run)));
+        return sentences.add(reason).toString();
+    }
+
+    private String action(boolean idle) {
+        if (missedLastRun()) {
+            return "Check the output of 'incumbent run' for the cause, and then run the job again.";
+        }
+        var ifOverdue = idle
+                ? "Check that the scheduler still starts the job, and check the output of 'incumbent run'."
+                : "Check why the leader has not finished. No other run can start until it does.";
+        return failedRun()
+                .map(run -> "Check the job's output on %s.".formatted(run.hostname()))
+                .orElse(ifOverdue);
+    }
+
+    private boolean missedLastRun() {
+        return evidence.job()
+                .filter(stored -> stored.missedLastRun(evidence.runs()))
+                .isPresent();
+    }
+
+    private Optional<JobRun> failedRun() {
+        return JobRun.lastWithResult(evidence.runs()).filter(run -> !run.succeeded());
+    }
+}
