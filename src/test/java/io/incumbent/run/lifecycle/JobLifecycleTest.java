@@ -204,7 +204,7 @@ class JobLifecycleTest {
 
     @Test
     void waitsOutAnOutageUntilTheStartDeadline() {
-        useOptions(false, ofSeconds(600));
+        useOptions(false, Duration.ofMinutes(10));
         now += ofSeconds(599).toNanos();
 
         assertThat(on(NO_LEADER)).isEmpty();
