@@ -78,6 +78,7 @@ class OpenApiConformanceTest {
                             "Authorization: Bearer " + TOKEN,
                             "--request-timeout",
                             REQUEST_TIMEOUT_SECONDS,
+                            "--exclude-tag=Observer", // An instance does not serve these paths.
                             "--max-examples",
                             "50",
                             "--seed",
