@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Reads the path of the dynamic loader from a 64-bit ELF executable. The constants are those of elf(5). */
+/** Reads the path of the dynamic loader from a 64-bit ELF executable. See elf(5) for the constants. */
 final class ElfLoader {
 
     private static final int HEADER_SIZE = 64;
