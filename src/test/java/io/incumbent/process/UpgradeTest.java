@@ -42,7 +42,15 @@ class UpgradeTest {
 
     /** The released commits, oldest first. The latest may have the same schema version as the current build. */
     private static final List<String> RELEASES = List.of(
-            FIRST_RELEASE, SECOND_RELEASE, "ea962784", "efdb89f3", "123238c0", "2d37b251", "888cc0f8", "41453148");
+            FIRST_RELEASE,
+            SECOND_RELEASE,
+            "ea962784",
+            "efdb89f3",
+            "123238c0",
+            "2d37b251",
+            "888cc0f8",
+            "41453148",
+            "2e6134af");
 
     private record Scenario(String release, boolean rolling, int roles) {}
 
