@@ -105,6 +105,14 @@ SELECT granted, left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostna
         WHERE l.successor IS NOT NULL AND l.reservation < interval '1 minute'
           AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation) r ON true;
 
+-- name: test_row
+-- Tries the row lock that a claim needs. SKIP LOCKED does not wait, like NOWAIT, but logs no error on the server. A
+-- row lock is a write, so the commit is asynchronous. Otherwise, it would keep the lock while it waits for a replica.
+SELECT EXISTS (SELECT FROM leadership WHERE group_name = :group_name)
+       AND NOT EXISTS (SELECT FROM leadership WHERE group_name = :group_name FOR NO KEY UPDATE SKIP LOCKED) AS locked,
+       set_config('synchronous_commit', 'off', true)
+   FOR KEY SHARE;
+
 -- name: renew
 -- Extends the term if the bid still holds it, and otherwise returns the current row. Records a gap if the term had
 -- already expired.

@@ -1,38 +1,53 @@
 package io.incumbent.election.consent;
 
 import io.incumbent.election.protocol.ConsentRequest;
+import io.incumbent.election.protocol.TakeoverResult;
+import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How long a standby's durable commits have succeeded while the leader was asking for consent.
+ * How long a standby could have taken over while the leader was asking for consent.
  *
- * @param since when the first commit of the streak was confirmed
- * @param length the time from then until the latest successful commit was sent
- * @param nextTestAt when to test the next commit
+ * @param since when the first test of the streak succeeded
+ * @param length the time from then until the latest successful test was sent
+ * @param rowWasLocked whether the latest test found the group's row locked
  */
-record CommitStreak(Optional<Long> since, Duration length, Deadline nextTestAt) {
+record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked, Deadline nextTestAt) {
 
     static CommitStreak none(long now) {
-        return new CommitStreak(Optional.empty(), Duration.ZERO, new Deadline(now));
+        return new CommitStreak(Optional.empty(), Duration.ZERO, false, new Deadline(now));
     }
 
     CommitStreak broken() {
-        return new CommitStreak(Optional.empty(), Duration.ZERO, nextTestAt);
+        return new CommitStreak(Optional.empty(), Duration.ZERO, false, nextTestAt);
     }
 
-    CommitStreak extended(long sentAt, long now) {
+    /** The row must be locked twice in a row to end the streak, because another standby's test also locks it. */
+    CommitStreak after(TakeoverResult result, long sentAt, long now) {
         long start = since.orElse(now);
-        return new CommitStreak(Optional.of(start), Duration.ofNanos(sentAt - start), nextTestAt);
+        return switch (result) {
+            case POSSIBLE -> new CommitStreak(Optional.of(start), Duration.ofNanos(sentAt - start), false, nextTestAt);
+            case ROW_LOCKED -> rowWasLocked ? broken() : new CommitStreak(since, length, true, nextTestAt);
+            case FAILED -> broken();
+        };
     }
 
     CommitStreak withNextTestAt(Deadline at) {
-        return new CommitStreak(since, length, at);
+        return new CommitStreak(since, length, rowWasLocked, at);
     }
 
-    /** Two renew intervals give the leader time to reconnect after an outage that affected every instance. */
-    boolean justifiesVetoOf(ConsentRequest request) {
-        return length.compareTo(request.renewInterval().multipliedBy(2)) >= 0;
+    /** Schedules two tests per renew interval, and one for the moment at which it would justify a veto. */
+    CommitStreak withNextTest(ConsentRequest request, Timing timing, long now) {
+        var next = Deadline.after(request.renewInterval().dividedBy(2), now);
+        if (since.isPresent() && !justifiesVetoOf(request, timing)) {
+            next = next.earlier(Deadline.after(timing.vetoDelay(request), since.get()));
+        }
+        return withNextTestAt(next.later(Deadline.after(Timing.CONSENT_POLL_INTERVAL, now)));
+    }
+
+    boolean justifiesVetoOf(ConsentRequest request, Timing timing) {
+        return length.compareTo(timing.vetoDelay(request)) >= 0;
     }
 }

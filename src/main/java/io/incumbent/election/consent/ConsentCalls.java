@@ -3,6 +3,7 @@ package io.incumbent.election.consent;
 import io.incumbent.election.protocol.ConsentMailbox;
 import io.incumbent.election.protocol.ConsentReply;
 import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.TakeoverResult;
 import io.incumbent.election.store.ClaimPreparation;
 import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.store.ElectionStores;
@@ -18,8 +19,8 @@ public record ConsentCalls(
         switch (call) {
             case ConsentMachine.ReadMailbox(var reply) ->
                 read(reply, mailbox -> inbox.accept(new Event.RequestRead(mailbox)));
-            case ConsentMachine.TestCommit() ->
-                testCommit(succeeded -> inbox.accept(new Event.CommitTested(now, succeeded)));
+            case ConsentMachine.TestTakeover() ->
+                testTakeover(result -> inbox.accept(new Event.TakeoverTested(now, result)));
         }
     }
 
@@ -31,13 +32,30 @@ public record ConsentCalls(
      * Tests what a takeover needs. Polls would prove nothing, because they commit asynchronously and succeed even while
      * PostgreSQL waits for a synchronous replica.
      */
-    private void testCommit(Consumer<Boolean> onComplete) {
+    private void testTakeover(Consumer<TakeoverResult> onComplete) {
         stores.attempt(CallKind.TERM, stores.terms()::writeHeartbeat, committed -> {
             if (committed) {
-                preparation.start(onComplete);
+                testLogin(onComplete);
             } else {
-                onComplete.accept(false);
+                onComplete.accept(TakeoverResult.FAILED);
             }
         });
+    }
+
+    private void testLogin(Consumer<TakeoverResult> onComplete) {
+        preparation.start(prepared -> {
+            if (prepared) {
+                testRow(onComplete);
+            } else {
+                onComplete.accept(TakeoverResult.FAILED);
+            }
+        });
+    }
+
+    private void testRow(Consumer<TakeoverResult> onComplete) {
+        stores.submit(
+                CallKind.TERM_READ,
+                () -> stores.terms().isRowLocked() ? TakeoverResult.ROW_LOCKED : TakeoverResult.POSSIBLE,
+                result -> onComplete.accept(result.orElse(TakeoverResult.FAILED)));
     }
 }

@@ -9,6 +9,7 @@ import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.TakeoverResult;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.time.Deadline;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ record ConsentMachine(Timing timing) {
 
     record ReadMailbox(Optional<ConsentReply> reply) implements Call {}
 
-    record TestCommit() implements Call {}
+    record TestTakeover() implements Call {}
 
     /** The new state, the calls to start, and when the next step is due even without an event. */
     record Result(ConsentState state, List<Call> calls, Optional<Deadline> wakeAt) {}
@@ -56,7 +57,7 @@ record ConsentMachine(Timing timing) {
             state = state.withReads(state.reads().afterRead(hasNewReply, now));
         }
         if (isDue(nextTest(state, context), now)) {
-            calls.add(new TestCommit());
+            calls.add(new TestTakeover());
             var timeout = timing.renewInterval().plus(timing.callTimeout());
             state = state.withCommits(state.commits().withNextTestAt(Deadline.after(timeout, now)));
         }
@@ -72,7 +73,7 @@ record ConsentMachine(Timing timing) {
         var state = before.withReads(before.reads().after(event, now)).withHighestTerm(ownTerm);
         return switch (event) {
             case Event.RequestRead(var mailbox) when mailbox.isPresent() -> onMailbox(state, mailbox.get(), context);
-            case Event.CommitTested(long sentAt, boolean succeeded) -> onCommitTested(state, sentAt, succeeded, now);
+            case Event.TakeoverTested(long sentAt, var result) -> onTakeoverTested(state, sentAt, result, now);
             case Event.TermRead(var _, var response)
             when response == ReadResponse.FAILED ->
                 state.withCommits(state.commits().broken());
@@ -107,14 +108,11 @@ record ConsentMachine(Timing timing) {
         return !request.bid().equals(previous.bid()) || request.number() > previous.number();
     }
 
-    private ConsentState onCommitTested(ConsentState state, long sentAt, boolean succeeded, long now) {
-        var interval = state.received().map(it -> it.request().renewInterval()).orElse(timing.renewInterval());
-        var commits = succeeded
-                ? state.commits().extended(sentAt, now)
-                : state.commits().broken();
-        var nextTestAt =
-                Deadline.after(interval.dividedBy(2), now).later(Deadline.after(Timing.CONSENT_POLL_INTERVAL, now));
-        return state.withCommits(commits.withNextTestAt(nextTestAt));
+    private ConsentState onTakeoverTested(ConsentState state, long sentAt, TakeoverResult result, long now) {
+        var commits = state.commits().after(result, sentAt, now);
+        return state.withCommits(state.received()
+                .map(it -> commits.withNextTest(it.request(), timing, now))
+                .orElse(commits));
     }
 
     /** A veto does not end an earlier promise, and is withdrawn if this instance can no longer take over. */
@@ -125,7 +123,7 @@ record ConsentMachine(Timing timing) {
         }
         var request = received.get().request();
         var self = context.role().bid().instance();
-        if (context.canTakeOver() && state.commits().justifiesVetoOf(request)) {
+        if (context.canTakeOver() && state.commits().justifiesVetoOf(request, timing)) {
             return state.withReply(new ConsentReply.Veto(self, request.bid(), request.firstNumber()));
         }
         if (mayBecomeLeader(context.role(), request) || state.highestTerm().isGreaterThan(request.term())) {

@@ -40,7 +40,7 @@ public final class RideThroughLog implements TransitionListener {
                         .with("term", term));
             } else if (wasTrusted
                     && !trusted
-                    && (wasRiding || previous.unresponsive().postgresql())) {
+                    && (wasRiding || !previous.renewals().term().isGranted())) {
                 LOG.warn(LogMessage.of("cannot ride through the PostgreSQL outage: " + cause(previous, event))
                         .with("term", term));
             }
@@ -66,7 +66,6 @@ public final class RideThroughLog implements TransitionListener {
                         + ", which may have crashed, may be unable to reach Redis, or may run an earlier version";
             case RideThrough.AwaitingConsent _, RideThrough.AwaitingLease _ ->
                 "Redis did not respond in time, or this process was paused";
-            case RideThrough.Vetoed _ -> "a standby has vetoed";
             case RideThrough.Inactive _ when wasRiding -> "it has outlasted incumbent.election.database-outage-limit";
             case RideThrough.Inactive _ -> "it began before this leader had read the list of instances";
         };

@@ -96,6 +96,11 @@ public final class LeadershipStore implements TermStore {
     }
 
     @Override
+    public boolean isRowLocked() {
+        return connections.run(leadershipTable::isRowLocked);
+    }
+
+    @Override
     public void discardPreparedClaim() {
         readBackConnection.closeUnassigned();
     }

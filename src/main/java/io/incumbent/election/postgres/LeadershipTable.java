@@ -38,6 +38,7 @@ record LeadershipTable(
     private static final SqlStatement CAP_EXPIRY =
             SqlStatement.load(FILE, "cap_expiry").expendable();
     private static final SqlStatement CLAIM = SqlStatement.load(FILE, "claim");
+    private static final SqlStatement TEST_ROW = SqlStatement.load(FILE, "test_row");
     private static final SqlStatement RENEW = SqlStatement.load(FILE, "renew");
     private static final SqlStatement READ_BACK = SqlStatement.load(FILE, "read_back");
     private static final SqlStatement READ = SqlStatement.load(FILE, "read").expendable();
@@ -108,6 +109,10 @@ record LeadershipTable(
         var response = claim(connection, "", unusedBid, Term.NONE);
         release(connection, unusedBid, EndReason.EXPIRED, Optional.empty());
         return !(response instanceof TermResponse.Cordoned);
+    }
+
+    boolean isRowLocked(Connection connection) throws SQLException {
+        return TEST_ROW.with("group_name", identity.group()).queryOne(connection, row -> row.getBoolean("locked"));
     }
 
     /** Renews the term, even if it has expired, as long as no newer term has been claimed. */

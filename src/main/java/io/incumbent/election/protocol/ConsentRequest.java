@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param number increases with each request of this bid
  * @param firstNumber the number of the first request since the last granted term renewal, which identifies the outage
  * @param ttl the leader's TTL, which is how long a promise must last
- * @param renewInterval the leader's renew interval, which determines when a standby vetoes
+ * @param renewInterval the leader's renew interval, which together with the TTL determines when a standby vetoes
  * @param trustedFor what was left of the leader's validity period. Only the status uses it.
  */
 public record ConsentRequest(

@@ -91,6 +91,11 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
         return Deadline.after(Duration.ofNanos(interval - random.nextLong(interval / 10 + 1)), now);
     }
 
+    /** Returns the time of the next renewal, which depends on the outcome of the one that is sent now. */
+    Deadline nextRenewalAfterCall(long now) {
+        return nextRenewal(now).later(Deadline.after(timing.callTimeout().plus(Timing.TIMEOUT_LATENCY), now));
+    }
+
     /** Returns when to retry a failed request, which is after 50% to 100% of the retry interval. */
     Deadline nextRetry(long now) {
         return Deadline.after(withJitter(timing.retryInterval()), now);

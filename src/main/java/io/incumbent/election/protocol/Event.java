@@ -110,8 +110,8 @@ public sealed interface Event {
     /** A standby has looked for the leader's request. The mailbox is empty if Redis did not respond. */
     record RequestRead(Optional<ConsentMailbox> mailbox) implements ConsentEvent {}
 
-    /** A standby has tested whether it can commit durably and log in to PostgreSQL, as a new leader must. */
-    record CommitTested(long sentAt, boolean succeeded) implements ConsentEvent {}
+    /** A standby has tested whether PostgreSQL would let it take over. */
+    record TakeoverTested(long sentAt, TakeoverResult result) implements ConsentEvent {}
 
     /** A promise not to bid has ended while the lease is free. */
     record PromiseEnded() implements ConsentEvent {}

@@ -6,7 +6,6 @@ import io.incumbent.election.protocol.Command.ReadLease;
 import io.incumbent.election.protocol.Command.ReadTerm;
 import io.incumbent.election.protocol.Command.RenewTerm;
 import io.incumbent.election.protocol.Role.Leader;
-import io.incumbent.election.protocol.Role.UnresponsiveStores;
 import io.incumbent.election.protocol.Role.Verifying;
 import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.platform.time.Deadline;
@@ -36,7 +35,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                         deadlines.trustedUntil(role.leaseTrust(), role.termTrust()),
                         deadlines.nextRenewal(now),
                         deadlines.earliestNextRequest(now),
-                        UnresponsiveStores.NONE,
+                        Renewals.GRANTED,
                         Optional.empty()));
     }
 
@@ -47,12 +46,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             when bid.equals(role.bid()) -> onLeaseResponse(role, response, sentAt, now);
             case Event.TermResponded(var bid, var sentAt, var response)
             when bid.equals(role.bid()) -> onTermResponse(role, response, sentAt, now);
-            case Event.LeaseRead(var bid, var response)
-            when bid.equals(role.bid()) ->
-                onReadResponse(role, response, role.unresponsive().withRedis(false), now);
-            case Event.TermRead(var bid, var response)
-            when bid.equals(role.bid()) ->
-                onReadResponse(role, response, role.unresponsive().withPostgresql(false), now);
+            case Event.LeaseRead(var bid, var response) when bid.equals(role.bid()) -> onLeaseRead(role, response, now);
+            case Event.TermRead(var bid, var response) when bid.equals(role.bid()) -> onTermRead(role, response, now);
             case Event.ClockJumped() -> Step.to(revokeTrust(role, now));
             case Event.LeaseResponded _, Event.TermResponded _, Event.Verified _ ->
                 stepDownTransitions.onLateResponse(role, event);
@@ -70,16 +65,12 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     }
 
     /**
-     * Renews the lease and the term. While one store is unresponsive, the leader does not renew in the other store.
-     * Otherwise, a leader that is partitioned from one store would block failover indefinitely while being unable to
-     * act. A leader that rides through a Redis outage can still act, so it keeps renewing its term.
+     * Renews the lease and the term. If only one store has not granted the latest renewal, the leader renews only there.
+     * Otherwise, it would keep its record in the other store and block failover while being unable to act.
      *
      * <p>A renewal may take effect even if its response is lost. After its validity period has expired, a leader
-     * therefore sends only reads to an unresponsive store, and resumes renewing when it gets a response. Otherwise, on
-     * a one-way or very slow link, its renewals would block other instances even though it cannot act.
-     *
-     * <p>For the same reasons, the leader does not renew the lease while it lacks consent, and sends only
-     * reads to an unresponsive PostgreSQL after a veto.
+     * therefore sends only reads to a failing store, and resumes renewing when it gets a response. Otherwise, on a
+     * one-way or very slow link, its renewals would block other instances even though it cannot act.
      *
      * <p>Calls made after the validity period has expired use the full call timeout.
      */
@@ -88,37 +79,68 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         var timeout = trusted
                 ? deadlines.callTimeout(role.trustedUntil(), now)
                 : deadlines.timing().callTimeout();
-        var unresponsive = role.unresponsive();
-        boolean bothRespond = !unresponsive.any();
-        boolean lacksConsent = role.rideThrough().lacksConsent();
-        var renewLease = new AcquireLease(role.bid(), Optional.of(role.record()), timeout);
-        var renewTerm = new RenewTerm(role.bid(), role.record().term(), sinceExtension(role, now), timeout);
         var commands = new ArrayList<Command>(2);
-        if (unresponsive.redis()) {
-            commands.add(trusted && !lacksConsent ? renewLease : new ReadLease(role.bid(), timeout));
-        } else if (bothRespond && !lacksConsent) {
-            commands.add(renewLease);
+        if (role.renewals().lease().isFailing()
+                && (!trusted || role.rideThrough().lacksConsent())) {
+            commands.add(new ReadLease(role.bid(), timeout));
+        } else if (mayRenewLease(role)) {
+            commands.add(new AcquireLease(role.bid(), Optional.of(role.record()), timeout));
         }
-        if (unresponsive.postgresql()) {
-            commands.add(!role.rideThrough().isVetoed() && trusted ? renewTerm : new ReadTerm(role.bid(), timeout));
-        } else if (bothRespond || ridesThroughRedisOutage()) {
-            commands.add(renewTerm);
+        if (role.renewals().term().isFailing() && mustYieldTerm(role, now)) {
+            commands.add(new ReadTerm(role.bid(), timeout));
+        } else if (mayRenewTerm(role.renewals(), trusted)) {
+            commands.add(new RenewTerm(role.bid(), role.record().term(), sinceExtension(role, now), timeout));
         }
         return new Step(
-                role.withRenewalSchedule(deadlines.nextRenewal(now), deadlines.earliestNextRequest(now)),
+                role.withRenewalSchedule(deadlines.nextRenewalAfterCall(now), deadlines.earliestNextRequest(now)),
                 List.copyOf(commands));
     }
 
+    /** A request for consent that is going to fail must not delay the successor, so it suspends the renewals. */
+    private static boolean mayRenewLease(Leader role) {
+        var renewals = role.renewals();
+        return !role.rideThrough().lacksConsent()
+                && (renewals.lease().isFailing() || renewals.term().isGranted() || renewals.bothPending());
+    }
+
+    /**
+     * A leader that can still act keeps its term while a candidate briefly holds the lease. One that rides through
+     * Redis outages needs nothing but its term.
+     */
+    private boolean mayRenewTerm(Renewals renewals, boolean trusted) {
+        return renewals.term().isFailing()
+                || renewals.lease().isGranted()
+                || renewals.bothPending()
+                || (trusted && renewals.lease().isPending())
+                || ridesThroughRedisOutage();
+    }
+
+    private static boolean mustYieldTerm(Leader role, long now) {
+        return role.trustedUntil().hasPassed(now) || role.rideThrough().isVetoed();
+    }
+
+    private Step onLeaseRead(Leader role, ReadResponse response, long now) {
+        var lease = role.renewals().lease().afterRead(response, deadlines.timing(), now);
+        return onRead(role, role.renewals().withLease(lease), now);
+    }
+
+    /** A veto leaves no time for one more renewal that takes effect without a response. */
+    private Step onTermRead(Leader role, ReadResponse response, long now) {
+        var term = role.renewals().term();
+        if (role.rideThrough().isVetoed() && term instanceof RenewalState.Failed) {
+            term = RenewalState.yielding(deadlines.timing(), now);
+        }
+        return onRead(role, role.renewals().withTerm(term.afterRead(response, deadlines.timing(), now)), now);
+    }
+
     /** Renews immediately once both stores respond again. A duplicate response has no effect. */
-    private Step onReadResponse(Leader role, ReadResponse response, UnresponsiveStores stillUnresponsive, long now) {
-        if (response == ReadResponse.FAILED) {
-            return Step.to(role.withRenewAt(role.renewAt().earlier(deadlines.nextReadRetry(now))));
+    private Step onRead(Leader role, Renewals next, long now) {
+        if (next.lease().isFailing() || next.term().isFailing()) {
+            return Step.to(role.withRenewals(next).withRenewAt(role.renewAt().earlier(deadlines.nextReadRetry(now))));
         }
-        if (stillUnresponsive.equals(role.unresponsive())) {
-            return Step.to(role);
-        }
-        var renewAt = stillUnresponsive.any() ? role.renewAt() : role.renewAt().earlier(new Deadline(now));
-        return Step.to(role.withUnresponsive(stillUnresponsive).withRenewAt(renewAt));
+        return next.equals(role.renewals())
+                ? Step.to(role)
+                : Step.to(role.withRenewals(next).withRenewAt(role.renewAt().earlier(new Deadline(now))));
     }
 
     /**
@@ -135,7 +157,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 expired,
                 expired.later(role.notBefore()),
                 role.notBefore(),
-                role.unresponsive(),
+                role.renewals(),
                 Optional.of(expired),
                 role.rideThrough());
     }
@@ -145,9 +167,9 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             // A duplicate response to the original bid is harmless here, because it is too old to extend the deadline.
             case LeaseResponse.Granted _ -> {
                 var leaseTrust = deadlines.extendTrust(role.leaseTrust(), sentAt, role.jumpedAt());
-                var renewAt = nextRenewal(role, role.unresponsive().redis(), now);
+                var renewAt = nextRenewal(role, role.renewals().lease(), now);
                 var renewed = role.withTrust(leaseTrust, role.termTrust(), deadlines);
-                yield Step.to(renewed.withUnresponsive(role.unresponsive().withRedis(false))
+                yield Step.to(renewed.withRenewals(role.renewals().withLease(new RenewalState.Granted()))
                         .withRenewAt(renewAt));
             }
             case LeaseResponse.Rejected(var _, var highestTerm, var _, var _)
@@ -155,10 +177,9 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 stepDownTransitions.stepDown(role, EndReason.SUPERSEDED, false, now);
             // The holder is a candidate without a term, which PostgreSQL is about to reject. Remain the leader.
             case LeaseResponse.Rejected _ ->
-                Step.to(scheduleRetry(role.withUnresponsive(role.unresponsive().withRedis(false)), now));
+                Step.to(scheduleRetry(role.withRenewals(role.renewals().withLease(new RenewalState.Pending())), now));
             case LeaseResponse.Reserved _ -> Step.to(role); // This is a late response to the original lease request.
-            case LeaseResponse.Failed() ->
-                Step.to(scheduleRetry(role.withUnresponsive(role.unresponsive().withRedis(true)), now));
+            case LeaseResponse.Failed() -> Step.to(onLeaseRenewalFailed(role, now));
         };
     }
 
@@ -166,9 +187,9 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         return switch (response) {
             case TermResponse.Granted _ -> {
                 var termTrust = deadlines.extendTrust(role.termTrust(), sentAt, role.jumpedAt());
-                var renewAt = nextRenewal(role, role.unresponsive().postgresql(), now);
+                var renewAt = nextRenewal(role, role.renewals().term(), now);
                 var renewed = role.withTrust(role.leaseTrust(), termTrust, deadlines);
-                yield Step.to(renewed.withUnresponsive(role.unresponsive().withPostgresql(false))
+                yield Step.to(renewed.withRenewals(role.renewals().withTerm(new RenewalState.Granted()))
                         .withRenewAt(renewAt));
             }
             case TermResponse.Rejected _ -> onContradicted(role, now);
@@ -178,11 +199,21 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         };
     }
 
-    /** If a read precedes the next renewal, the retry consists of two requests and needs a longer delay. */
+    private Leader onLeaseRenewalFailed(Leader role, long now) {
+        boolean mustYield = role.trustedUntil().hasPassed(now);
+        var lease = role.renewals().lease().afterFailure(mustYield, deadlines.timing(), now);
+        return retryAfterFailure(role.withRenewals(role.renewals().withLease(lease)), mustYield, now);
+    }
+
     private Leader onTermRenewalFailed(Leader role, long now) {
-        var retrying = scheduleRetry(role.withUnresponsive(role.unresponsive().withPostgresql(true)), now);
-        boolean readsFirst =
-                role.trustedUntil().hasPassed(now) || role.rideThrough().isVetoed();
+        boolean mustYield = mustYieldTerm(role, now);
+        var term = role.renewals().term().afterFailure(mustYield, deadlines.timing(), now);
+        return retryAfterFailure(role.withRenewals(role.renewals().withTerm(term)), mustYield, now);
+    }
+
+    /** If a read precedes the next renewal, the retry consists of two requests and needs a longer delay. */
+    private Leader retryAfterFailure(Leader role, boolean readsFirst, long now) {
+        var retrying = scheduleRetry(role, now);
         return readsFirst
                 ? retrying.withRenewAt(retrying.renewAt().later(deadlines.earliestClaimRetry(now)))
                 : retrying;
@@ -199,8 +230,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     }
 
     /** Returns the time of the next renewal, which is immediately if a store has just recovered. */
-    private static Deadline nextRenewal(Leader role, boolean wasUnresponsive, long now) {
-        return wasUnresponsive ? role.renewAt().earlier(new Deadline(now)) : role.renewAt();
+    private static Deadline nextRenewal(Leader role, RenewalState previous, long now) {
+        return previous.isGranted() ? role.renewAt() : role.renewAt().earlier(new Deadline(now));
     }
 
     private Leader scheduleRetry(Leader role, long now) {

@@ -37,32 +37,24 @@ public record RideThrough(Optional<KnownInstances> known, Deadline grantedTrust,
             long firstNumber, Deadline offeredTrust, Deadline repeatAt, List<String> missing, Optional<String> vetoedBy)
             implements Phase {}
 
-    /**
-     * The validity period has expired after a veto. The leader leaves the lease to the standbys until it has renewed
-     * its term. Successful reads are not enough, because they may come from a former primary that cannot commit.
-     */
-    public record Vetoed() implements Phase {}
-
     static RideThrough initial(Deadline termTrust) {
         return new RideThrough(Optional.empty(), termTrust, 0, new Inactive());
     }
 
     Optional<Deadline> wakeAt() {
         return switch (phase) {
-            case Inactive _, Vetoed _ -> Optional.empty();
+            case Inactive _ -> Optional.empty();
             case AwaitingLease awaiting -> Optional.of(awaiting.renewAt());
             case AwaitingConsent awaiting -> Optional.of(awaiting.repeatAt());
         };
     }
 
     boolean lacksConsent() {
-        return phase instanceof AwaitingConsent || phase instanceof Vetoed;
+        return phase instanceof AwaitingConsent;
     }
 
     boolean isVetoed() {
-        return phase instanceof Vetoed
-                || (phase instanceof AwaitingConsent awaiting
-                        && awaiting.vetoedBy().isPresent());
+        return phase instanceof AwaitingConsent awaiting && awaiting.vetoedBy().isPresent();
     }
 
     RideThrough withPhase(Phase next) {

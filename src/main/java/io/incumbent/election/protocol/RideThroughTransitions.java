@@ -54,7 +54,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                 .orElse(KnownInstances.NONE)
                 .afterPoll(members, sentAt, deadlines.timing().renewInterval(), now);
         boolean renewing =
-                !role.unresponsive().postgresql() && !state.grantedTrust().hasPassed(now);
+                role.renewals().term().isGranted() && !state.grantedTrust().hasPassed(now);
         return role.withRideThrough(state.withKnown(Optional.of(renewing ? known : known.interrupted())));
     }
 
@@ -122,7 +122,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         if (state.known().isEmpty()
                 || role.trustedUntil().hasPassed(now)
                 || !limit(role).isAfter(role.termTrust())) {
-            return Step.to(withPhase(role, state.isVetoed() ? new RideThrough.Vetoed() : new Inactive()));
+            return Step.to(withPhase(role, new Inactive()));
         }
         return switch (state.phase()) {
             case AwaitingLease(var first, var used, var _)
@@ -135,7 +135,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
             case AwaitingConsent(var first, var offered, var repeatAt, var missing, var vetoedBy)
             when repeatAt.hasPassed(now) ->
                 request(role, new AwaitingConsent(first, offered, nextPoll(now), missing, vetoedBy), now);
-            case Inactive _, RideThrough.Vetoed _, AwaitingLease _, AwaitingConsent _ -> Step.to(role);
+            case Inactive _, AwaitingLease _, AwaitingConsent _ -> Step.to(role);
         };
     }
 
@@ -144,7 +144,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         var retryAt = Deadline.after(deadlines.timing().consentInterval(), now);
         var next = withPhase(role, new AwaitingLease(awaiting.firstNumber(), awaiting.usedTrust(), retryAt));
         var timeout = deadlines.callTimeout(role.trustedUntil(), now);
-        return role.unresponsive().redis()
+        return role.renewals().lease().isFailing()
                 ? Step.to(next)
                 : Step.to(next, new Command.AcquireLease(role.bid(), Optional.of(role.record()), timeout));
     }

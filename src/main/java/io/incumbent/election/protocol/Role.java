@@ -150,7 +150,6 @@ public sealed interface Role {
      * @param trustedUntil the earlier of {@code leaseTrust} and {@code termTrust}, or just {@code termTrust} with
      *     {@link Timing.RedisOutage#RIDE_THROUGH}
      * @param notBefore the earliest time for the next renewal, which limits the request rate
-     * @param unresponsive the stores that did not respond to the latest renewal
      * @param jumpedAt when the clock last jumped. Requests sent before then do not extend the leader's trust.
      */
     record Leader(
@@ -161,7 +160,7 @@ public sealed interface Role {
             Deadline trustedUntil,
             Deadline renewAt,
             Deadline notBefore,
-            UnresponsiveStores unresponsive,
+            Renewals renewals,
             Optional<Deadline> jumpedAt,
             RideThrough rideThrough)
             implements Role {
@@ -175,7 +174,7 @@ public sealed interface Role {
                 Deadline trustedUntil,
                 Deadline renewAt,
                 Deadline notBefore,
-                UnresponsiveStores unresponsive,
+                Renewals renewals,
                 Optional<Deadline> jumpedAt) {
             this(
                     bid,
@@ -185,7 +184,7 @@ public sealed interface Role {
                     trustedUntil,
                     renewAt,
                     notBefore,
-                    unresponsive,
+                    renewals,
                     jumpedAt,
                     RideThrough.initial(termTrust));
         }
@@ -204,27 +203,27 @@ public sealed interface Role {
 
         Leader withTrust(Deadline lease, Deadline term, ElectionDeadlines deadlines) {
             var until = deadlines.trustedUntil(lease, term);
-            return new Leader(bid, record, lease, term, until, renewAt, notBefore, unresponsive, jumpedAt, rideThrough);
+            return new Leader(bid, record, lease, term, until, renewAt, notBefore, renewals, jumpedAt, rideThrough);
         }
 
         Leader withRideThrough(RideThrough next) {
             return new Leader(
-                    bid, record, leaseTrust, termTrust, trustedUntil, renewAt, notBefore, unresponsive, jumpedAt, next);
+                    bid, record, leaseTrust, termTrust, trustedUntil, renewAt, notBefore, renewals, jumpedAt, next);
         }
 
         Leader withRenewalSchedule(Deadline nextRenewal, Deadline earliest) {
-            return with(nextRenewal, earliest, unresponsive);
+            return with(nextRenewal, earliest, renewals);
         }
 
         Leader withRenewAt(Deadline nextRenewal) {
-            return with(nextRenewal.later(notBefore), notBefore, unresponsive);
+            return with(nextRenewal.later(notBefore), notBefore, renewals);
         }
 
-        Leader withUnresponsive(UnresponsiveStores stores) {
-            return with(renewAt, notBefore, stores);
+        Leader withRenewals(Renewals latest) {
+            return with(renewAt, notBefore, latest);
         }
 
-        private Leader with(Deadline nextRenewal, Deadline earliest, UnresponsiveStores stores) {
+        private Leader with(Deadline nextRenewal, Deadline earliest, Renewals latest) {
             return new Leader(
                     bid,
                     record,
@@ -233,26 +232,9 @@ public sealed interface Role {
                     trustedUntil,
                     nextRenewal,
                     earliest,
-                    stores,
+                    latest,
                     jumpedAt,
                     rideThrough);
-        }
-    }
-
-    /** Tracks which stores did not respond to the latest renewal. */
-    record UnresponsiveStores(boolean redis, boolean postgresql) {
-        static final UnresponsiveStores NONE = new UnresponsiveStores(false, false);
-
-        UnresponsiveStores withRedis(boolean unresponsive) {
-            return new UnresponsiveStores(unresponsive, postgresql);
-        }
-
-        UnresponsiveStores withPostgresql(boolean unresponsive) {
-            return new UnresponsiveStores(redis, unresponsive);
-        }
-
-        boolean any() {
-            return redis || postgresql;
         }
     }
 

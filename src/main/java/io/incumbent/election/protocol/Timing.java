@@ -56,6 +56,9 @@ public record Timing(
      * its last millisecond has ended.
      */
     static final Duration LEASE_RESOLUTION = Duration.ofMillis(1);
+    /** How long it takes for a timeout to reach the election. */
+    static final Duration TIMEOUT_LATENCY = Duration.ofMillis(10);
+
     /** How much longer than the TTL a failover may take while both stores are available. */
     public static final Duration TAKEOVER_ALLOWANCE = Duration.ofMillis(500);
 
@@ -148,7 +151,26 @@ public record Timing(
 
     /** Returns the interval between requests for consent. It leaves the standbys more time than a regular renewal. */
     Duration consentInterval() {
+        return consentInterval(renewInterval);
+    }
+
+    private static Duration consentInterval(Duration renewInterval) {
         return max(renewInterval.dividedBy(2), CONSENT_POLL_INTERVAL.multipliedBy(2));
+    }
+
+    /**
+     * Returns how long a standby must be able to take over before it vetoes. After an outage, the leader may reconnect
+     * much later than a standby, so the veto comes as late as a failover within three TTLs allows.
+     */
+    public Duration vetoDelay(ConsentRequest request) {
+        var interval = request.renewInterval();
+        var untilFirstTest = interval.plus(callTimeout).plus(CONSENT_POLL_INTERVAL);
+        // The leader renews its lease once more before it reads the veto.
+        var untilTakeover = consentInterval(interval)
+                .plus(CONSENT_POLL_INTERVAL)
+                .plus(request.ttl())
+                .plus(TAKEOVER_ALLOWANCE);
+        return max(request.ttl().multipliedBy(3).minus(untilFirstTest).minus(untilTakeover), interval.multipliedBy(2));
     }
 
     /** Returns the leadership validity period, which starts when the claim or renewal request is sent. */

@@ -17,6 +17,7 @@ import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.SampleRoles;
+import io.incumbent.election.protocol.TakeoverResult;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
@@ -79,18 +80,35 @@ class ConsentMachineTest {
 
     @Test
     void vetoesOnlyWhileItCanTakeOver() {
-        apply(request(), STANDBY, 0);
-        apply(new Event.CommitTested(at(0), true), STANDBY, 0);
-        apply(new Event.CommitTested(at(5), true), STANDBY, 6);
+        test(TakeoverResult.POSSIBLE, 0);
+        test(TakeoverResult.POSSIBLE, 13);
         assertThat(state.reply()).containsInstanceOf(ConsentReply.Consent.class);
 
-        apply(new Event.CommitTested(at(6), true), STANDBY, 6);
+        test(TakeoverResult.POSSIBLE, 14);
         assertThat(state.reply()).containsInstanceOf(ConsentReply.Veto.class);
         assertThat(state.promisedUntil()).isPresent();
 
         canTakeOver = false;
-        apply(new Event.Tick(), STANDBY, 7);
+        apply(new Event.Tick(), STANDBY, 15);
         assertThat(state.reply()).containsInstanceOf(ConsentReply.Consent.class);
+    }
+
+    @Test
+    void onlyLastingRowLockWithdrawsVeto() {
+        test(TakeoverResult.POSSIBLE, 0);
+        test(TakeoverResult.ROW_LOCKED, 7);
+        test(TakeoverResult.POSSIBLE, 14);
+        test(TakeoverResult.ROW_LOCKED, 15);
+        assertThat(state.reply()).containsInstanceOf(ConsentReply.Veto.class);
+
+        test(TakeoverResult.ROW_LOCKED, 16);
+        assertThat(state.reply()).containsInstanceOf(ConsentReply.Consent.class);
+    }
+
+    /** Reads a new request, and then completes a test. */
+    private void test(TakeoverResult result, int second) {
+        apply(request(1 + second), STANDBY, second);
+        apply(new Event.TakeoverTested(at(second), result), STANDBY, second);
     }
 
     private List<ConsentMachine.Call> apply(Event event, Role role, int second) {
@@ -105,8 +123,12 @@ class ConsentMachineTest {
     }
 
     private static Event request() {
-        var request =
-                new ConsentRequest(LEADER, new Term(7), 1, 1, TIMING.ttl(), TIMING.renewInterval(), TIMING.trust());
+        return request(1);
+    }
+
+    private static Event request(int number) {
+        var request = new ConsentRequest(
+                LEADER, new Term(7), number, 1, TIMING.ttl(), TIMING.renewInterval(), TIMING.trust());
         return new Event.RequestRead(
                 Optional.of(new ConsentMailbox(Optional.of(request), List.of(), Optional.empty())));
     }

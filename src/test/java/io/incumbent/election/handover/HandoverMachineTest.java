@@ -22,6 +22,7 @@ import io.incumbent.election.handover.HandoverCommand.StepDown;
 import io.incumbent.election.handover.HandoverCommand.StopElection;
 import io.incumbent.election.handover.HandoverCommand.WriteHeartbeat;
 import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.ActiveCommands;
@@ -516,16 +517,7 @@ class HandoverMachineTest {
 
     private static Role.Leader leader(Term term, Deadline trustedUntil) {
         var record = new LeaderRecord(BID, term, "host", Instant.EPOCH);
-        return new Role.Leader(
-                BID,
-                record,
-                FAR,
-                FAR,
-                trustedUntil,
-                FAR,
-                FAR,
-                new Role.UnresponsiveStores(false, false),
-                Optional.empty());
+        return new Role.Leader(BID, record, FAR, FAR, trustedUntil, FAR, FAR, Renewals.GRANTED, Optional.empty());
     }
 
     private static Duration seconds(long seconds) {

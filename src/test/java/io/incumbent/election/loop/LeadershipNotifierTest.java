@@ -7,6 +7,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Role.KnownLeader;
 import io.incumbent.election.wiring.ElectionTestBed;
@@ -62,7 +63,7 @@ class LeadershipNotifierTest {
                 EARLY_DEADLINE,
                 LATE_DEADLINE,
                 LATE_DEADLINE,
-                new Role.UnresponsiveStores(false, false),
+                Renewals.GRANTED,
                 Optional.empty());
 
         assertThat(notifier.wakeAt(leader, 0)).contains(EARLY_DEADLINE);

@@ -12,6 +12,7 @@ import io.incumbent.election.postgres.LeadershipStore;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Event.HolderMismatch;
+import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
@@ -332,7 +333,7 @@ class SplitBrainCheckTest {
                 trustDeadline,
                 trustDeadline,
                 trustDeadline,
-                new Role.UnresponsiveStores(false, false),
+                Renewals.GRANTED,
                 Optional.empty());
     }
 

@@ -7,6 +7,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Step;
 import io.incumbent.election.store.Threads;
@@ -68,15 +69,7 @@ class LeaderChangeLogTest {
 
     private static Role leader(LeaderRecord record) {
         return new Role.Leader(
-                OUR_BID,
-                record,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                new Role.UnresponsiveStores(false, false),
-                Optional.empty());
+                OUR_BID, record, DEADLINE, DEADLINE, DEADLINE, DEADLINE, DEADLINE, Renewals.GRANTED, Optional.empty());
     }
 
     /** Runs every task immediately on the calling thread. */

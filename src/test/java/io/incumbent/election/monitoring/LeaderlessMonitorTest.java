@@ -13,6 +13,7 @@ import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseHolder.Origin;
 import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.TermResponse;
@@ -118,15 +119,7 @@ class LeaderlessMonitorTest {
     @Test
     void reportsWhyLeaderCannotRenew() {
         var leader = new Role.Leader(
-                OUR_BID,
-                LEADER,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                new Role.UnresponsiveStores(false, false),
-                Optional.empty());
+                OUR_BID, LEADER, DEADLINE, DEADLINE, DEADLINE, DEADLINE, DEADLINE, Renewals.GRANTED, Optional.empty());
 
         assertThat(waitCode(leader)).contains(Code.RENEWAL);
         assertThat(diagnosis.waitingFor(leader, -1)).isEmpty();
@@ -230,16 +223,7 @@ class LeaderlessMonitorTest {
 
     private static Role.Leader leaderRenewedAt(long now) {
         var later = Deadline.after(TIMING.ttl(), now);
-        return new Role.Leader(
-                OUR_BID,
-                LEADER,
-                later,
-                later,
-                later,
-                later,
-                later,
-                new Role.UnresponsiveStores(false, false),
-                Optional.empty());
+        return new Role.Leader(OUR_BID, LEADER, later, later, later, later, later, Renewals.GRANTED, Optional.empty());
     }
 
     private static Role.Standby standby(int failedVerifications) {

@@ -6,6 +6,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Role.KnownLeader;
 import io.incumbent.platform.time.Deadline;
@@ -117,7 +118,7 @@ class LeaderlessTimeTest {
                 deadline,
                 deadline,
                 deadline,
-                new Role.UnresponsiveStores(false, false),
+                Renewals.GRANTED,
                 Optional.empty());
     }
 }

@@ -9,6 +9,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.protocol.Step;
@@ -86,15 +87,7 @@ class LeadershipLogTest {
 
     private static Role.Leader leader(LeaderRecord record) {
         return new Role.Leader(
-                OUR_BID,
-                record,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                new Role.UnresponsiveStores(false, false),
-                Optional.empty());
+                OUR_BID, record, DEADLINE, DEADLINE, DEADLINE, DEADLINE, DEADLINE, Renewals.GRANTED, Optional.empty());
     }
 
     private double changeCount(String direction, String reason) {
@@ -127,15 +120,7 @@ class LeadershipLogTest {
     private void endLeadershipWith(Event event) {
         var record = new LeaderRecord(OUR_BID, new Term(8), "host", Instant.EPOCH);
         var leader = new Role.Leader(
-                OUR_BID,
-                record,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                DEADLINE,
-                new Role.UnresponsiveStores(false, false),
-                Optional.empty());
+                OUR_BID, record, DEADLINE, DEADLINE, DEADLINE, DEADLINE, DEADLINE, Renewals.GRANTED, Optional.empty());
         log.onTransition(
                 leader,
                 event,

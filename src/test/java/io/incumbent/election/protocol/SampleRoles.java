@@ -11,7 +11,6 @@ import io.incumbent.election.protocol.Role.Standby;
 import io.incumbent.election.protocol.Role.StepDownPhase;
 import io.incumbent.election.protocol.Role.SteppingDown;
 import io.incumbent.election.protocol.Role.Stopped;
-import io.incumbent.election.protocol.Role.UnresponsiveStores;
 import io.incumbent.election.protocol.Role.Verifying;
 import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.platform.time.Deadline;
@@ -72,7 +71,7 @@ public final class SampleRoles {
             deadlineIn("9s"),
             deadlineIn("3s"),
             new Deadline(NOW),
-            UnresponsiveStores.NONE,
+            Renewals.GRANTED,
             Optional.empty());
     static final SteppingDown DRAINING = steppingDown(StepDownPhase.DRAINING, false);
     static final SteppingDown RELEASING_TERM = steppingDown(StepDownPhase.RELEASING_TERM, false);

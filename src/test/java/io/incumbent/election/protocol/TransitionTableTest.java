@@ -31,7 +31,6 @@ import io.incumbent.election.protocol.Role.Leader;
 import io.incumbent.election.protocol.Role.Standby;
 import io.incumbent.election.protocol.Role.SteppingDown;
 import io.incumbent.election.protocol.Role.Stopped;
-import io.incumbent.election.protocol.Role.UnresponsiveStores;
 import io.incumbent.election.protocol.Role.Verifying;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,8 +49,10 @@ class TransitionTableTest {
 
     private static final HolderMismatch MISMATCH = new HolderMismatch(OUR_BID, Optional.of(HIGHER_TERM_RECORD));
 
-    private static final Leader REDIS_UNRESPONSIVE = LEADER.withUnresponsive(new UnresponsiveStores(true, false));
-    private static final Leader POSTGRESQL_UNRESPONSIVE = LEADER.withUnresponsive(new UnresponsiveStores(false, true));
+    private static final Leader REDIS_UNRESPONSIVE =
+            LEADER.withRenewals(Renewals.GRANTED.withLease(new RenewalState.Failed()));
+    private static final Leader POSTGRESQL_UNRESPONSIVE =
+            LEADER.withRenewals(Renewals.GRANTED.withTerm(new RenewalState.Failed()));
 
     private static final StepDownRequested STEP_DOWN = new StepDownRequested(EndReason.STEPPED_DOWN);
 
@@ -82,7 +83,7 @@ class TransitionTableTest {
                     new Event.RepliesRead(request, mailbox),
                     new Event.ConsentRequested(),
                     new Event.RequestRead(Optional.of(mailbox)),
-                    new Event.CommitTested(NOW, true));
+                    new Event.TakeoverTested(NOW, TakeoverResult.POSSIBLE));
             transition(role, new Event.PromiseEnded(), "0s", role.getClass());
         }
     }

@@ -10,6 +10,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.loop.CurrentRole;
 import io.incumbent.election.protocol.Command;
+import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.restart.RuntimeDirectory;
 import io.incumbent.election.store.Threads;
@@ -100,16 +101,8 @@ class SessionSocketTest {
         assertThat(client.request("IDLE\n")).isEqualTo("WAIT");
         var until = Deadline.after(Duration.ofHours(1), 0);
         var record = new LeaderRecord(BID, TERM, "host", Instant.EPOCH);
-        role.publish(new Role.Leader(
-                BID,
-                record,
-                until,
-                until,
-                until,
-                until,
-                until,
-                new Role.UnresponsiveStores(false, false),
-                Optional.empty()));
+        role.publish(
+                new Role.Leader(BID, record, until, until, until, until, until, Renewals.GRANTED, Optional.empty()));
         assertThat(client.request("IDLE\n")).isEqualTo("RUN 7 3600000 schema=My+caf%C3%A9");
         return client;
     }

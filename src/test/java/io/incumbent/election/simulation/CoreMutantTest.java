@@ -52,14 +52,39 @@ class CoreMutantTest {
             new CoreMutant(
                     "renews one store while the other is unresponsive",
                     "protocol/LeaderTransitions",
-                    "if (bothRespond || ridesThroughRedisOutage())",
+                    "if (mayRenewTerm(role.renewals(), trusted))",
                     "if (true)",
+                    Invariant.P6_LEADER_AVAILABLE),
+            new CoreMutant(
+                    "counts a successful read as a grant",
+                    "protocol/RenewalState",
+                    "this : new Pending()",
+                    "this : new Granted()",
+                    Invariant.P6_LEADER_AVAILABLE),
+            new CoreMutant(
+                    "lets each store wait for the other after both have failed",
+                    "protocol/LeaderTransitions",
+                    "var commands = new ArrayList<Command>(2);",
+                    "if (role.renewals().bothPending()) return Step.to(role.withRenewAt(deadlines.nextRenewal(now)));"
+                            + " var commands = new ArrayList<Command>(2);",
+                    Invariant.P6_LEADER_AVAILABLE),
+            new CoreMutant(
+                    "lets each store wait for the other after a pause",
+                    "protocol/LeaderTransitions",
+                    "List.copyOf(commands)",
+                    "!trusted && role.renewals().equals(Renewals.GRANTED) ? List.of() : List.copyOf(commands)",
+                    Invariant.P6_LEADER_AVAILABLE),
+            new CoreMutant(
+                    "keeps its record alive with renewals that are never confirmed",
+                    "protocol/RenewalState",
+                    "mustYield ? yielding(timing, now) :",
+                    "",
                     Invariant.P6_LEADER_AVAILABLE),
             new CoreMutant(
                     "renews after the validity period has ended",
                     "protocol/LeaderTransitions",
-                    "trusted ? renewTerm",
-                    "true ? renewTerm",
+                    "isFailing() && mustYieldTerm(role, now)",
+                    "isFailing() && false",
                     Invariant.P6_LEADER_AVAILABLE),
             new CoreMutant(
                     "bids although it is not eligible",

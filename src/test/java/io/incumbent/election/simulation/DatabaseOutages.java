@@ -13,12 +13,13 @@ final class DatabaseOutages {
     private final Simulation simulation;
     private final RandomGenerator random;
     private final List<SimulatedInstance> stalledInstances = new ArrayList<>();
-    private Optional<Zone> zone = Optional.empty();
+    private Optional<Split> split = Optional.empty();
     private int stalls;
+    private boolean rowLocked;
     private boolean nextIsReleasedVersion;
 
     /** Instances that are cut off from PostgreSQL, together with a Redis primary that has been replaced. */
-    private record Zone(List<SimulatedInstance> instances, FakeLease oldPrimary) {}
+    private record Split(List<SimulatedInstance> instances, FakeLease oldPrimary) {}
 
     DatabaseOutages(Simulation simulation) {
         this.simulation = simulation;
@@ -31,7 +32,7 @@ final class DatabaseOutages {
         simulation.scheduler().after(random.nextLong(2 * ttl), () -> {
             if (!simulation.healed()) {
                 var duration = Duration.ofNanos(random.nextLong(3 * ttl));
-                if (simulation.parameters().hasUnreliableRedis() && zone.isEmpty() && random.nextBoolean()) {
+                if (simulation.parameters().hasUnreliableRedis() && split.isEmpty() && random.nextBoolean()) {
                     isolate(
                             simulation.instances().stream()
                                     .filter(it -> it.verifiedRecord().isPresent() || random.nextInt(3) == 0)
@@ -60,26 +61,47 @@ final class DatabaseOutages {
         simulation.scheduler().after(duration.toNanos(), () -> stalls--);
     }
 
+    /** Holds a lock on the group's row, which blocks renewals and claims, but no other commit. */
+    void lockRow(Duration duration) {
+        simulation.log("postgresql", () -> "has the group's row locked for " + duration);
+        rowLocked = true;
+        simulation.scheduler().after(duration.toNanos(), () -> rowLocked = false);
+    }
+
+    boolean isRowLocked() {
+        return rowLocked;
+    }
+
     void takeDown(Duration duration) {
         simulation.log("postgresql", () -> "down for " + duration);
         simulation.stores().fenceLock().dropAllSessions();
         simulation.network().scheduleOutage(Store.POSTGRESQL, duration);
     }
 
-    /** Partitions the group so that it has two Redis primaries. The writes to the old one are lost afterward. */
+    /**
+     * Partitions the group so that it has two Redis primaries. Unlike in {@link Zones}, the new one is not among the
+     * replicas that acknowledge the writes to the old one, so only consent prevents an overlap.
+     */
     void isolate(List<SimulatedInstance> instances, Duration duration) {
         simulation.log("network", () -> "isolates " + instances + " with the old Redis primary for " + duration);
         simulation.recordCoverage(CoverageScenario.TWO_REDIS_PRIMARIES);
         var newPrimary = simulation.stores().lease(Store.REDIS);
-        zone = Optional.of(new Zone(instances, newPrimary.copy()));
+        split = Optional.of(new Split(instances, newPrimary.copy()));
         if (random.nextBoolean()) {
             newPrimary.deleteLeaseKey();
         }
-        simulation.scheduler().after(duration.toNanos(), () -> zone = Optional.empty());
+        simulation.scheduler().after(duration.toNanos(), () -> split = Optional.empty());
     }
 
+    boolean isSplitOff(SimulatedInstance instance) {
+        return split.isPresent() && split.get().instances().contains(instance);
+    }
+
+    /** Returns the Redis primary that the instance uses, if the rest of the group cannot reach it. */
     Optional<FakeLease> oldPrimaryOf(SimulatedInstance instance) {
-        return zone.filter(it -> it.instances().contains(instance)).map(Zone::oldPrimary);
+        return isSplitOff(instance)
+                ? split.map(Split::oldPrimary)
+                : simulation.zones().isolatedRedisOf(instance);
     }
 
     /** Leaves an instance connected to a former primary, which waits forever for its synchronous replica. */
@@ -88,7 +110,9 @@ final class DatabaseOutages {
     }
 
     boolean commitsStall(SimulatedInstance instance) {
-        return stalls > 0 || stalledInstances.contains(instance);
+        return stalls > 0
+                || stalledInstances.contains(instance)
+                || simulation.zones().commitsStall(instance);
     }
 
     /** Starts an instance that never consents, and that takes the notification of a request for a release. */

@@ -7,6 +7,7 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulatedNetwork.Fate;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
+import io.incumbent.election.store.StoreCalls.CallKind;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -132,13 +133,35 @@ final class OutageScripts {
     /** Only the leader loses PostgreSQL, its responses, or its durable commits. */
     void cutOffLeader() {
         var leader = settle();
-        switch (random.nextInt(3)) {
+        if (random.nextBoolean()) {
+            standbysOf(leader).getFirst().crash(); // The leader's trust then ends before a veto arrives.
+        }
+        switch (random.nextInt(4)) {
             case 0 -> leader.setPartitioned(Store.POSTGRESQL, true);
             case 1 -> leader.dropResponsesFrom(Store.POSTGRESQL);
+            case 2 -> leader.calls().block(BlockedRenewals.draw(random, CallKind.TERM_GRANT));
             default -> outages.stallCommitsOf(leader);
         }
         simulation.runFor(ttl.multipliedBy(3));
         require(recovery.leader() != leader, Invariant.P11_RIDE_THROUGH_ENDS, leader + " was not replaced");
+    }
+
+    /** The standbys can commit, but their claims would wait for the same lock as the leader's renewals. */
+    void lockRow() {
+        var leader = settle();
+        outages.lockRow(ttl.multipliedBy(5));
+        requireUninterrupted(leader, ttl.multipliedBy(6));
+    }
+
+    /** After a restart of PostgreSQL, the leader's pooler takes five renew intervals longer to reconnect. */
+    void reconnectLate() {
+        var leader = settle();
+        var outage = ttl.plus(randomDuration(ttl));
+        outages.takeDown(outage);
+        leader.setPartitioned(Store.POSTGRESQL, true);
+        requireUninterrupted(leader, outage.plus(leader.timing().renewInterval().multipliedBy(5)));
+        leader.setPartitioned(Store.POSTGRESQL, false);
+        requireUninterrupted(leader, ttl.multipliedBy(2));
     }
 
     /** PostgreSQL returns for one standby, while the leader and the others keep the old Redis primary. */

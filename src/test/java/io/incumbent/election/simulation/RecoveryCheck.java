@@ -7,6 +7,7 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
+import io.incumbent.election.store.StoreCalls.CallKind;
 import java.time.Duration;
 import java.util.List;
 
@@ -310,6 +311,24 @@ final class RecoveryCheck {
         runFor(parameters.longestTtl().multipliedBy(2).plus(renewIntervals(3)).toNanos() + GRACE_PERIOD_NANOS);
         checkFailover(leader, store);
         simulation.recordCoverage(CoverageScenario.TAKEOVER_AFTER_SLOW_LINK_MEASURED);
+    }
+
+    /** Checks that a leader that can read from both stores, but can renew in only one, is replaced. */
+    void checkBlockedRenewals() {
+        var leader = leader();
+        boolean blocksLease = simulation.random().nextBoolean();
+        var blocked =
+                BlockedRenewals.draw(simulation.random(), blocksLease ? CallKind.LEASE_GRANT : CallKind.TERM_GRANT);
+        leader.calls().block(blocked);
+        int ttls = blocked.symptom() == BlockedRenewals.Symptom.UNCONFIRMED ? 2 : 1;
+        runFor(parameters
+                .longestTtl()
+                .multipliedBy(ttls)
+                .plus(renewIntervals(4).dividedBy(3))
+                .plus(modes.mixedGroupDelay())
+                .plusNanos(GRACE_PERIOD_NANOS));
+        checkFailover(leader, blocksLease ? leader.leaseStore() : Store.POSTGRESQL);
+        simulation.recordCoverage(CoverageScenario.TAKEOVER_AFTER_BLOCKED_RENEWALS_MEASURED);
     }
 
     private void checkFailover(SimulatedInstance leader, Store unreachable) {

@@ -65,21 +65,33 @@ final class RideThroughMutants {
             new CoreMutant(
                     "vetoes after asynchronous commits",
                     "consent/ConsentCalls",
-                    "testCommit(succeeded ->",
-                    "stores.attempt(CallKind.TERM_READ, stores.terms()::read, succeeded ->",
+                    "testTakeover(result ->",
+                    "testRow(result ->",
                     Invariant.P11_WORK_CONTINUES),
+            new CoreMutant(
+                    "vetoes although the group's row is locked",
+                    "consent/ConsentCalls",
+                    "stores.terms().isRowLocked()",
+                    "false",
+                    Invariant.P11_WORK_CONTINUES),
+            new CoreMutant(
+                    "vetoes after two renew intervals",
+                    "protocol/Timing",
+                    "request.ttl().multipliedBy(3)",
+                    "Duration.ZERO",
+                    Invariant.P11_WORK_CONTINUES),
+            new CoreMutant(
+                    "vetoes too late for a failover within three TTLs",
+                    "protocol/Timing",
+                    ".minus(untilFirstTest)",
+                    "",
+                    Invariant.P6_LEADER_AVAILABLE),
             new CoreMutant(
                     "never vetoes",
                     "consent/ConsentMachine",
-                    "state.commits().justifiesVetoOf(request)",
+                    "state.commits().justifiesVetoOf(request, timing)",
                     "false",
                     Invariant.P11_RIDE_THROUGH_ENDS),
-            new CoreMutant(
-                    "renews the lease again after a veto",
-                    "protocol/RideThroughTransitions",
-                    "state.isVetoed() ?",
-                    "false ?",
-                    Invariant.P6_LEADER_AVAILABLE),
             new CoreMutant(
                     "rides through without a limit",
                     "protocol/RideThroughTransitions",

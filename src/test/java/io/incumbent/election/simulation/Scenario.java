@@ -60,6 +60,8 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static final Predicate<SimulationParameters> RESTARTS = PLAIN.and(SimulationParameters::restarts);
     private static final Predicate<SimulationParameters> MAX_DRIFT = it -> it.drift() > 0 && it.extremeRates();
     private static final Predicate<SimulationParameters> SMALL = PLAIN.and(it -> it.instanceCount() == 3);
+    private static final Predicate<SimulationParameters> LONG_TTL =
+            it -> it.drift() == 0 && it.timing().ttl().toSeconds() >= 9;
     private static final Predicate<SimulationParameters> SLOW_POLLS =
             SMALL.and(it -> it.drift() == 0 && it.timing().renewInterval().toSeconds() >= 10);
 
@@ -101,6 +103,7 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             recovery("outage", 5, PLAIN, RecoveryCheck::checkStoreOutage),
             recovery("partition", 20, PLAIN, RecoveryCheck::checkPartition),
             recovery("slow-link", 20, PLAIN, RecoveryCheck::checkSlowLink),
+            recovery("blocked-renewals", 36, uses(Feature.NONE), RecoveryCheck::checkBlockedRenewals),
             recovery("dead-standby", 20, PLAIN, it -> it.deadStandby().checkHandover()),
             recovery("dead-successor", 40, PLAIN, it -> it.deadStandby().checkDeadSuccessor()),
             new Scenario(
@@ -117,7 +120,14 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             outage("outage-step-down", 5, NO_WORK, OutageScripts::stepDownAfterOutage),
             outage("outage-limit", 2, NO_WORK, OutageScripts::exceedLimit),
             outage("outage-upgrade", 6, ANY_WORK, OutageScripts::includeReleasedVersion),
-            outage("outage-leader-only", 9, ANY_WORK, OutageScripts::cutOffLeader),
+            outage("outage-leader-only", 18, ANY_WORK, OutageScripts::cutOffLeader),
+            outage("outage-row-lock", 3, ANY_WORK, OutageScripts::lockRow),
+            outage(
+                    "outage-late-reconnect",
+                    6,
+                    ANY_WORK,
+                    new Drawn(PLAIN.and(LONG_TTL), false, true),
+                    OutageScripts::reconnectLate),
             outage("outage-stale-heartbeats", 8, NO_WORK, OutageScripts::partitionAfterOutage),
             outage(
                     "outage-two-primaries",

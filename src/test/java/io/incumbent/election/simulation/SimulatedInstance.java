@@ -61,6 +61,7 @@ final class SimulatedInstance {
     private final Timing timing;
     private final boolean supportsConsent;
     private final RequestRateChecker requestRate;
+    private final SimulatedStoreCalls calls;
     private final ShellBugInjector bugInjector;
     private final FencedWorker worker;
     private final Advertisement advertisement;
@@ -112,6 +113,7 @@ final class SimulatedInstance {
                 .orElse(drawn);
         this.requestRate = new RequestRateChecker(
                 this::toString, simulation.scheduler(), simulation.operators().isEnabled());
+        this.calls = new SimulatedStoreCalls(simulation, this, requestRate);
         this.bugInjector = new ShellBugInjector(simulation, this);
         this.worker = new FencedWorker(simulation, this);
         this.threads = new SimulatedThreads(this, simulation.operators()::schedulingDelay);
@@ -154,7 +156,7 @@ final class SimulatedInstance {
                 },
                 advertisement,
                 new Environment.Stores(
-                        new SimulatedStoreCalls(simulation, this, requestRate),
+                        calls,
                         new SimulatedLease(simulation, this),
                         supportsConsent ? Optional.of(new SimulatedConsents(simulation, this)) : Optional.empty(),
                         new SimulatedTermStore(simulation, this),
@@ -400,6 +402,10 @@ final class SimulatedInstance {
 
     long now() {
         return clock.readingAt(simulation.scheduler().now());
+    }
+
+    SimulatedStoreCalls calls() {
+        return calls;
     }
 
     RequestRateChecker requestRate() {

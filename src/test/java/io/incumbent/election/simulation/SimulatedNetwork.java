@@ -128,9 +128,11 @@ final class SimulatedNetwork {
     }
 
     boolean canReach(SimulatedInstance instance, Store store) {
-        boolean inOtherZone = store == Store.POSTGRESQL
-                && simulation.outages().oldPrimaryOf(instance).isPresent();
-        return !inOtherZone && !unavailableStores.contains(store) && !instance.isPartitionedFrom(store);
+        boolean isSplitOff = store == Store.POSTGRESQL && simulation.outages().isSplitOff(instance);
+        return !isSplitOff
+                && simulation.zones().canReach(instance, store)
+                && !unavailableStores.contains(store)
+                && !instance.isPartitionedFrom(store);
     }
 
     private long delay(SimulatedInstance endpoint) {

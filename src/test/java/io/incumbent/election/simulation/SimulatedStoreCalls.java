@@ -19,6 +19,7 @@ final class SimulatedStoreCalls implements StoreCalls {
     private final Simulation simulation;
     private final SimulatedInstance instance;
     private final RequestRateChecker requestRate;
+    private Optional<BlockedRenewals> blocked = Optional.empty();
 
     SimulatedStoreCalls(Simulation simulation, SimulatedInstance instance, RequestRateChecker requestRate) {
         this.simulation = simulation;
@@ -41,7 +42,7 @@ final class SimulatedStoreCalls implements StoreCalls {
                         instance,
                         store,
                         timeout,
-                        reply -> execute(call, reply),
+                        reply -> executeUnlessBlocked(callKind, call, reply),
                         handler,
                         () -> handler.accept(Optional.empty()));
     }
@@ -73,6 +74,23 @@ final class SimulatedStoreCalls implements StoreCalls {
                     || response instanceof TermResponse
                     || response instanceof ReadResponse
                     || response instanceof VerifyResponse;
+        }
+    }
+
+    void block(BlockedRenewals renewals) {
+        simulation.log(instance.toString(), renewals::toString);
+        blocked = Optional.of(renewals);
+    }
+
+    private <T> void executeUnlessBlocked(CallKind kind, Callable<T> call, Consumer<Optional<T>> reply) {
+        if (blocked.isEmpty() || blocked.get().kind() != kind) {
+            execute(call, reply);
+            return;
+        }
+        switch (blocked.get().symptom()) {
+            case ERROR -> reply.accept(Optional.empty());
+            case TIMEOUT -> {}
+            case UNCONFIRMED -> execute(call, _ -> {});
         }
     }
 

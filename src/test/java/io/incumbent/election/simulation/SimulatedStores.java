@@ -249,9 +249,13 @@ final class SimulatedStores {
     }
 
     void failOverPostgres(long since) {
-        if (simulation.healed()) {
-            return;
+        if (!simulation.healed()) {
+            promotePostgresReplica(since);
         }
+    }
+
+    /** Promotes a replica that lacks the commits after the given time. */
+    void promotePostgresReplica(long since) {
         simulation.recordCoverageIfLeaderExists(CoverageScenario.COMMITS_LOST_WHILE_LEADING);
         fenceLock.dropAllSessions();
         leadershipStore.discardCommitsAfter(since, now());

@@ -38,13 +38,18 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     }
 
     @Override
+    public boolean isRowLocked() {
+        return simulation.outages().isRowLocked();
+    }
+
+    @Override
     public void discardPreparedClaim() {
         self.login().discard();
     }
 
     @Override
     public TermResponse claim(Bid bid, Term highest) {
-        requireDurableCommits();
+        requireWritableRow();
         self.database().statusEvidence().recordHeartbeat(self);
         if (simulation.parameters().bug() == PlantedBug.CLAIM_IGNORES_TERM_OF_OTHER_MODE && isTermHeldInOtherMode()) {
             self.database()
@@ -69,7 +74,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
 
     @Override
     public TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension) {
-        requireDurableCommits();
+        requireWritableRow();
         return self.database().renew(bid, term, self.timing().ttl());
     }
 
@@ -161,6 +166,13 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     @Override
     public int recordGapCause(GapCause cause) {
         return 0;
+    }
+
+    private void requireWritableRow() {
+        requireDurableCommits();
+        if (simulation.outages().isRowLocked()) {
+            throw new SimulatedStoreCalls.CallFailed();
+        }
     }
 
     private void requireDurableCommits() {

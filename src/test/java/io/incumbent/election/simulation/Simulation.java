@@ -38,6 +38,7 @@ final class Simulation implements AutoCloseable {
     private final OperatorSimulator operators;
     private final Optional<SessionSimulator> sessions;
     private final Workload workload;
+    private final Zones zones = new Zones(this);
     private final SimulatedHosts hosts = new SimulatedHosts(this);
     private final WorkChecker workChecker = new WorkChecker(this);
     private final List<SimulatedInstance> instances = new ArrayList<>();
@@ -379,6 +380,10 @@ final class Simulation implements AutoCloseable {
 
     SimulatedNetwork network() {
         return network;
+    }
+
+    Zones zones() {
+        return zones;
     }
 
     DatabaseOutages outages() {

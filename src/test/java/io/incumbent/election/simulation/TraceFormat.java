@@ -15,8 +15,6 @@ final class TraceFormat {
     private static final Pattern SENT_AT = Pattern.compile("sentAt=(-?\\d+)");
     private static final Pattern DURATION = Pattern.compile("PT([\\d.]+)S");
     private static final Pattern OPTIONAL = Pattern.compile("Optional\\[((?:[^\\[\\]]|\\[[^\\[\\]]*])*)]");
-    private static final Pattern UNRESPONSIVE =
-            Pattern.compile("UnresponsiveStores\\[redis=(\\w+), postgresql=(\\w+)]");
 
     private TraceFormat() {}
 
@@ -32,17 +30,7 @@ final class TraceFormat {
         text = DURATION.matcher(text).replaceAll(match -> seconds(Double.parseDouble(match.group(1))));
         text = text.replace("Optional.empty", "none");
         text = OPTIONAL.matcher(text).replaceAll("$1");
-        text = UNRESPONSIVE.matcher(text).replaceAll(TraceFormat::unresponsiveStores);
         return text.replace("[]", "");
-    }
-
-    private static String unresponsiveStores(MatchResult match) {
-        boolean redis = Boolean.parseBoolean(match.group(1));
-        boolean postgresql = Boolean.parseBoolean(match.group(2));
-        if (redis) {
-            return postgresql ? "both" : "redis";
-        }
-        return postgresql ? "postgresql" : "none";
     }
 
     /** Formats a clock reading as an offset from {@code now}. Subtraction stays correct if the clock overflows. */

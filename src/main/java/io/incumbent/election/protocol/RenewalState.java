@@ -1,0 +1,64 @@
+package io.incumbent.election.protocol;
+
+import io.incumbent.platform.time.Deadline;
+
+/** What a leader knows about its latest renewal in one store. */
+public sealed interface RenewalState {
+
+    /** The store granted the renewal. */
+    record Granted() implements RenewalState {}
+
+    /** The renewal received no usable response, and neither has any read since. */
+    record Failed() implements RenewalState {}
+
+    /** The store responds, but has yet to grant a renewal. A store that cannot commit may still serve reads. */
+    record Pending() implements RenewalState {}
+
+    /**
+     * The store serves reads, but renewals keep failing. They may take effect nevertheless, so the leader lets the
+     * record expire, and gives the standbys time to take it, before it tries again.
+     *
+     * @param expiry when the latest renewal has expired if it took effect
+     * @param retryAt the earliest time for the next renewal, which moves on while the record is held
+     */
+    record Yielding(Deadline expiry, Deadline retryAt) implements RenewalState {}
+
+    default boolean isGranted() {
+        return this instanceof Granted;
+    }
+
+    default boolean isPending() {
+        return this instanceof Pending;
+    }
+
+    default boolean isFailing() {
+        return this instanceof Failed || this instanceof Yielding;
+    }
+
+    /**
+     * Returns the state after a failed renewal.
+     *
+     * @param mustYield whether this leader is about to be replaced
+     */
+    default RenewalState afterFailure(boolean mustYield, Timing timing, long now) {
+        return switch (this) {
+            case Granted _, Failed _ -> new Failed();
+            case Pending _, Yielding _ -> mustYield ? yielding(timing, now) : new Failed();
+        };
+    }
+
+    default RenewalState afterRead(ReadResponse response, Timing timing, long now) {
+        return switch (this) {
+            case Granted _, Pending _ -> this;
+            case Yielding(var expiry, var _)
+            when response == ReadResponse.HELD && !expiry.hasPassed(now) ->
+                new Yielding(expiry, Deadline.after(timing.renewInterval().plus(timing.retryInterval()), now));
+            case Yielding(var _, var retryAt) when !retryAt.hasPassed(now) -> this;
+            case Failed _, Yielding _ -> response == ReadResponse.FAILED ? this : new Pending();
+        };
+    }
+
+    static RenewalState yielding(Timing timing, long now) {
+        return new Yielding(Deadline.after(timing.ttl(), now), new Deadline(now));
+    }
+}
