@@ -38,6 +38,8 @@ export interface GroupStatus {
   /** Like `job`, missing if the response comes from a release that does not monitor jobs. */
   problems?: string[];
   job?: Job | null;
+  /** Missing if the response comes from a release that does not report it. */
+  rideThrough?: {available: boolean; reason: string | null} | null;
 }
 
 export interface GroupList {

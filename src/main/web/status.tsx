@@ -166,7 +166,7 @@ interface DetailsProps {
 }
 
 function Details({status, leadership, queue, now}: DetailsProps) {
-  const {leader, outage, work, job} = status ?? {};
+  const {leader, outage, work, job, rideThrough} = status ?? {};
   const [queueTone, queueText] = queue ? describeQueue(queue) : [];
   return (
     <dl>
@@ -186,6 +186,11 @@ function Details({status, leadership, queue, now}: DetailsProps) {
             value={leadership.trustedForMillis}
           />{" "}
           {formatSeconds(leadership.trustedForMillis)}
+        </Field>
+      )}
+      {rideThrough && (
+        <Field name="Ride-through" tone={rideThrough.available ? "good" : undefined}>
+          {rideThrough.available ? "Available" : `Unavailable. ${rideThrough.reason}`}
         </Field>
       )}
       {outage?.ongoing && (

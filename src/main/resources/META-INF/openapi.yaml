@@ -319,6 +319,7 @@ paths:
                     leader: {instance: web-1-77aa01fe, name: web-1, hostname: web-1, term: 8, since: "2026-01-02T03:05:00Z"}
                     standbys: 0
                     worstCaseFailoverMillis: 9500
+                    rideThrough: {available: true, reason: null}
                     pause: null
                     outage: {from: "2026-01-02T03:04:50.988Z", to: "2026-01-02T03:05:00Z", millis: 9012, ongoing: false,
                              planned: false, description: web-0 crashed}
@@ -1797,7 +1798,8 @@ components:
       description: The status of the election group. The text fields are meant for people and may be reworded.
       type: object
       required: [group, asOf, reportedBy, state, title, reason, action, runbook, runbookUrl, leader, standbys,
-                worstCaseFailoverMillis, pause, outage, instances, runs, work, job, problems, deliveries]
+                worstCaseFailoverMillis, rideThrough, pause, outage, instances, runs, work, job, problems,
+                deliveries]
       properties:
         deliveries: {anyOf: [{$ref: "#/components/schemas/DeliveryHealth"}, {type: "null"}],
           description: The state of the deliveries. Null if PostgreSQL could not be queried.}
@@ -1829,6 +1831,15 @@ components:
         worstCaseFailoverMillis: {type: [integer, "null"], format: int64, examples: [9500],
           description: "The maximum length of an outage after a crash, provided that both stores and a standby are
             available. Null only if the CLI read the status of a group that has never had a leader."}
+        rideThrough:
+          type: [object, "null"]
+          description: Whether the leader could ride through a PostgreSQL outage that began now. It does not affect
+            `state`. Null if there is no leader, if it runs an earlier release, or if PostgreSQL could not be queried.
+          required: [available, reason]
+          properties:
+            available: {type: boolean, examples: [false], description: True if the leader knows of no obstacle.}
+            reason: {type: [string, "null"], examples: [The leader cannot reach Redis.],
+              description: "The obstacle, as text for people. Null if ride-through is available."}
         pause: {anyOf: [{$ref: "#/components/schemas/Pause"}, {type: "null"}],
           description: When and why failover was paused. Null if it is not paused.}
         outage: {anyOf: [{$ref: "#/components/schemas/Outage"}, {type: "null"}],

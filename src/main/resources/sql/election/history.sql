@@ -10,6 +10,8 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
        i.priority, i.takes_orders, starts_with(i.nonce, :frequent_heartbeats_prefix) AS frequent_heartbeats,
        1000 * extract(epoch FROM i.stale_after) AS stale_after, 1000 * extract(epoch FROM i.ttl) AS ttl,
        1000 * extract(epoch FROM i.margin) AS margin, 1000 * extract(epoch FROM i.heartbeat) AS renew,
+       -- This column is read through JSON, because the CLI also runs this before migration 17 has added it.
+       CASE WHEN i.instance = l.instance THEN to_jsonb(i) ->> 'ride_through_obstacle' END AS ride_through_obstacle,
        (SELECT CASE WHEN own.lost_reason = 'expired' THEN own.lost_at END FROM leadership_history own
          WHERE own.group_name = i.group_name AND own.instance = i.instance
          ORDER BY own.term DESC LIMIT 1) AS term_expired_at,

@@ -1,12 +1,16 @@
 -- The statements of InstanceTable. Each writes only this instance's own row.
 
 -- name: register
+-- The number of Redis replicas is inherited, so that it does not disappear with the rows of earlier instances.
 INSERT INTO instance_metadata AS i
     (instance, group_name, hostname, version, name, nonce, candidacy, connections_max, takes_orders,
-     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message, address)
+     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message, address,
+     can_consent, ride_through_obstacle, redis_replicas)
 VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, :connections_max, true,
         :stale_after_ms * interval '1 ms', :ttl_ms * interval '1 ms', :margin_ms * interval '1 ms',
-        :renew_interval_ms * interval '1 ms', :priority, 0, NULL, nullif(:address, ''))
+        :renew_interval_ms * interval '1 ms', :priority, 0, NULL, nullif(:address, ''),
+        :can_consent, :ride_through_obstacle,
+        (SELECT max(redis_replicas) FROM instance_metadata WHERE group_name = :group_name))
 ON CONFLICT (instance) DO NOTHING;
 -- This is a separate statement, so that it sees the row of another process that registered the same ID concurrently.
 SELECT coalesce((SELECT id FROM database_identity), '00000000-0000-0000-0000-000000000000')::text
@@ -20,11 +24,12 @@ SELECT coalesce((SELECT id FROM database_identity), '00000000-0000-0000-0000-000
 -- preserved, unless this instance is draining.
 INSERT INTO instance_metadata AS i
     (instance, group_name, hostname, version, name, nonce, candidacy, connections_max, takes_orders,
-     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message, address)
+     stale_after, ttl, margin, heartbeat, priority, released_bid, handover_message, address,
+     can_consent, ride_through_obstacle, redis_replicas)
 VALUES (:instance, :group_name, :hostname, :version, :name, :nonce, :candidacy, :connections_max, true,
         :stale_after_ms * interval '1 ms', :ttl_ms * interval '1 ms', :margin_ms * interval '1 ms',
         :renew_interval_ms * interval '1 ms', :priority, :released_bid, nullif(:handover_message, ''),
-        nullif(:address, ''))
+        nullif(:address, ''), :can_consent, :ride_through_obstacle, :redis_replicas)
 ON CONFLICT (instance) DO UPDATE SET
        candidacy = CASE WHEN excluded.candidacy = 'draining'
                           OR i.candidacy IN ('standing', 'unhealthy', 'detached', 'backoff', 'ineligible')
@@ -32,6 +37,8 @@ ON CONFLICT (instance) DO UPDATE SET
        handover_message = excluded.handover_message, work = nullif(:work, ''),
        work_stable_at = CASE WHEN :work_is_stable THEN clock_timestamp() ELSE i.work_stable_at END,
        last_heartbeat_at = CASE WHEN :is_heartbeat THEN clock_timestamp() ELSE i.last_heartbeat_at END,
+       can_consent = excluded.can_consent, ride_through_obstacle = excluded.ride_through_obstacle,
+       redis_replicas = greatest(i.redis_replicas, excluded.redis_replicas),
        released_bid = greatest(i.released_bid, excluded.released_bid);
 
 -- name: list_standbys

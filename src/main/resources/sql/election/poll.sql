@@ -52,7 +52,11 @@ members AS (
     SELECT coalesce(array_agg(m.instance), '{}') AS member_instances,
            coalesce(array_agg(extract(epoch FROM m.last_heartbeat_at)::text), '{}') AS member_heartbeats,
            coalesce(array_agg((1000 * extract(epoch FROM silence.length))::bigint), '{}') AS member_silence_millis,
-           coalesce(array_agg(m.candidacy = 'draining'), '{}') AS members_stopped
+           coalesce(array_agg(m.candidacy = 'draining'), '{}') AS members_stopped,
+           coalesce(array_agg(CASE WHEN m.can_consent IS NULL THEN 'UNREPORTED'
+                                   WHEN m.last_heartbeat_at < clock_timestamp() - 1.5 * m.heartbeat THEN 'SILENT'
+                                   WHEN m.can_consent THEN 'CONSENTS' ELSE 'CANNOT_CONSENT' END), '{}')
+               AS member_prospects
       FROM leadership l
       LEFT JOIN LATERAL (SELECT g.renewed_at FROM leadership_gap g
                           WHERE g.group_name = l.group_name AND g.term < l.term
@@ -69,6 +73,9 @@ SELECT p.ordered_at AS paused_at, p.reason, coalesce(i.candidacy = 'cordoned', f
        o.ordered_at NOT BETWEEN clock_timestamp() - greatest('10 s', 2 * i.heartbeat) AND clock_timestamp() AS expired,
        standbys.instances AS standby_instances, standbys.priorities AS standby_priorities, failures.*,
        l.instance = :instance AS holds_term, members.*,
+       CASE WHEN :lists_members AND l.instance = :instance
+            THEN (SELECT max(redis_replicas) FROM instance_metadata WHERE group_name = :group_name)
+            END AS redis_replicas,
        (SELECT max(number) FROM work_failures WHERE instance = :instance) AS last_saved_failure,
        holder.candidacy IN ('standing', 'cordoned', 'backoff') AS holder_may_resume,
        (SELECT h.instance = :instance

@@ -78,8 +78,8 @@ class ArchitectureTest {
 
     @Test
     void electionPackagesUseOnlyThoseListedBeforeThem() {
-        var order = Stream.of(("protocol store eligibility restart loop consent postgres redis fence handover session"
-                                + " history status monitoring routing wiring")
+        var order = Stream.of(("protocol store eligibility restart loop consent postgres replicas redis fence handover"
+                                + " session history status monitoring routing wiring")
                         .split(" ", -1))
                 .map("election."::concat)
                 .toList();

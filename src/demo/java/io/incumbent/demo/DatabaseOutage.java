@@ -3,9 +3,12 @@ package io.incumbent.demo;
 import io.incumbent.demo.TerminalOutput.Tone;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.process.LeadershipClient;
+import io.incumbent.process.LeadershipView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -20,7 +23,7 @@ final class DatabaseOutage implements AutoCloseable {
     private final DemoProcesses processes;
     private final LeadershipTracker tracker;
     private final TerminalOutput output;
-    private final Duration duration;
+    private final DemoOptions options;
     /** A status request can wait for a query to time out. */
     private final LeadershipClient client = new LeadershipClient(Duration.ofSeconds(5));
 
@@ -29,11 +32,11 @@ final class DatabaseOutage implements AutoCloseable {
     private String lastMessage = "";
     private boolean recovered = true;
 
-    DatabaseOutage(DemoProcesses processes, LeadershipTracker tracker, TerminalOutput output, Duration duration) {
+    DatabaseOutage(DemoProcesses processes, LeadershipTracker tracker, TerminalOutput output, DemoOptions options) {
         this.processes = processes;
         this.tracker = tracker;
         this.output = output;
-        this.duration = duration;
+        this.options = options;
     }
 
     void start() {
@@ -43,7 +46,7 @@ final class DatabaseOutage implements AutoCloseable {
     private void run() {
         try {
             while (staysOpenFor(POLL_INTERVAL)) {
-                if (Files.deleteIfExists(processes.outageTrigger())) {
+                if (Files.deleteIfExists(processes.outageTrigger()) && awaitRideThrough()) {
                     interruptPostgres();
                 } else if (!recovered) {
                     reportStatus();
@@ -56,7 +59,49 @@ final class DatabaseOutage implements AutoCloseable {
         }
     }
 
+    /** Waits until the group has recovered from the user's previous command. Returns false if the demo ends first. */
+    private boolean awaitRideThrough() throws InterruptedException {
+        if (!options.ridesThroughDatabaseOutage()) {
+            return true;
+        }
+        var reported = new HashSet<String>();
+        for (var obstacle = findObstacle(); obstacle.isPresent(); obstacle = findObstacle()) {
+            if (reported.add(obstacle.get())) {
+                output.event(Tone.WARN, "PostgreSQL  stops once the leader can ride through. " + obstacle.get());
+            }
+            if (!staysOpenFor(POLL_INTERVAL)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Optional<String> findObstacle() {
+        var status = tracker.leader()
+                .flatMap(number -> client.getJson(processes.instance(number).httpPort(), "/status"))
+                .filter(it -> it.hasNonNull("rideThrough"));
+        if (status.isEmpty()) {
+            return Optional.of("There is no leader.");
+        }
+        if (!status.get().at("/rideThrough/available").asBoolean()) {
+            return Optional.of(status.get().at("/rideThrough/reason").asText());
+        }
+        // The leader notices a killed standby only after a missed heartbeat.
+        var responding = processes.instanceNumbers().stream()
+                .flatMap(number -> client.leadership(processes.instance(number).httpPort()).stream())
+                .map(LeadershipView::instance)
+                .toList();
+        boolean allRespond = responding.size() == processes.size()
+                && status.get()
+                        .path("instances")
+                        .valueStream()
+                        .filter(it -> it.path("mayTakeOver").asBoolean())
+                        .allMatch(it -> responding.contains(it.path("instance").asText()));
+        return allRespond ? Optional.empty() : Optional.of("An instance is not responding.");
+    }
+
     private void interruptPostgres() throws InterruptedException {
+        var duration = options.outageDuration();
         processes.postgres().stop();
         output.event(
                 Tone.WARN,

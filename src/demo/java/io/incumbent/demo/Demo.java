@@ -47,7 +47,7 @@ public final class Demo {
         this.loop = new DemoLoop(processes, new LeadershipPoller(client), output);
         this.target = startTarget(options.ports().target());
         this.traffic = new SignalTraffic(processes, output, target);
-        this.outage = new DatabaseOutage(processes, loop.tracker(), output, options.outageDuration());
+        this.outage = new DatabaseOutage(processes, loop.tracker(), output, options);
     }
 
     /** Starts a mock delivery target that deduplicates by idempotency key and records the requests it receives. */

@@ -56,8 +56,6 @@ record DemoOptions(int instances, Duration ttl, Optional<Duration> duration, Dem
         var callTimeout = min(renewInterval, Duration.ofSeconds(1));
         var drainTimeout = min(ttl.dividedBy(2), Duration.ofSeconds(2)).toString();
         return Map.of(
-                "INCUMBENT_ELECTION_REDIS_OUTAGE",
-                "ride-through",
                 "INCUMBENT_ELECTION_DATABASE_OUTAGE",
                 ridesThroughDatabaseOutage() ? "ride-through" : "step-down",
                 "INCUMBENT_ELECTION_TTL",

@@ -87,6 +87,9 @@ final class DemoProcesses {
         var instanceEnvironment = new HashMap<>(environment);
         // Instance IDs start with the hostname, so responses, logs and the history all show the instance number.
         instanceEnvironment.put("INCUMBENT_ELECTION_HOSTNAME", "instance-" + number);
+        // A restarted instance then reports its predecessor's crash, so the leader need not wait for its consent.
+        var runtimeDirectory = Files.createDirectories(directory().resolve("instance-" + number));
+        instanceEnvironment.put("INCUMBENT_INSTANCE_RUNTIME_DIRECTORY", runtimeDirectory.toString());
         var launch = new InstanceProcess.Launch(
                 jar,
                 options.ports().http(number),

@@ -80,6 +80,19 @@ final class GroupChecks {
         return results;
     }
 
+    boolean ridesThroughRedisOutage() {
+        return timing.redisOutage() == Timing.RedisOutage.RIDE_THROUGH;
+    }
+
+    /** Returns the most online Redis replicas that the group has recorded. */
+    int redisReplicas(Connection connection) throws SQLException {
+        return Sql.queryOne(
+                connection,
+                "SELECT max(redis_replicas) FROM instance_metadata WHERE group_name = ?",
+                row -> row.getInt(1),
+                identity.group());
+    }
+
     private Result emptyGroup(List<Instance> others) {
         var message = "No instance is running in group " + identity.group();
         // Groups may share a database, so other groups do not show that this group's name is wrong.

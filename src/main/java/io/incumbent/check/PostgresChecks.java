@@ -40,6 +40,7 @@ final class PostgresChecks implements Check {
     private final int ownConnections;
     private final LeaseStoreType leaseStore;
     private final CompletableFuture<Optional<String>> databaseId = new CompletableFuture<>();
+    private final CompletableFuture<Integer> redisReplicas = new CompletableFuture<>();
 
     @FunctionalInterface
     private interface Query {
@@ -81,6 +82,11 @@ final class PostgresChecks implements Check {
         return databaseId.join();
     }
 
+    /** Waits for the number of Redis replicas that the group has recorded. Returns zero if it cannot be read. */
+    int awaitRedisReplicas() {
+        return redisReplicas.join();
+    }
+
     @Override
     public void run(Consumer<Result> results) {
         try (var connection = connections.open()) {
@@ -93,6 +99,7 @@ final class PostgresChecks implements Check {
             results.accept(Result.skipped(GROUP, "The instances are listed in PostgreSQL."));
         } finally {
             databaseId.complete(Optional.empty());
+            redisReplicas.complete(0);
         }
     }
 
@@ -136,6 +143,9 @@ final class PostgresChecks implements Check {
             if (!onStandby) {
                 check("postgresql.replication", () -> List.of(ReplicationChecks.replication(connection)));
             }
+            if (!onStandby && group.ridesThroughRedisOutage()) {
+                check(ReplicationChecks.REDIS_OUTAGE, () -> List.of(ReplicationChecks.redisOutage(connection)));
+            }
             if (leaseStore == LeaseStoreType.POSTGRESQL) {
                 check("postgresql.lease", () -> List.of(ReplicationChecks.lease(connection, schema)));
             }
@@ -164,9 +174,14 @@ final class PostgresChecks implements Check {
             check(
                     GROUP,
                     () -> usable
-                            ? group.run(connection)
+                            ? groupResults()
                             : List.of(Result.skipped(
                                     GROUP, "The schema is not ready, so the instances cannot be listed.")));
+        }
+
+        private List<Result> groupResults() throws SQLException {
+            redisReplicas.complete(group.redisReplicas(connection));
+            return group.run(connection);
         }
 
         private List<Result> schemaVersion() throws SQLException {

@@ -1,6 +1,6 @@
 package io.incumbent.check;
 
-import static io.incumbent.election.redis.RedisEvictionCheck.parseField;
+import static io.incumbent.election.replicas.InfoFields.parseField;
 
 import io.incumbent.check.Result.Status;
 import io.incumbent.election.protocol.LeaseHolder;
@@ -204,7 +204,7 @@ final class RedisChecks implements Check {
                 Result.of(
                         LEASE,
                         Status.FAILED,
-                        RedisRecordLog.otherDatabaseMessage(keys).with("otherInstance", instance));
+                        RedisRecordLog.otherDatabaseMessage().with("otherInstance", instance));
             case FOREIGN ->
                 Result.warning(
                         LEASE,

@@ -5,7 +5,9 @@ import io.incumbent.election.redis.RedisClient;
 import io.incumbent.election.redis.RedisConfig;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,15 +24,21 @@ class StoreChecklist {
             DataSourceChecks dataSources,
             InstanceIdentity identity,
             Timing timing,
+            Ticker ticker,
             LeaseStoreType leaseStore,
             Optional<RedisClient> redis,
             RedisKeys redisKeys,
-            RedisConfig redisConfig) {
+            RedisConfig redisConfig,
+            RedisReplicas replicas) {
         var postgres = postgresFactory.create(identity, timing, leaseStore);
         checks.add(postgres);
         checks.add(dataSources);
         redis.ifPresent(
                 client -> checks.add(new RedisChecks(client, redisKeys, redisConfig, postgres::awaitDatabaseId)));
+        if (timing.ridesThroughDatabaseOutage()) {
+            checks.add(new RedisReplicasCheck(
+                    redis.orElseThrow(), redisKeys, replicas, timing, ticker, postgres::awaitRedisReplicas));
+        }
     }
 
     List<Check> checks() {

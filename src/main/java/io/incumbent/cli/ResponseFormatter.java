@@ -28,6 +28,7 @@ final class ResponseFormatter {
                 + termLine(model.path("leader"))
                 + workLine(model.path("work").path("state"))
                 + jobLine(model.path("job"))
+                + rideThroughLine(model.path("rideThrough"))
                 + outageLine(model.path("outage"))
                 + SignalFormatter.deliveries(model.path("deliveries"));
         return lines.isEmpty()
@@ -45,6 +46,12 @@ final class ResponseFormatter {
         var deadline = job.hasNonNull("overdueAt") ? " (overdue after %s)".formatted(time(job, "overdueAt")) : "";
         return "Last success: %s%s%n"
                 .formatted(job.hasNonNull("lastSuccessAt") ? time(job, "lastSuccessAt") : "none", deadline);
+    }
+
+    private static String rideThroughLine(JsonNode rideThrough) {
+        return rideThrough.path("available").asBoolean()
+                ? "Ride-through: available" + System.lineSeparator()
+                : line("Ride-through: unavailable. ", rideThrough.path("reason"));
     }
 
     private static String workLine(JsonNode state) {

@@ -298,6 +298,8 @@ class PostgresChecksTest {
             assertResult(check(url), name, OK, "No standby");
             try (var _ = primary.standby()) {
                 awaitResult(url, name, WARNING, "asynchronous");
+                assertResult(
+                        check(url, user, Map.of()), "postgresql.redis-outage", WARNING, "asynchronous", "step-down");
 
                 for (var names : List.of("other", "ANY 2 (walreceiver, other)", "2 (*)", "\"a,walreceiver\"")) {
                     setSynchronousStandbys(url, names);
@@ -307,6 +309,7 @@ class PostgresChecksTest {
                 for (var names : List.of("other, WalReceiver", "any 1 (other, \"walreceiver\")", "FIRST 1 (*)")) {
                     setSynchronousStandbys(url, names);
                     awaitResult(url, name, OK, "is synchronous");
+                    assertResult(check(url), "postgresql.redis-outage", OK, "No asynchronous");
                     assertResult(check(url, user, Map.of()), name, SKIPPED, "pg_read_all_stats");
                 }
                 var local = url + "?options=-c%20synchronous_commit=local";
@@ -414,6 +417,8 @@ class PostgresChecksTest {
                         "9s",
                         "incumbent.election.margin",
                         "1s",
+                        "incumbent.election.redis-outage",
+                        "ride-through",
                         "incumbent.election.renew-interval",
                         "2s")));
         return CheckRunner.run(List.of(new PostgresChecks(

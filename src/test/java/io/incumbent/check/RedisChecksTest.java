@@ -13,6 +13,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.incumbent.election.redis.RedisClients;
 import io.incumbent.election.redis.RedisConfig;
 import io.incumbent.election.redis.RedisKeys;
+import io.incumbent.election.store.RedisReplicas;
+import io.incumbent.election.wiring.ElectionConfig;
+import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Ports;
@@ -21,6 +24,8 @@ import io.vertx.mutiny.core.Vertx;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -135,6 +140,40 @@ class RedisChecksTest {
     void warnsAboutOldVersion() {
         assertResult(RedisChecks.server("redis_version:6.0.16"), "redis.version", WARNING, "6.0.16", "6.2");
         assertResult(RedisChecks.server("redis_version:10.0.0"), "redis.version", OK, "10.0.0");
+    }
+
+    @Test
+    void comparesReplicasWithRecordedAndConfiguredNumber() {
+        var name = "redis.replicas";
+        assertResult(checkReplicas(OptionalInt.empty(), 0, "3s"), name, OK, "No replica");
+        assertResult(checkReplicas(OptionalInt.empty(), 1, "3s"), name, WARNING, "missing", "incumbent.redis.replicas");
+        assertResult(checkReplicas(OptionalInt.of(0), 1, "3s"), name, OK, "No replica");
+
+        server.withClient(redis -> redis.configSet("repl-diskless-sync-delay", "0"));
+        try (var _ = RedisServer.start("--replicaof", "127.0.0.1", Integer.toString(server.port()))) {
+            Awaitility.await()
+                    .until(() -> server.withClient(
+                            redis -> redis.set("key", "value") != null && redis.waitReplicas(1, 100) == 1));
+            assertResult(checkReplicas(OptionalInt.of(0), 1, "3s"), name, WARNING, "more replicas", "two leaders");
+
+            server.withClient(redis -> redis.aclSetUser("default", "-wait"));
+            Awaitility.await().untilAsserted(() -> {
+                assertResult(checkReplicas(OptionalInt.empty(), 1, "3s"), name, OK, "online (1)");
+                assertResult(checkReplicas(OptionalInt.empty(), 1, "3900ms"), name, WARNING, "in time", "+wait");
+            });
+        }
+    }
+
+    private List<Result> checkReplicas(OptionalInt configured, int stored, String renewInterval) {
+        var timing = ElectionSettings.timing(
+                TestConfig.of(ElectionConfig.class, Map.of("incumbent.election.renew-interval", renewInterval)));
+        var client = RedisClients.create(vertx, server.url());
+        try {
+            return CheckRunner.run(List.of(new RedisReplicasCheck(
+                    () -> client, KEYS, new RedisReplicas(configured), timing, System::nanoTime, () -> stored)));
+        } finally {
+            client.close();
+        }
     }
 
     private List<Result> checkAs(String user, String... rules) {

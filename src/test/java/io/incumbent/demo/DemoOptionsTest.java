@@ -70,12 +70,12 @@ class DemoOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"3s", "5s", "6s", "8999ms", "9s", "60s"})
-    void ridesThroughBothOutagesWithTimeForConsent(String ttl) throws DemoException {
+    void ridesThroughDatabaseOutageWithTimeForConsent(String ttl) throws DemoException {
         var options = DemoOptions.from(Map.of("TTL", ttl));
         var settings = options.electionEnvironment();
 
         assertThat(settings)
-                .containsEntry("INCUMBENT_ELECTION_REDIS_OUTAGE", "ride-through")
+                .doesNotContainKey("INCUMBENT_ELECTION_REDIS_OUTAGE")
                 .containsEntry("INCUMBENT_ELECTION_DATABASE_OUTAGE", "ride-through");
         var validity = options.ttl().minus(Duration.parse(settings.get("INCUMBENT_ELECTION_MARGIN")));
         var requested = Duration.parse(settings.get("INCUMBENT_ELECTION_CALL_TIMEOUT"))

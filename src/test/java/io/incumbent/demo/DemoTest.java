@@ -70,6 +70,8 @@ class DemoTest {
             assertThat(lines).noneMatch(line -> line.contains("unverified"));
 
             ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
+            assertThat(new ProcessBuilder("sh", "-c", stopPostgres).start().waitFor())
+                    .isZero();
 
             awaitLine(reader, "instance " + leader + " .*SIGKILL.*PID " + pid);
             var restartedPid = awaitLine(reader, "instance " + leader + " .*restarting.*PID (\\d+)$")
@@ -82,6 +84,12 @@ class DemoTest {
             // The demo prints the port of the new leader, and the command that kills it.
             awaitLine(reader, "port " + ports.http(successor));
             awaitLine(reader, "^ +kill -9 " + (successor == leader ? restartedPid : standbyPid) + "$");
+
+            // The outage that was requested right after the kill does not interrupt the new leader.
+            var nextTerm = awaitLine(reader, "(?i)degraded in term ((?!" + term + ":)\\d+):.*riding through")
+                    .group(1);
+            awaitLine(reader, "instance " + successor + " .*healthy in term " + nextTerm + ":");
+            assertThat(lines).noneMatch(line -> line.contains("unverified"));
 
             demo.toHandle().destroy(); // Sends SIGTERM. Process.destroy() would also close the output stream.
 

@@ -33,8 +33,7 @@ class RedisTopologiesTest {
 
     @Test
     void leaderRenewsAndHandsOverOnRedisCluster() throws Exception {
-        int port = Ports.freeForRedisCluster();
-        try (var redis = RedisServer.start(port, "--cluster-enabled", "yes", "--cluster-announce-ip", "127.0.0.1")) {
+        try (var redis = startClusterNode()) {
             redis.withClient(RedisTopologiesTest::assignAllSlots);
             redis.withClient(RedisTopologiesTest::createUser);
             Awaitility.await("the Redis cluster is ready")
@@ -45,6 +44,72 @@ class RedisTopologiesTest {
                 assertRenewsAndHandsOver(cluster);
             }
         }
+    }
+
+    @Test
+    void rideThroughNeedsClusterReplicaUntilSettingOverridesIt() throws Exception {
+        try (var primary = startClusterNode();
+                var replica = startClusterNode();
+                var cluster = cluster(
+                        primary,
+                        Map.of(
+                                "QUARKUS_REDIS_CLIENT_TYPE",
+                                "cluster",
+                                "INCUMBENT_REDIS_HOSTS",
+                                replica.url() + "," + primary.url(),
+                                "INCUMBENT_ELECTION_DATABASE_OUTAGE",
+                                "ride-through",
+                                "INCUMBENT_ELECTION_TTL",
+                                "1m"))) {
+            primary.withClient(RedisTopologiesTest::assignAllSlots);
+            replica.withClient(redis -> redis.clusterMeet("127.0.0.1", primary.port()));
+            var primaryId = primary.withClient(Jedis::clusterMyId);
+            Awaitility.await().ignoreExceptions().until(() -> replica.withClient(
+                            redis -> redis.clusterReplicate(primaryId))
+                    .equals("OK"));
+            var leader = cluster.start();
+            cluster.awaitLeadership(leader);
+            cluster.awaitRows("SELECT redis_replicas FROM instance_metadata", "1");
+            awaitStatus(cluster, leader, "/rideThrough/available", "true");
+
+            try (var blocker = PostgresServer.connect(cluster.setting("INCUMBENT_DATABASE_URL"))) {
+                blocker.setAutoCommit(false);
+                blocker.createStatement().execute("SELECT FROM leadership FOR SHARE");
+                awaitStatus(cluster, leader, "/title", "riding through");
+            }
+
+            replica.stop();
+            leader.stop();
+            leader.awaitExit();
+            var restarted = cluster.start();
+            var setting = "incumbent.redis.replicas";
+            awaitStatus(cluster, restarted, "/rideThrough/reason", setting);
+            awaitStatus(cluster, restarted, "/state", "no_standby");
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(cluster.log(restarted)).contains(setting));
+            assertThat(cluster.execute(Map.of(), 0, "check"))
+                    .containsPattern("warning +redis.replicas")
+                    .contains(setting);
+            assertThat(cluster.execute(Map.of(), 0, "status", "--url", "http://127.0.0.1:" + restarted.httpPort()))
+                    .containsPattern("Ride-through: unavailable.*" + setting);
+
+            var configured = cluster.start(Map.of("INCUMBENT_REDIS_REPLICAS", "0"));
+            restarted.stop();
+            awaitStatus(cluster, configured, "/rideThrough/available", "true");
+        }
+    }
+
+    private static void awaitStatus(InstanceCluster cluster, InstanceProcess instance, String field, String text) {
+        Awaitility.await(field).atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.client()
+                        .getJson(instance.httpPort(), "/status")
+                        .map(status -> status.at(field).asText())
+                        .orElse(""))
+                .contains(text));
+    }
+
+    private static RedisServer startClusterNode() {
+        return RedisServer.start(
+                Ports.freeForRedisCluster(), "--cluster-enabled", "yes", "--cluster-announce-ip", "127.0.0.1");
     }
 
     /** Creates a user with exactly the permissions that docs/lease-store.md lists. */

@@ -1,5 +1,6 @@
 package io.incumbent.election.redis;
 
+import io.incumbent.election.replicas.ReplicaCounter;
 import io.incumbent.election.store.SyncMeters;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.LogRateLimiter;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Properties;
 import org.eclipse.microprofile.config.spi.Converter;
 
@@ -56,6 +58,11 @@ public final class RedisClients {
     }
 
     public static RedisLease lease(RedisAPI redis, RedisKeys keys, Duration ttl, String databaseId) {
+        return lease(redis, keys, ttl, databaseId, Optional.empty());
+    }
+
+    public static RedisLease lease(
+            RedisAPI redis, RedisKeys keys, Duration ttl, String databaseId, Optional<ReplicaCounter> counter) {
         return new RedisLease(
                 redis,
                 keys,
@@ -64,7 +71,8 @@ public final class RedisClients {
                 () -> databaseId,
                 new SecureRandom(),
                 log(keys, databaseId),
-                new SyncMeters(new SimpleMeterRegistry(), System::nanoTime));
+                new SyncMeters(new SimpleMeterRegistry(), System::nanoTime),
+                counter);
     }
 
     public static RedisRecordLog log(RedisKeys keys) {

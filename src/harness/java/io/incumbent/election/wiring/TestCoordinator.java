@@ -141,6 +141,7 @@ public final class TestCoordinator implements AutoCloseable {
                         new DatabaseErrorMessage(TestConfig.of(DatabaseConfig.class, settings)),
                         new RedisErrorMessage(TestConfig.of(RedisConfig.class, settings))),
                 storeBeans.redis(() -> () -> redis),
+                storeBeans.redisReplicas(TestConfig.of(RedisConfig.class, settings)),
                 store,
                 new ChannelListener(FreshConnections.withSettingsOf(readBackDataSource), loops),
                 () -> READY,

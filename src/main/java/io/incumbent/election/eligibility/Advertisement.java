@@ -13,8 +13,9 @@ public final class Advertisement {
     private final Eligibility eligibility;
     private final int priority;
     private final Optional<String> address;
-    private final AtomicLong messageVersion = new AtomicLong();
+    private final AtomicLong changes = new AtomicLong();
     private volatile Optional<String> handoverMessage = Optional.empty();
+    private volatile RideThroughReport rideThrough = RideThroughReport.WITHOUT_REDIS;
 
     public Advertisement(Eligibility eligibility, int priority, Optional<String> address) {
         this.eligibility = eligibility;
@@ -53,13 +54,30 @@ public final class Advertisement {
         boolean changed = !message.equals(handoverMessage);
         if (changed) {
             handoverMessage = message;
-            messageVersion.incrementAndGet();
+            changes.incrementAndGet();
         }
         return changed;
     }
 
+    public RideThroughReport rideThrough() {
+        return rideThrough;
+    }
+
+    /**
+     * Replaces the report.
+     *
+     * @param urgent whether a change is worth a write of its own. Otherwise, the next heartbeat or claim includes it.
+     */
+    public synchronized void setRideThrough(RideThroughReport report, boolean urgent) {
+        boolean changed = !report.equals(rideThrough);
+        rideThrough = report;
+        if (changed && urgent) {
+            changes.incrementAndGet();
+        }
+    }
+
     /** Returns a number that increases whenever the row has to be written again. */
     public long version() {
-        return eligibility.version() + messageVersion.get();
+        return eligibility.version() + changes.get();
     }
 }

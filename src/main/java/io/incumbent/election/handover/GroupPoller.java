@@ -133,7 +133,7 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         commands.apply(poll, role, sentAt, this::requestPoll);
         listeners.forEach(listener -> listener.onPoll(poll, role, sentAt));
         if (role instanceof Role.Leader) {
-            poll.members().ifPresent(members -> inbox.accept(new Event.MembersPolled(role.bid(), sentAt, members)));
+            poll.membership().ifPresent(it -> inbox.accept(new Event.MembersPolled(role.bid(), sentAt, it.members())));
         }
         if (poll.peers().handoverMessage().flatMap(Notification::parse).orElse(null)
                 instanceof HandoverMessage message) {

@@ -47,6 +47,8 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
      * @param inCooldown whether it is temporarily ineligible because an operator made it step down
      * @param termExpiredAt when its most recent term expired, or empty if it released that term, still holds it, or
      *     has never been the leader
+     * @param rideThroughObstacle why the latest leader could not ride through a PostgreSQL outage, or an empty string
+     *     if it could. It is absent for other instances, and for earlier releases.
      */
     public record InstanceRow(
             String instance,
@@ -65,5 +67,6 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
             Optional<Instant> termExpiredAt,
             Optional<Duration> ttl,
             Optional<Duration> margin,
-            Optional<Duration> renewInterval) {}
+            Optional<Duration> renewInterval,
+            Optional<String> rideThroughObstacle) {}
 }

@@ -92,7 +92,8 @@ public final class GroupSnapshotQuery {
                 Sql.optionalInstant(row, "term_expired_at"),
                 duration(row, "ttl"),
                 duration(row, "margin"),
-                duration(row, "renew"));
+                duration(row, "renew"),
+                Sql.optionalString(row, "ride_through_obstacle"));
     }
 
     private static Instant instant(ResultSet row, String column) throws SQLException {

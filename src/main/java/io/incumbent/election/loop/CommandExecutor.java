@@ -102,8 +102,8 @@ public final class CommandExecutor implements Consumer<Command> {
                                 CallKind.LEASE_READ,
                                 timeout,
                                 () -> consents.orElseThrow().request(request, timeout),
-                                result -> result.ifPresent(
-                                        mailbox -> inbox.accept(new Event.RepliesRead(request, mailbox))));
+                                result -> result.ifPresent(receipt -> inbox.accept(new Event.RepliesRead(
+                                        request, sentAt, receipt.mailbox(), receipt.acknowledgment()))));
             case Command.ReadTerm(var bid, var timeout) ->
                 submit(
                         CallKind.TERM_READ,

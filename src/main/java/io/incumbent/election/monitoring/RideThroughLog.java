@@ -1,14 +1,19 @@
 package io.incumbent.election.monitoring;
 
 import io.incumbent.election.loop.TransitionListener;
+import io.incumbent.election.protocol.Acknowledgment;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.RideThrough;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Step;
+import io.incumbent.election.protocol.TermResponse;
+import io.incumbent.election.store.RedisReplicas;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Logs when the leader starts to ride through a PostgreSQL outage, and why it stops. */
@@ -19,6 +24,7 @@ public final class RideThroughLog implements TransitionListener {
     private final Duration limit;
     private boolean wasRiding;
     private boolean wasTrusted;
+    private Optional<Acknowledgment> incomplete = Optional.empty();
 
     public RideThroughLog(Duration limit) {
         this.limit = limit;
@@ -45,6 +51,11 @@ public final class RideThroughLog implements TransitionListener {
                         .with("term", term));
             }
         }
+        if (event instanceof Event.RepliesRead read) {
+            incomplete = Optional.of(read.acknowledgment()).filter(it -> !it.isComplete());
+        } else if (event instanceof Event.TermResponded(var _, var _, TermResponse.Granted _)) {
+            incomplete = Optional.empty();
+        }
         wasRiding = riding;
         wasTrusted = trusted;
     }
@@ -57,6 +68,8 @@ public final class RideThroughLog implements TransitionListener {
             case RideThrough.AwaitingConsent awaiting
             when awaiting.vetoedBy().isPresent() ->
                 awaiting.vetoedBy().get() + " can write to PostgreSQL and has vetoed";
+            case RideThrough.AwaitingConsent _
+            when incomplete.isPresent() -> describe(incomplete.get()).text();
             case RideThrough.AwaitingConsent awaiting
             when !awaiting.missing().isEmpty() ->
                 "no consent from "
@@ -69,5 +82,12 @@ public final class RideThroughLog implements TransitionListener {
             case RideThrough.Inactive _ when wasRiding -> "it has outlasted incumbent.election.database-outage-limit";
             case RideThrough.Inactive _ -> "it began before this leader had read the list of instances";
         };
+    }
+
+    private static Diagnosis describe(Acknowledgment acknowledgment) {
+        return acknowledgment.expected().isPresent()
+                ? RedisReplicas.missing(
+                        acknowledgment.received(), acknowledgment.expected().getAsInt())
+                : RedisReplicas.unreported();
     }
 }

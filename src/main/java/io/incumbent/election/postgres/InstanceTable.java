@@ -65,6 +65,7 @@ public record InstanceTable(
         return withRow(UPSERT)
                 .with("work", work.state().map(WorkState::key).orElse(""))
                 .with("work_is_stable", work.isStable())
+                .with("redis_replicas", advertisement.rideThrough().redisReplicas())
                 .with("is_heartbeat", isHeartbeat)
                 .with("released_bid", releasedBid)
                 .with("handover_message", advertisement.handoverMessage().orElse(""));
@@ -103,6 +104,10 @@ public record InstanceTable(
                 .with("candidacy", advertisement.candidacy())
                 .with("priority", advertisement.priority())
                 .with("address", advertisement.address().orElse(""))
+                .with("can_consent", advertisement.rideThrough().canConsent())
+                .with(
+                        "ride_through_obstacle",
+                        advertisement.rideThrough().obstacle().orElse(""))
                 .with("connections_max", maxConnections.getAsInt())
                 .with("stale_after_ms", staleAfter)
                 .with("ttl_ms", timing.ttl())

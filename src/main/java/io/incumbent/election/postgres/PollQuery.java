@@ -6,6 +6,7 @@ import io.incumbent.election.protocol.Member;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.ActiveCommands.Pause;
 import io.incumbent.election.store.ActiveCommands.StepDown;
+import io.incumbent.election.store.Membership;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Rank;
@@ -44,7 +45,7 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers) {
                     readPeers(row, failures),
                     failures.getOrDefault(identity.instance(), RecentFailures.NONE),
                     row.getLong("last_saved_failure"),
-                    listsMembers && row.getBoolean("holds_term") ? Optional.of(readMembers(row)) : Optional.empty());
+                    listsMembers && row.getBoolean("holds_term") ? Optional.of(readMembership(row)) : Optional.empty());
         };
         return POLL.with("group_name", identity.group())
                 .with("instance", identity.instance())
@@ -92,6 +93,16 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers) {
                 row.getBoolean("awaiting_successor"),
                 row.getBoolean("reserved_for_self"),
                 Sql.optionalString(row, "handover_message"));
+    }
+
+    private static Membership readMembership(ResultSet row) throws SQLException {
+        var members = readMembers(row);
+        var names = (String[]) row.getArray("member_prospects").getArray();
+        var prospects = new TreeMap<String, Membership.Prospect>();
+        for (int i = 0; i < names.length; i++) {
+            prospects.put(members.get(i).instance(), Membership.Prospect.valueOf(names[i]));
+        }
+        return new Membership(members, prospects, row.getInt("redis_replicas"));
     }
 
     private static List<Member> readMembers(ResultSet row) throws SQLException {

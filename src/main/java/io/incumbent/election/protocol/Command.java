@@ -41,7 +41,7 @@ public sealed interface Command {
      */
     record RenewTerm(Bid bid, Term term, Optional<Duration> sinceExtension, Duration timeout) implements Command {}
 
-    /** Attaches a request to the lease in Redis, notifies the other instances, and reads their replies. */
+    /** Attaches a request to the lease, notifies the group, and reads the replies and the acknowledgment. */
     record RequestConsent(ConsentRequest request, Duration timeout) implements Command {}
 
     /** Reads the term holder on a new connection to the PostgreSQL primary. */

@@ -102,7 +102,8 @@ public sealed interface Event {
     record MembersPolled(Bid bid, long sentAt, List<Member> members) implements ConsentEvent {}
 
     /** The response to {@link Command.RequestConsent}. The mailbox has no request if the bid has lost the lease. */
-    record RepliesRead(ConsentRequest request, ConsentMailbox mailbox) implements ConsentEvent {}
+    record RepliesRead(ConsentRequest request, long sentAt, ConsentMailbox mailbox, Acknowledgment acknowledgment)
+            implements ConsentEvent {}
 
     /** A notification reported that the leader is asking for consent. This is only a hint. */
     record ConsentRequested() implements ConsentEvent {}

@@ -65,8 +65,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     }
 
     /**
-     * Renews the lease and the term. If only one store has not granted the latest renewal, the leader renews only there.
-     * Otherwise, it would keep its record in the other store and block failover while being unable to act.
+     * Renews the lease and the term. If only one store has not granted the latest renewal, the leader renews only
+     * there. Otherwise, it would keep its record in the other store and block failover while being unable to act.
      *
      * <p>A renewal may take effect even if its response is lost. After its validity period has expired, a leader
      * therefore sends only reads to a failing store, and resumes renewing when it gets a response. Otherwise, on a
@@ -121,7 +121,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
 
     private Step onLeaseRead(Leader role, ReadResponse response, long now) {
         var lease = role.renewals().lease().afterRead(response, deadlines.timing(), now);
-        return onRead(role, role.renewals().withLease(lease), now);
+        return onRead(role, response, role.renewals().withLease(lease), now);
     }
 
     /** A veto leaves no time for one more renewal that takes effect without a response. */
@@ -130,12 +130,14 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         if (role.rideThrough().isVetoed() && term instanceof RenewalState.Failed) {
             term = RenewalState.yielding(deadlines.timing(), now);
         }
-        return onRead(role, role.renewals().withTerm(term.afterRead(response, deadlines.timing(), now)), now);
+        return onRead(role, response, role.renewals().withTerm(term.afterRead(response, deadlines.timing(), now)), now);
     }
 
     /** Renews immediately once both stores respond again. A duplicate response has no effect. */
-    private Step onRead(Leader role, Renewals next, long now) {
-        if (next.lease().isFailing() || next.term().isFailing()) {
+    private Step onRead(Leader role, ReadResponse response, Renewals next, long now) {
+        if (response == ReadResponse.FAILED
+                || next.lease().isFailing()
+                || next.term().isFailing()) {
             return Step.to(role.withRenewals(next).withRenewAt(role.renewAt().earlier(deadlines.nextReadRetry(now))));
         }
         return next.equals(role.renewals())

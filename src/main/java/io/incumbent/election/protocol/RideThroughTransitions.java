@@ -37,12 +37,12 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
             when bid.equals(role.bid()) -> onTermFailed(role, now);
             case Event.LeaseResponded(var bid, var _, LeaseResponse.Rejected _)
             when bid.equals(role.bid()) -> onLeaseLost(role, now);
-            case Event.RepliesRead(var request, var mailbox)
-            when request.bid().equals(role.bid())
-                    && request.number() == role.rideThrough().lastNumber()
+            case Event.RepliesRead read
+            when read.request().bid().equals(role.bid())
+                    && read.request().number() == role.rideThrough().lastNumber()
                     && role.rideThrough().phase() instanceof AwaitingConsent awaiting ->
-                mailbox.request().isPresent()
-                        ? onReplies(withDepartures(role, mailbox), awaiting, mailbox.replies(), now)
+                read.mailbox().request().isPresent()
+                        ? onReplies(withDepartures(role, read.mailbox()), awaiting, read, now)
                         : onLeaseLost(role, now);
             case Event _ -> role;
         };
@@ -88,7 +88,8 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         return role.withRideThrough(state.withKnown(state.known().map(it -> it.withDepartures(mailbox.replies()))));
     }
 
-    private Leader onReplies(Leader role, AwaitingConsent awaiting, List<ConsentReply> replies, long now) {
+    private Leader onReplies(Leader role, AwaitingConsent awaiting, Event.RepliesRead read, long now) {
+        var replies = read.mailbox().replies();
         var known = role.rideThrough().known().orElseThrow().instances();
         var missing = known.stream()
                 .filter(instance -> !hasConsented(instance, role, replies))
@@ -99,11 +100,16 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                 .map(ConsentReply::instance)
                 .findFirst();
         var offered = awaiting.offeredTrust();
-        if (!missing.isEmpty() || vetoedBy.isPresent() || role.trustedUntil().hasPassed(now)) {
+        if (!missing.isEmpty()
+                || vetoedBy.isPresent()
+                || !read.acknowledgment().isComplete()
+                || role.trustedUntil().hasPassed(now)) {
             return withPhase(
                     role, new AwaitingConsent(awaiting.firstNumber(), offered, awaiting.repeatAt(), missing, vetoedBy));
         }
-        var termTrust = role.termTrust().later(offered.earlier(limit(role)));
+        var acknowledged = read.acknowledgment()
+                .limit(offered, read.sentAt(), deadlines.timing().margin());
+        var termTrust = role.termTrust().later(acknowledged.earlier(limit(role)));
         var renewAt = Deadline.after(deadlines.timing().consentInterval(), deadlines.startOfTrust(offered))
                 .later(nextPoll(now));
         return withPhase(

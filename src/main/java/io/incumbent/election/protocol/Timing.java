@@ -65,6 +65,9 @@ public record Timing(
     /** How often the leader and the standbys read each other's messages while PostgreSQL is failing. */
     public static final Duration CONSENT_POLL_INTERVAL = Duration.ofMillis(250);
 
+    /** How often a Redis replica reports its offset unless WAIT prompts it. */
+    private static final Duration REPLICA_ACKNOWLEDGMENT_INTERVAL = Duration.ofSeconds(1);
+
     /** How long a departing leader reserves leadership for its successor, which normally needs only milliseconds. */
     private static final Duration RESERVATION = Duration.ofSeconds(2);
 
@@ -111,8 +114,7 @@ public record Timing(
                 drainTimeout,
                 ttl);
         if (databaseOutageLimit.isPresent()) {
-            // Programs and sessions are told to stop when a quarter of the validity period is left.
-            var stopSignal = ttl.minus(margin).multipliedBy(3).dividedBy(4);
+            var stopSignal = untilStopSignal(ttl.minus(margin));
             var consent = renewInterval.plus(callTimeout.multipliedBy(2));
             require(
                     consent.compareTo(stopSignal) < 0,
@@ -147,6 +149,20 @@ public record Timing(
 
     public boolean ridesThroughDatabaseOutage() {
         return databaseOutageLimit.isPresent();
+    }
+
+    /**
+     * Returns whether a ride-through leaves time for acknowledgments that Redis's replicas send unprompted. That must
+     * hold for the first request, and for two requests in a row.
+     */
+    public boolean allowsPeriodicAcknowledgments() {
+        var wait = REPLICA_ACKNOWLEDGMENT_INTERVAL.plus(CONSENT_POLL_INTERVAL);
+        return max(renewInterval.plus(callTimeout), wait).plus(wait).compareTo(untilStopSignal(trust())) < 0;
+    }
+
+    /** Programs and sessions are told to stop when a quarter of the validity period is left. */
+    private static Duration untilStopSignal(Duration trust) {
+        return trust.multipliedBy(3).dividedBy(4);
     }
 
     /** Returns the interval between requests for consent. It leaves the standbys more time than a regular renewal. */

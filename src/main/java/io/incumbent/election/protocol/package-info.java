@@ -106,13 +106,14 @@
  * <p>After its trust has expired, the leader stops acting but keeps renewing. If both stores grant a renewal under the
  * same term, no other instance can have been the leader in the meantime, so the leader resumes.
  *
- * <p>While one store is unresponsive, the leader does not renew in the other one. Otherwise, it would hold on to its
- * record there forever without being able to act. It renews in both again as soon as the store responds. The exceptions
- * are {@link Timing.RedisOutage#RIDE_THROUGH}, where only the term counts, and riding through a PostgreSQL outage.
+ * <p>If exactly one store has not granted the latest renewal, the leader renews only there until it does. Otherwise,
+ * it would hold on to its record in the other store forever without being able to act. A successful read is not a
+ * grant. The exceptions are {@link Timing.RedisOutage#RIDE_THROUGH}, where only the term counts, and riding through a
+ * PostgreSQL outage.
  *
  * <p>A renewal may take effect even if its response is lost. After its trust has expired, the leader therefore only
  * reads from an unresponsive store. Otherwise, a one-way or very slow link would keep a record alive forever that no
- * instance can use.
+ * instance can use. If a renewal fails again after a successful read, the leader first lets the record expire.
  *
  * <p>If the wall clock jumps ahead of the monotonic clock, the machine may have been suspended for a period that it
  * could not measure. The leader is then unverified until both stores have granted requests sent after the jump.
@@ -121,7 +122,8 @@
  *
  * <p>If configured, the promises of the other instances replace the expiry of the term. The lease alone would not be
  * safe, because a partition can leave the leader with the old Redis primary and a standby with PostgreSQL and a new
- * one. The lease is relied on only against instances that are not among the leader's {@link KnownInstances}.
+ * one. The lease is relied on only against instances that are not among the leader's {@link KnownInstances}. Because
+ * an isolated primary keeps granting it, a renewal counts only with the {@link Acknowledgment} of all replicas.
  *
  * <ol>
  *   <li>After a failed term renewal, the leader attaches a {@link ConsentRequest} with a new stamp to its latest lease
@@ -129,10 +131,12 @@
  *   <li>An instance consents only while it has no bid that could succeed and knows of no higher term. It then does not
  *       bid for the leader's TTL, counting from when it first read the stamp. Only a stored release of the leader's bid
  *       ends that promise early. An instance that has stopped consents once to all requests.
- *   <li>If all known instances consent to the stamp before trust expires, the term is trusted for as long as that lease
- *       renewal. Each promise started after the renewal was sent, so it outlasts the trust. The leader then renews the
- *       lease and asks again, twice per renew interval, up to a limit that counts from the last term renewal.
- *   <li>Any instance that could take over vetoes once its durable commits have succeeded for two renew intervals.
+ *   <li>If all known instances consent to the stamp and all replicas have the lease before trust expires, the term is
+ *       trusted for as long as that lease renewal. Each promise started after the renewal was sent, so it outlasts the
+ *       trust. The leader then renews the lease and asks again, twice per renew interval, up to a limit that counts
+ *       from the last term renewal.
+ *   <li>Any instance that could take over vetoes once its durable commits have succeeded, and the group's row has
+ *       been free, for {@link Timing#vetoDelay}.
  *   <li>A granted term renewal ends the ride-through. Until then, an expired term that names the leader's bid is not a
  *       contradiction.
  * </ol>

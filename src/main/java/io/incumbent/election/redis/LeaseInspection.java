@@ -12,7 +12,7 @@ public final class LeaseInspection {
     /** Says how to grant the permissions that Incumbent needs. */
     public static final String PERMISSION_ADVICE = "Grant them with `ACL SETUSER <user> ~incumbent:* &incumbent:* +eval"
             + " +get +set +type +pttl +del +hget +hset +hmget +publish +subscribe"
-            + " +hello +info +select +asking`";
+            + " +hello +info +select +asking +wait`";
 
     /**
      * Tests each command against the ACL without running it, and returns the denied and the unknown commands. Redis 7.0
@@ -62,6 +62,14 @@ public final class LeaseInspection {
     /** Returns the output of {@code INFO}. */
     public String serverInfo() {
         return redis.info(List.of()).await().atMost(timeout).toString();
+    }
+
+    /** Returns {@code INFO replication} as the lease scripts receive it, or an empty string if they do not. */
+    public String replicationInfo() {
+        return redis.eval(List.of(LeaseScripts.READ_REPLICATION, "1", keys.lease()))
+                .await()
+                .atMost(timeout)
+                .toString();
     }
 
     /** Returns the commands that cannot be used, or empty if the server cannot tell. */

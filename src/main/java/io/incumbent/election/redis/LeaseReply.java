@@ -19,6 +19,7 @@ record LeaseReply(List<String> fields) {
     private static final int CACHED_TERM_PROBLEM = 7;
     private static final int PUBLISH_ERROR = 8;
     private static final int RESERVATION_MILLIS = 9;
+    private static final int REPLICATION = 10;
 
     /** What PTTL returns for a key that does not exist. */
     private static final int PTTL_KEY_MISSING = -2;
@@ -79,6 +80,11 @@ record LeaseReply(List<String> fields) {
     /** Returns how long the lease remains reserved for another instance, or zero if it is not reserved. */
     Duration reservation() {
         return Duration.ofMillis(Long.parseLong(fields.get(RESERVATION_MILLIS)));
+    }
+
+    /** Returns the output of {@code INFO replication}, or an empty string if it was not requested or is denied. */
+    String replication() {
+        return fields.get(REPLICATION);
     }
 
     /** Returns a copy of this reply with the lease's value and remaining time taken from {@code other}. */

@@ -13,7 +13,7 @@ final class LeaseScripts {
     /**
      * General Lua helpers. The {@code keys} table maps the last word of each key name, such as {@code lease}, to the
      * full name. {@code publish} returns its error instead of raising it, because a missing notification only slows
-     * down a handover.
+     * down a handover. {@code replication} returns an empty string if INFO is unavailable.
      */
     private static final String HELPERS = """
             local keys = {}
@@ -23,6 +23,11 @@ final class LeaseScripts {
             local function publish(channel, message)
               local result = redis.pcall('PUBLISH', channel, message)
               return type(result) == 'table' and result.err or ''
+            end
+
+            local function replication()
+              local info = redis.pcall('INFO', 'replication')
+              return type(info) == 'string' and info or ''
             end
             """;
 
@@ -111,11 +116,14 @@ final class LeaseScripts {
     /** Builds the array that {@link LeaseReply} reads. */
     private static final String DESCRIBE_FUNCTION =
             """
+            local reports_replicas = false
+
             local function describe(granted, publish_error, reservation)
               local value = read_lease()
               local copy = read_copy()
               return {granted, string.sub(value or '', 1, ${maxLength}), lease_pttl(),
-                  copy.term, copy.bid, copy.hostname, copy.since, copy.problem, publish_error or '', reservation or 0}
+                  copy.term, copy.bid, copy.hostname, copy.since, copy.problem, publish_error or '', reservation or 0,
+                  reports_replicas and replication() or ''}
             end
             """.replace("${maxLength}", Integer.toString(LeaseValue.MAX_LENGTH));
 
@@ -133,6 +141,7 @@ final class LeaseScripts {
     static final String ACQUIRE = PRELUDE + """
             local bid, ttl, stamp, term = ARGV[2], ARGV[3], ARGV[4], ARGV[5]
             local hostname, since, channel = ARGV[6], ARGV[7], ARGV[8]
+            reports_replicas = ARGV[9] == 'true'
             local value = read_lease()
             local holder, database = parse_lease(value)
             if value and not (holder == bid and database == own_database)
@@ -177,6 +186,9 @@ final class LeaseScripts {
             return {1}
             """;
 
+    /** Returns the state of the replication on the node that has the given key. */
+    static final String READ_REPLICATION = HELPERS + "return replication()";
+
     /** Publishes a notification and returns the error, or an empty string if there was none. */
     static final String NOTIFY = PRELUDE + """
             local message, channel = ARGV[2], ARGV[3]
@@ -203,18 +215,24 @@ final class LeaseScripts {
             local holder, database = parse_lease(value)
             """;
 
-    /** Stores a request if its bid holds the lease. Returns the request, the replies and the last release. */
+    /**
+     * Stores a request if its bid holds the lease. Returns the mailbox, followed by the value of the lease, its
+     * remaining time, and the state of the replication.
+     */
     static final String REQUEST_CONSENT = MAILBOX_FUNCTIONS + """
             local bid, request, channel, message = ARGV[2], ARGV[3], ARGV[4], ARGV[5]
-            if holder ~= bid or database ~= own_database then return {'', field('replies'), field('left')} end
-            redis.call('HSET', keys.term, 'request', request, 'request_lease', value)
-            publish(channel, message)
-            return {request, field('replies'), field('left')}
+            local holds, info = holder == bid and database == own_database, replication()
+            if holds then
+              redis.call('HSET', keys.term, 'request', request, 'request_lease', value)
+              publish(channel, message)
+            end
+            return {holds and request or '', field('replies'), field('left'), holds and value or '', lease_pttl(), info}
             """;
 
     /**
-     * Stores a reply, unless it is empty, and returns the same fields as {@link #REQUEST_CONSENT}. The replies are one
-     * line for each instance, newest first. Their number is limited, because each stopped instance leaves one behind.
+     * Stores a reply, unless it is empty, and returns the mailbox: the request, the replies and the last release. The
+     * replies are one line for each instance, newest first. Their number is limited, because each stopped instance
+     * leaves one behind.
      */
     static final String READ_MAILBOX = MAILBOX_FUNCTIONS + """
             local reply, max_replies = ARGV[2], 256

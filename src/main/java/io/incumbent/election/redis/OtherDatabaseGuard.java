@@ -51,8 +51,19 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
      * A lease holder that claims to be the leader although this database records no leader.
      *
      * @param expiresAt the latest time at which the lease expires if it is not renewed
+     * @param renewals how often the value of the lease has changed since the suspicion arose
      */
-    private record SuspectedHolder(Bid bid, Deadline expiresAt) {}
+    private record SuspectedHolder(Bid bid, Deadline expiresAt, String leaseValue, int renewals) {
+
+        SuspectedHolder withLeaseValue(String value) {
+            return value.equals(leaseValue) ? this : new SuspectedHolder(bid, expiresAt, value, renewals + 1);
+        }
+
+        /** A leader of this database may renew its lease once after its term has expired, when it tries to resume. */
+        boolean keepsRenewing(long now) {
+            return renewals > 1 && expiresAt.hasPassed(now);
+        }
+    }
 
     public OtherDatabaseGuard(LeaseStore lease, String group, Timing timing, Ticker ticker) {
         this.lease = lease;
@@ -121,7 +132,8 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
             // A lease without a leader record belongs to a candidate in an ongoing election, so it is not suspicious.
             suspect = rejected.holder().record().map(_ -> suspect.filter(
                             known -> known.bid().equals(holder))
-                    .orElse(new SuspectedHolder(holder, expiresAt)));
+                    .map(known -> known.withLeaseValue(rejected.rawValue()))
+                    .orElse(new SuspectedHolder(holder, expiresAt, rejected.rawValue(), 0)));
         } else if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _)) {
             suspect = Optional.empty();
         } else if (event instanceof Event.RequestRead(var mailbox)
@@ -132,8 +144,7 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
                 deferUntil = Optional.empty();
             }
             suspect = suspect.filter(_ -> response == ReadResponse.FREE);
-            suspect.filter(known -> known.expiresAt().hasPassed(now))
-                    .ifPresent(known -> deferToDatabaseCopy(known.bid(), now));
+            suspect.filter(known -> known.keepsRenewing(now)).ifPresent(known -> deferToDatabaseCopy(known.bid(), now));
         }
     }
 
@@ -142,8 +153,8 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
         LOG.error(LogMessage.of("this group and Redis server are also used with another database, which is"
                         + " a copy of this one. PostgreSQL has no record of the leader that holds the lease in"
                         + " Redis. This instance will not try to acquire leadership while that leader or one"
-                        + " of its successors is active. Configure a different group or Redis server for the"
-                        + " copy (for example, a staging environment restored from production).")
+                        + " of its successors is active. If PostgreSQL has failed over, that leader still uses"
+                        + " the former primary: stop that server. " + RedisRecordLog.SEPARATE_SERVICE_ADVICE)
                 .with("key", "incumbent.election.group")
                 .with("value", group)
                 .with("otherInstance", LogText.sanitizeValue(holder.instance())));

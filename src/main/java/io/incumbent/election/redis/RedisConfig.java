@@ -15,6 +15,14 @@ public interface RedisConfig {
     @WithDefault("redis://127.0.0.1:6379")
     List<@WithConverter(RedisAddressConverter.class) String> hosts();
 
+    /**
+     * How many replicas of the Redis primary must acknowledge each renewal while the leader rides through a PostgreSQL
+     * outage. Defaults to the most that the group has ever seen online. Set it after you remove a replica permanently,
+     * or if a managed service hides its replicas. If it is lower than the number of replicas that can be promoted, a
+     * partition can cause two leaders.
+     */
+    Optional<Integer> replicas();
+
     /** A file that contains the Redis password. It is read for every new connection. */
     Optional<String> passwordFile();
 

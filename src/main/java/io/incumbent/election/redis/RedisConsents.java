@@ -5,11 +5,14 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.ConsentMailbox;
 import io.incumbent.election.protocol.ConsentReply;
 import io.incumbent.election.protocol.ConsentRequest;
+import io.incumbent.election.replicas.ReplicatedRequest;
 import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.store.Notification;
-import io.vertx.mutiny.redis.client.RedisAPI;
+import io.incumbent.election.store.RedisReplicas;
+import io.vertx.mutiny.redis.client.Command;
+import io.vertx.mutiny.redis.client.Redis;
+import io.vertx.mutiny.redis.client.Request;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -17,38 +20,60 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Exchanges the messages about consent through Redis. A message that cannot be parsed is ignored. */
-public record RedisConsents(RedisAPI redis, RedisKeys keys, Supplier<String> databaseId) implements ConsentStore {
+public final class RedisConsents implements ConsentStore {
 
     private static final Pattern REQUEST = Pattern.compile("(?<bid>\\S+) (?<term>\\d{1,18}) (?<number>\\d{1,18})"
             + " (?<first>\\d{1,18}) (?<ttl>\\d{1,7}) (?<interval>\\d{1,7}) (?<trusted>\\d{1,7})");
     private static final Pattern REPLY = Pattern.compile(
             "(?<instance>[\\w.-]+) (?:departure|(?<kind>consent|veto) (?<bid>\\S+) (?<number>\\d{1,18}))");
 
+    private final Redis redis;
+    private final RedisKeys keys;
+    private final Supplier<String> databaseId;
+    private final RedisReplicas replicas;
+    private final ReplicatedRequest replicated;
+
+    public RedisConsents(Redis redis, RedisKeys keys, Supplier<String> databaseId, RedisReplicas replicas) {
+        this.redis = redis;
+        this.keys = keys;
+        this.databaseId = databaseId;
+        this.replicas = replicas;
+        this.replicated = new ReplicatedRequest(redis, replicas);
+    }
+
     @Override
-    public ConsentMailbox request(ConsentRequest request, Duration timeout) {
-        return eval(
-                LeaseScripts.REQUEST_CONSENT,
-                timeout,
-                request.bid().toString(),
-                format(request),
-                keys.channel(),
-                new Notification.ConsentRequested().text());
+    public RedisReplicas replicas() {
+        return replicas;
+    }
+
+    @Override
+    public Receipt request(ConsentRequest request, Duration timeout) {
+        var script = script(LeaseScripts.REQUEST_CONSENT)
+                .arg(request.bid().toString())
+                .arg(format(request))
+                .arg(keys.channel())
+                .arg(new Notification.ConsentRequested().text());
+        var reply = replicated.send(request, script, timeout);
+        return new Receipt(toMailbox(reply.fields()), reply.acknowledgment());
     }
 
     @Override
     public ConsentMailbox read(Optional<ConsentReply> reply, Duration timeout) {
-        return eval(
-                LeaseScripts.READ_MAILBOX,
-                timeout,
-                reply.map(RedisConsents::format).orElse(""));
+        var script = script(LeaseScripts.READ_MAILBOX)
+                .arg(reply.map(RedisConsents::format).orElse(""));
+        return toMailbox(ReplicatedRequest.fields(redis.send(script).await().atMost(timeout)));
     }
 
-    private ConsentMailbox eval(String script, Duration timeout, String... arguments) {
-        var command = new ArrayList<>(List.of(script, "2", keys.lease(), keys.term(), databaseId.get()));
-        command.addAll(List.of(arguments));
-        var fields = redis.eval(command).await().atMost(timeout).getDelegate().stream()
-                .map(String::valueOf)
-                .toList();
+    private Request script(String source) {
+        return Request.cmd(Command.EVAL)
+                .arg(source)
+                .arg(2)
+                .arg(keys.lease())
+                .arg(keys.term())
+                .arg(databaseId.get());
+    }
+
+    private static ConsentMailbox toMailbox(List<String> fields) {
         return new ConsentMailbox(
                 parseRequest(fields.get(0)),
                 fields.get(1)

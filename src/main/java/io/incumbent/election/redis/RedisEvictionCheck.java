@@ -1,5 +1,7 @@
 package io.incumbent.election.redis;
 
+import static io.incumbent.election.replicas.InfoFields.parseField;
+
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
 import io.vertx.mutiny.redis.client.RedisAPI;
@@ -57,13 +59,5 @@ public class RedisEvictionCheck {
                         .with("key", "maxmemory-policy")
                         .with("value", policy)
                         .with("maxmemory", maxMemory));
-    }
-
-    /** Returns the value of a field in the output of {@code INFO}. */
-    public static Optional<String> parseField(String info, String name) {
-        return info.lines()
-                .filter(line -> line.startsWith(name + ":"))
-                .map(line -> line.substring(name.length() + 1).strip())
-                .findFirst();
     }
 }

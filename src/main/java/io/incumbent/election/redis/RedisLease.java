@@ -10,6 +10,7 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.replicas.ReplicaCounter;
 import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.SyncMeters;
@@ -50,6 +51,7 @@ public final class RedisLease implements LeaseStore {
     private final RandomGenerator random;
     private final RedisRecordLog log;
     private final SyncMeters syncMeters;
+    private final Optional<ReplicaCounter> replicaCounter;
 
     /**
      * Creates the lease store.
@@ -58,6 +60,7 @@ public final class RedisLease implements LeaseStore {
      * @param reservation how long a released lease is reserved for the successor
      * @param databaseId supplies the ID of this group's database, which is known before the first bid
      * @param random generates the unique stamp in each lease value
+     * @param replicaCounter empty unless this instance rides through PostgreSQL outages
      */
     public RedisLease(
             RedisAPI redis,
@@ -67,7 +70,8 @@ public final class RedisLease implements LeaseStore {
             Supplier<String> databaseId,
             RandomGenerator random,
             RedisRecordLog log,
-            SyncMeters syncMeters) {
+            SyncMeters syncMeters,
+            Optional<ReplicaCounter> replicaCounter) {
         this.redis = redis;
         this.keys = keys;
         this.ttl = ttl;
@@ -76,6 +80,7 @@ public final class RedisLease implements LeaseStore {
         this.random = random;
         this.log = log;
         this.syncMeters = syncMeters;
+        this.replicaCounter = replicaCounter;
     }
 
     @Override
@@ -92,8 +97,12 @@ public final class RedisLease implements LeaseStore {
                         record.map(LeaderRecord::term).orElse(Term.NONE).toString(),
                         record.map(LeaderRecord::hostname).orElse(""),
                         record.map(leader -> leader.since().toString()).orElse(""),
-                        keys.channel()));
+                        keys.channel(),
+                        Boolean.toString(replicaCounter.isPresent())));
         var reply = new LeaseReply(fields);
+        if (replicaCounter.isPresent()) {
+            var _ = replicaCounter.get().onReport(reply.replication());
+        }
         var state = toLeaseState(reply);
         if (reply.isGranted()) {
             return new LeaseResponse.Granted(state.highestTerm());

@@ -15,6 +15,10 @@ public final class RedisRecordLog {
 
     private static final Log LOG = Log.of(RedisRecordLog.class);
 
+    static final String SEPARATE_SERVICE_ADVICE = "Only if the instances belong to separate services, such as staging"
+            + " and production, give one service a different group name. Within one service, that would create a"
+            + " second leader.";
+
     private final InstanceIdentity identity;
     private final RedisKeys keys;
     private final Supplier<String> databaseId;
@@ -77,7 +81,7 @@ public final class RedisRecordLog {
             case GROUP -> {}
             case OTHER_DATABASE -> {
                 if (repeatLimit.shouldLog("database")) {
-                    LOG.error(otherDatabaseMessage(keys)
+                    LOG.error(otherDatabaseMessage()
                             .toLogMessage()
                             .with("key", "incumbent.election.group")
                             .with("value", identity.group())
@@ -103,14 +107,12 @@ public final class RedisRecordLog {
     }
 
     /** Explains a lease that an instance with another database holds. */
-    public static Diagnosis otherDatabaseMessage(RedisKeys keys) {
+    public static Diagnosis otherDatabaseMessage() {
         return Diagnosis.of(
                 "this group and Redis server are also used with another database.",
                 "This instance cannot become the leader while the other instance keeps renewing the"
-                        + " lease. If two services share the group and Redis server, configure a different"
-                        + " group or Redis server for one of them. If this is a single service whose database"
-                        + " was restored or copied, restart the instances that still use the old ID from the"
-                        + " database_identity table. Then wait for the lease to expire, or run `DEL " + keys.lease()
-                        + "` in Redis to remove it immediately.");
+                        + " lease. Check that all instances of this service use the same database. If it was restored"
+                        + " or copied, restart the instances that still use the old ID from the database_identity"
+                        + " table. " + SEPARATE_SERVICE_ADVICE);
     }
 }

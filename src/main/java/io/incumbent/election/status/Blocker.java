@@ -22,7 +22,7 @@ enum Blocker {
             "If this persists, follow the instructions in the log of a standby."),
     OTHER_DATABASE(
             "another deployment %s using the same lease",
-            "Stop the other deployment, or give it a different group name."),
+            "If PostgreSQL has failed over, stop the former primary. Otherwise, stop the other deployment."),
     NOT_RUNNING("no instance %s running", "Start an instance."),
     PAUSED("failover %s paused", "Run 'incumbent resume' to allow a new election.");
 

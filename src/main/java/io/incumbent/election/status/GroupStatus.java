@@ -25,6 +25,7 @@ public record GroupStatus(
         @Nullable Leader leader,
         @Nullable Integer standbys,
         @Nullable Long worstCaseFailoverMillis,
+        @Nullable RideThrough rideThrough,
         @Nullable Pause pause,
         @Nullable Outage outage,
         @Nullable List<InstanceStatus> instances,
@@ -49,6 +50,7 @@ public record GroupStatus(
                 leader,
                 standbys,
                 worstCaseFailoverMillis,
+                rideThrough,
                 pause,
                 outage,
                 instances,
@@ -101,6 +103,10 @@ public record GroupStatus(
     /** The current leader. */
     @RegisterForReflection
     public record Leader(String instance, String name, String hostname, long term, Instant since) {}
+
+    /** Whether the leader could ride through a PostgreSQL outage that began now, and if not, why. */
+    @RegisterForReflection
+    public record RideThrough(boolean available, @Nullable String reason) {}
 
     /** The state of the leader's program or application session, and the group's recent failures. */
     @RegisterForReflection

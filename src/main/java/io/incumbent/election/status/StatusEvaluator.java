@@ -66,6 +66,7 @@ public final class StatusEvaluator {
                 leader.orElse(null),
                 roles.map(Roles::standbys).orElse(null),
                 worstCaseFailover().map(Duration::toMillis).orElse(null),
+                leader.flatMap(this::rideThrough).orElse(null),
                 pause.map(current -> new Pause(current.since(), current.reason().orElse(null)))
                         .orElse(null),
                 ongoingOutage().or(this::lastOutage).orElse(null),
@@ -74,6 +75,13 @@ public final class StatusEvaluator {
                 work.describe(leader).orElse(null),
                 job.orElse(null),
                 problems(summary.state(), job));
+    }
+
+    private Optional<GroupStatus.RideThrough> rideThrough(Leader current) {
+        return evidence.snapshot()
+                .flatMap(snapshot -> snapshot.instance(current.instance()))
+                .flatMap(GroupSnapshot.InstanceRow::rideThroughObstacle)
+                .map(obstacle -> new GroupStatus.RideThrough(obstacle.isEmpty(), obstacle.isEmpty() ? null : obstacle));
     }
 
     /** Old runs alone do not make a job, because the group may now be used for something else. */

@@ -1,8 +1,6 @@
 package io.incumbent.election.store;
 
 import io.incumbent.election.RecentFailures;
-import io.incumbent.election.protocol.Member;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -10,11 +8,11 @@ import java.util.Optional;
  *
  * @param failures the stored failures that count against this instance
  * @param lastSavedFailure the number of this instance's latest stored failure, or 0 if there is none
- * @param members the other instances, if this instance holds the latest term and rides through PostgreSQL outages
+ * @param membership present if this instance holds the latest term and rides through PostgreSQL outages
  */
 public record Poll(
         ActiveCommands commands,
         Peers peers,
         RecentFailures failures,
         long lastSavedFailure,
-        Optional<List<Member>> members) {}
+        Optional<Membership> membership) {}

@@ -37,7 +37,7 @@ public interface TermStore {
      */
     boolean prepareClaim();
 
-    /** Returns whether a claim would have to wait for the group's row. This neither waits for it nor keeps it locked. */
+    /** Returns whether a claim would have to wait for the group's row. It neither waits nor keeps the lock. */
     boolean isRowLocked();
 
     /** Closes the connection that {@link #prepareClaim} has opened, unless a bid is using it. Does not block. */

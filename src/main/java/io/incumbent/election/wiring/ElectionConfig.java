@@ -70,8 +70,9 @@ public interface ElectionConfig {
 
     /**
      * What the leader does while Redis is unavailable. With {@code step-down}, it gives up leadership. With
-     * {@code ride-through}, it remains the leader and relies on its PostgreSQL term alone. This setting is ignored
-     * if {@code incumbent.election.lease-store} is {@code postgresql}.
+     * {@code ride-through}, it remains the leader and relies on its PostgreSQL term alone, which can cause two leaders
+     * if an asynchronous PostgreSQL replica is promoted. This setting is ignored if
+     * {@code incumbent.election.lease-store} is {@code postgresql}.
      */
     @WithDefault("step-down")
     Timing.RedisOutage redisOutage();

@@ -3,6 +3,7 @@ package io.incumbent.election.wiring;
 import io.incumbent.election.consent.ConsentCalls;
 import io.incumbent.election.consent.ConsentDriver;
 import io.incumbent.election.consent.DepartureNotice;
+import io.incumbent.election.consent.RideThroughOutlook;
 import io.incumbent.election.eligibility.ApplicationHealth;
 import io.incumbent.election.handover.CommandHandler;
 import io.incumbent.election.handover.Failback;
@@ -103,6 +104,8 @@ public final class ElectionFactory {
         var pollListeners = new ArrayList<>(List.of(failures, precedence, failingLeader));
         settings.failbackDelay()
                 .ifPresent(delay -> pollListeners.add(new Failback(delay, timing, advertisement.priority(), handover)));
+        var outlook = backend.consents().map(it -> new RideThroughOutlook(timing, it.replicas(), calls, advertisement));
+        outlook.ifPresent(pollListeners::add);
         var poller = new GroupPoller(identity, timing, ticker, inbox, stores, handover, operators, pollListeners);
         var dispatcher = new NotificationDispatcher(identity, inbox, List.of(handover, poller));
         var subscription = backend.subscribe().apply(stores, dispatcher);
@@ -121,6 +124,7 @@ public final class ElectionFactory {
         sessions.ifPresent(listeners::add);
         guard.ifPresent(listeners::add);
         consent.ifPresent(it -> listeners.addAll(List.of(it, departure)));
+        outlook.ifPresent(listeners::add);
         timing.databaseOutageLimit()
                 .ifPresent(limit -> listeners.addAll(List.of(new MemberRefresh(poller), new RideThroughLog(limit))));
         listeners.addAll(List.of(

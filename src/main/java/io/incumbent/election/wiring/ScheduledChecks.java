@@ -2,6 +2,7 @@ package io.incumbent.election.wiring;
 
 import io.incumbent.election.loop.CurrentRole;
 import io.incumbent.election.postgres.AbandonedSignalsCheck;
+import io.incumbent.election.postgres.RedisOutageCheck;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.redis.RedisEvictionCheck;
 import io.incumbent.platform.logging.Log;
@@ -20,10 +21,13 @@ final class ScheduledChecks {
 
     private final RedisEvictionCheck redisEviction;
     private final AbandonedSignalsCheck abandonedSignals;
+    private final RedisOutageCheck redisOutage;
 
-    ScheduledChecks(RedisEvictionCheck redisEviction, AbandonedSignalsCheck abandonedSignals) {
+    ScheduledChecks(
+            RedisEvictionCheck redisEviction, AbandonedSignalsCheck abandonedSignals, RedisOutageCheck redisOutage) {
         this.redisEviction = redisEviction;
         this.abandonedSignals = abandonedSignals;
+        this.redisOutage = redisOutage;
     }
 
     @Scheduled(every = "1m", concurrentExecution = ConcurrentExecution.SKIP, skipExecutionIf = ElectionStopped.class)
@@ -34,6 +38,11 @@ final class ScheduledChecks {
     @Scheduled(every = "1m", concurrentExecution = ConcurrentExecution.SKIP, skipExecutionIf = ElectionStopped.class)
     CompletionStage<Void> checkAbandonedSignals() {
         return runAsync("AbandonedSignalsCheck", abandonedSignals::run);
+    }
+
+    @Scheduled(every = "1m", concurrentExecution = ConcurrentExecution.SKIP, skipExecutionIf = ElectionStopped.class)
+    CompletionStage<Void> checkRedisOutage() {
+        return runAsync("RedisOutageCheck", redisOutage::run);
     }
 
     /**

@@ -9,21 +9,25 @@ import io.incumbent.election.postgres.PostgresLease;
 import io.incumbent.election.postgres.PostgresSubscription;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.redis.RedisClient;
+import io.incumbent.election.redis.RedisConfig;
 import io.incumbent.election.redis.RedisConsents;
 import io.incumbent.election.redis.RedisErrorMessage;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.RedisLease;
 import io.incumbent.election.redis.RedisRecordLog;
 import io.incumbent.election.redis.RedisSubscription;
+import io.incumbent.election.replicas.ReplicaCounter;
 import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.election.store.StoreCalls;
 import io.incumbent.election.store.SyncMeters;
 import io.incumbent.election.store.Threads;
 import io.incumbent.election.store.TimeLimitedCalls;
 import io.incumbent.platform.config.ConfigKeys;
+import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ChannelListener;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
@@ -39,6 +43,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -98,6 +103,13 @@ final class StoreBeans {
 
     @Produces
     @Singleton
+    RedisReplicas redisReplicas(RedisConfig config) {
+        config.replicas().ifPresent(count -> ConfigRules.requireAtLeast(RedisReplicas.SETTING, count, 0, 2));
+        return new RedisReplicas(config.replicas().map(OptionalInt::of).orElse(OptionalInt.empty()));
+    }
+
+    @Produces
+    @Singleton
     StoreCalls calls(DatabaseErrorMessage database, RedisErrorMessage redis) {
         var minOutage = timing.callTimeout().multipliedBy(2);
         return new TimeLimitedCalls(Threads.VIRTUAL, type, database, redis, minOutage, InstantSource.system());
@@ -108,6 +120,7 @@ final class StoreBeans {
     Environment.Stores stores(
             StoreCalls calls,
             Optional<RedisClient> redis,
+            RedisReplicas replicas,
             LeadershipStore store,
             ChannelListener listener,
             DatabaseReadiness database,
@@ -128,7 +141,10 @@ final class StoreBeans {
                     store::databaseId,
                     new SecureRandom(),
                     log,
-                    meters);
+                    meters,
+                    timing.ridesThroughDatabaseOutage()
+                            ? Optional.of(new ReplicaCounter(redis.get().commands(), replicas, timing, ticker))
+                            : Optional.empty());
             subscribe = (_, dispatcher) -> new RedisSubscription(redis.get(), keys, log, timing, ticker, dispatcher);
         } else {
             var postgresLease = new PostgresLease(store, identity.group(), timing.ttl(), timing.reservation());
@@ -136,7 +152,8 @@ final class StoreBeans {
             subscribe = (stores, dispatcher) ->
                     new PostgresSubscription(postgresLease, listener, stores, ticker, dispatcher);
         }
-        var consents = redis.<ConsentStore>map(it -> new RedisConsents(it.commands(), redisKeys(), store::databaseId));
+        var consents = redis.<ConsentStore>map(
+                it -> new RedisConsents(it.connections(), redisKeys(), store::databaseId, replicas));
         return new Environment.Stores(
                 calls, lease, consents, store, subscribe, database, fence::drain, history::termBefore);
     }

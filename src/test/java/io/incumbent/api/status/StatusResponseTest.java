@@ -27,6 +27,7 @@ class StatusResponseTest {
                 null,
                 null,
                 null,
+                null,
                 List.of(),
                 List.of(),
                 null,

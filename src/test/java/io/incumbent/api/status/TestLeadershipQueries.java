@@ -67,7 +67,8 @@ public class TestLeadershipQueries implements LeadershipQueries {
             Optional.empty(),
             Optional.of(Duration.ofSeconds(9)),
             Optional.of(Duration.ofSeconds(1)),
-            Optional.of(Duration.ofSeconds(3)));
+            Optional.of(Duration.ofSeconds(3)),
+            Optional.empty());
     private static final TermRow TERM = new TermRow(
             8,
             "web-1-77aa01fe",

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.election.EndReason;
 import io.incumbent.election.RecentFailures;
+import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
 import io.incumbent.election.protocol.Member;
+import io.incumbent.election.store.Membership;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Rank;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -74,6 +76,44 @@ class PollQueryTest {
 
         assertThat(members(standby)).isEmpty();
         assertThat(members(leader)).isNotEqualTo(before);
+    }
+
+    @Test
+    void numberOfRedisReplicasOutlivesInstanceThatSawThem() {
+        var first = register("first", 0);
+        first.advertisement.setRideThrough(new RideThroughReport(true, Optional.empty(), 2), false);
+        first.writeHeartbeat();
+        var leader = register("leader", 0);
+        store.execute("DELETE FROM instance_metadata WHERE instance = 'first'");
+        leader.claimOrFail(1);
+
+        assertThat(leader.poll(Set.of(), Optional.empty())
+                        .membership()
+                        .orElseThrow()
+                        .redisReplicas())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void predictsConsentOfEachMember() {
+        var leader = register("leader", 0);
+        leader.claimOrFail(1);
+        for (var prospect : Membership.Prospect.values()) {
+            var member = register(prospect.name(), 0);
+            member.advertisement.setRideThrough(
+                    new RideThroughReport(prospect != Membership.Prospect.CANNOT_CONSENT, Optional.empty(), 0), false);
+            member.writeHeartbeat();
+        }
+        store.execute(
+                "UPDATE instance_metadata SET can_consent = NULL WHERE instance = 'UNREPORTED'",
+                "UPDATE instance_metadata SET last_heartbeat_at = now() - 2 * heartbeat WHERE instance = 'SILENT'");
+
+        assertThat(leader.poll(Set.of(), Optional.empty())
+                        .membership()
+                        .orElseThrow()
+                        .prospects())
+                .hasSameSizeAs(Membership.Prospect.values())
+                .allSatisfy((instance, prospect) -> assertThat(prospect).hasToString(instance));
     }
 
     @Test
@@ -157,6 +197,6 @@ class PollQueryTest {
     }
 
     private static Optional<List<Member>> members(Instance reader) {
-        return reader.poll(Set.of(), Optional.empty()).members();
+        return reader.poll(Set.of(), Optional.empty()).membership().map(Membership::members);
     }
 }

@@ -7,9 +7,11 @@ import static io.incumbent.election.protocol.SampleRoles.deadlineIn;
 import static io.incumbent.election.protocol.SampleRoles.duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,7 @@ class RideThroughTest {
             new Election(SampleRoles.TIMING.withDatabaseRideThrough(duration("300s")), new SplittableRandom(1));
     private final List<Command> commands = new ArrayList<>();
     private Role.Leader leader = SampleRoles.LEADER;
+    private Acknowledgment acknowledgment = new Acknowledgment(OptionalInt.of(0), 0, Duration.ZERO);
 
     @Test
     void consentExtendsValidityFromLeaseRenewal() {
@@ -28,6 +31,16 @@ class RideThroughTest {
         consent("8s");
 
         assertThat(leader.trustedUntil()).isEqualTo(deadlineIn("12s"));
+    }
+
+    @Test
+    void consentDoesNotCountWhileNumberOfReplicasIsUnknown() {
+        acknowledgment = new Acknowledgment(OptionalInt.empty(), 2, duration("8s"));
+        poll();
+        failRenewal();
+        consent("5s");
+
+        assertThat(leader.trustedUntil()).isEqualTo(deadlineIn("9s"));
     }
 
     @Test
@@ -82,7 +95,10 @@ class RideThroughTest {
         var reply = new ConsentReply.Consent("standby", OUR_BID, request.number());
         apply(
                 new Event.RepliesRead(
-                        request, new ConsentMailbox(Optional.of(request), List.of(reply), Optional.empty())),
+                        request,
+                        after(time),
+                        new ConsentMailbox(Optional.of(request), List.of(reply), Optional.empty()),
+                        acknowledgment),
                 time);
     }
 

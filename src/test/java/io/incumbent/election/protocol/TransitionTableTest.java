@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,8 @@ class TransitionTableTest {
             addIgnoredEvents(
                     role,
                     new Event.MembersPolled(OUR_BID, NOW, List.of()),
-                    new Event.RepliesRead(request, mailbox),
+                    new Event.RepliesRead(
+                            request, NOW, mailbox, new Acknowledgment(OptionalInt.of(0), 0, Duration.ZERO)),
                     new Event.ConsentRequested(),
                     new Event.RequestRead(Optional.of(mailbox)),
                     new Event.TakeoverTested(NOW, TakeoverResult.POSSIBLE));

@@ -27,12 +27,14 @@ public interface ConsentContract {
 
     @Test
     default void requestLastsOnlyAsLongAsItsGrant() {
-        assertThat(consents().request(REQUEST, CALL_TIMEOUT).request()).isEmpty();
+        assertThat(consents().request(REQUEST, CALL_TIMEOUT).mailbox().request())
+                .isEmpty();
         Runnable renew = () -> lease().acquire(LEADER, LeaseContract.record(LEADER, 7));
 
         for (var end : List.<Runnable>of(renew, lease()::expire, () -> lease().release(LEADER))) {
             renew.run();
-            assertThat(consents().request(REQUEST, CALL_TIMEOUT).request()).contains(REQUEST);
+            assertThat(consents().request(REQUEST, CALL_TIMEOUT).mailbox().request())
+                    .contains(REQUEST);
             assertThat(mailbox().request()).contains(REQUEST);
             assertThat(mailbox().showsReleaseOf(LEADER)).isFalse();
             end.run();
@@ -45,7 +47,8 @@ public interface ConsentContract {
     default void rejectsRequestWhileAnotherBidHoldsLease() {
         lease().acquire(new Bid("other", 1), Optional.empty());
 
-        assertThat(consents().request(REQUEST, CALL_TIMEOUT).request()).isEmpty();
+        assertThat(consents().request(REQUEST, CALL_TIMEOUT).mailbox().request())
+                .isEmpty();
         assertThat(mailbox().request()).isEmpty();
     }
 

@@ -14,6 +14,7 @@ import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.LeaseResponse.Granted;
 import io.incumbent.election.protocol.LeaseResponse.Rejected;
 import io.incumbent.election.store.ConsentStore;
+import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.election.wiring.ChannelSubscriber;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -136,7 +138,8 @@ class RedisLeaseTest implements LeaseContract, ConsentContract {
 
     @Override
     public ConsentStore consents() {
-        return new RedisConsents(RedisAPI.api(client), KEYS, () -> "00000000-0000-0000-0000-000000000001");
+        return new RedisConsents(
+                client, KEYS, () -> "00000000-0000-0000-0000-000000000001", new RedisReplicas(OptionalInt.of(0)));
     }
 
     @Test

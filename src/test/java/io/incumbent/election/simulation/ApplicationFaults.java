@@ -55,9 +55,7 @@ final class ApplicationFaults {
      * leader if all applications are unhealthy.
      */
     void checkFailover(RecoveryCheck recovery, Duration renewInterval) {
-        if (recovery.runningInstances().size() < 2) {
-            return;
-        }
+        simulation.ensureRunning(2);
         var leader = recovery.leader();
         if (random.nextBoolean() && simulation.leaseModes().hasConfirmingStandby(leader)) {
             var before = recovery.requireLeaderRecord("after settling");

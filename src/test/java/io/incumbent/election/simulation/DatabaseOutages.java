@@ -90,7 +90,10 @@ final class DatabaseOutages {
         if (random.nextBoolean()) {
             newPrimary.deleteLeaseKey();
         }
-        simulation.scheduler().after(duration.toNanos(), () -> split = Optional.empty());
+        simulation.scheduler().after(duration.toNanos(), () -> {
+            split = Optional.empty();
+            simulation.checker().consentAssumption().onLeaseLost();
+        });
     }
 
     boolean isSplitOff(SimulatedInstance instance) {

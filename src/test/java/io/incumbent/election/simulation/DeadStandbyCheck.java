@@ -52,9 +52,7 @@ final class DeadStandbyCheck {
 
     /** Checks that a handover completes quickly even if one of the standbys has just crashed. */
     void checkHandover() {
-        if (recovery.runningInstances().size() < 3) {
-            return;
-        }
+        simulation.ensureRunning(3);
         var leader = recovery.leader();
         crash(anyStandby());
         var previousReleaseTime = simulation.stores().leaseReleasedAt(leader.leaseStore());
@@ -68,9 +66,7 @@ final class DeadStandbyCheck {
 
     /** Checks that the reservation for a crashed successor expires, even if a store's clock steps back. */
     void checkDeadSuccessor() {
-        if (recovery.runningInstances().size() < 3) {
-            return;
-        }
+        simulation.ensureRunning(3);
         var leader = recovery.leader();
         var deadStandby = anyStandby();
         crash(deadStandby);

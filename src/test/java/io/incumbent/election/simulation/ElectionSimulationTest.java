@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
 import io.incumbent.Slice;
-import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,13 +19,13 @@ class ElectionSimulationTest {
 
     @Test
     void fixedSetPassesAndReachesEverySituation() {
-        var coverage = new EnumMap<CoverageScenario, Integer>(CoverageScenario.class);
+        var tally = new Tally();
 
-        assertThat(Scenario.fixedSet().stream().flatMap(run -> run.failure(PlantedBug.NONE, coverage)))
+        assertThat(Scenario.fixedSet().stream().flatMap(run -> run.failure(PlantedBug.NONE, tally)))
                 .isEmpty();
-
-        System.out.println("Simulation coverage: " + coverage);
-        assertThat(coverage).containsKeys(CoverageScenario.values());
+        System.out.println(tally);
+        assertThat(tally.reached()).contains(CoverageScenario.values());
+        assertThat(tally.overusedExemptions()).as("%s", tally).isEmpty();
     }
 
     @Test
@@ -38,9 +36,11 @@ class ElectionSimulationTest {
         var runs = Scenario.ALL.stream()
                 .flatMap(it -> it.runs(first * it.seeds(), count * it.seeds()))
                 .toList();
+        var tally = new Tally();
 
-        assertThat(runs.parallelStream().flatMap(run -> run.failure(PlantedBug.NONE, new HashMap<>())))
+        assertThat(runs.parallelStream().flatMap(run -> run.failure(PlantedBug.NONE, tally)))
                 .isEmpty();
+        assertThat(tally.overusedExemptions()).as("%s", tally).isEmpty();
     }
 
     /** Runs must be deterministic so that a failure can be reproduced from its seed. */

@@ -2,6 +2,7 @@ package io.incumbent.election.simulation;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.protocol.Acknowledgment;
 import io.incumbent.election.protocol.ConsentMailbox;
 import io.incumbent.election.protocol.ConsentReply;
 import io.incumbent.election.protocol.ConsentRequest;
@@ -10,9 +11,11 @@ import io.incumbent.election.redis.ConsentContract;
 import io.incumbent.election.redis.LeaseContract;
 import io.incumbent.election.redis.LeaseUnderTest;
 import io.incumbent.election.store.ConsentStore;
+import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.platform.time.TestTicker;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 class FakeLeaseTest implements LeaseContract, ConsentContract {
 
@@ -26,8 +29,15 @@ class FakeLeaseTest implements LeaseContract, ConsentContract {
     public ConsentStore consents() {
         return new ConsentStore() {
             @Override
-            public ConsentMailbox request(ConsentRequest request, Duration timeout) {
-                return lease.requestConsent(request);
+            public RedisReplicas replicas() {
+                return new RedisReplicas(OptionalInt.of(0));
+            }
+
+            @Override
+            public Receipt request(ConsentRequest request, Duration timeout) {
+                return new Receipt(
+                        lease.requestConsent(request),
+                        new Acknowledgment(replicas().expected(), 0, lease.remaining()));
             }
 
             @Override

@@ -7,9 +7,11 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.protocol.Member;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.ActiveCommands.StepDown;
+import io.incumbent.election.store.Membership;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Rank;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +53,7 @@ final class FakePeers {
     private final Set<Long> rejected = new HashSet<>();
 
     private final Set<String> crashed = new HashSet<>();
+    private final Map<String, RideThroughReport> reports = new HashMap<>();
 
     private record Row(int priority, Optional<String> message, long heartbeatAt, Duration ttl) {}
 
@@ -67,6 +71,7 @@ final class FakePeers {
     void write(SimulatedInstance instance) {
         var own = instance.advertisement();
         work.heartbeat(instance.identity());
+        writeReport(instance);
         work.writeState(instance.toString(), own.eligibility().work());
         rows.put(
                 instance.toString(),
@@ -75,6 +80,14 @@ final class FakePeers {
                         own.handoverMessage(),
                         clock.nanos(),
                         instance.timing().ttl()));
+    }
+
+    void writeReport(SimulatedInstance instance) {
+        reports.put(instance.toString(), instance.advertisement().rideThrough());
+    }
+
+    RideThroughReport rideThroughOf(String instance) {
+        return requireNonNull(reports.get(instance));
     }
 
     void onClaimed(LeaderRecord record) {
@@ -153,18 +166,35 @@ final class FakePeers {
                 work.lastSaved(reader),
                 Optional.of(reader)
                         .filter(_ -> listsMembers && holder.equals(Optional.of(reader)))
-                        .map(this::membersFor));
+                        .map(this::membershipFor));
     }
 
     void onCrashesReleased(List<String> instances) {
         crashed.addAll(instances);
     }
 
+    private Membership membershipFor(String leader) {
+        var prospects = new TreeMap<String, Membership.Prospect>();
+        rows.forEach((instance, row) -> {
+            var reported = rideThroughOf(instance).canConsent()
+                    ? Membership.Prospect.CONSENTS
+                    : Membership.Prospect.CANNOT_CONSENT;
+            boolean silent = clock.nanos() - row.heartbeatAt() > row.ttl().toNanos() / 2;
+            prospects.put(instance, silent ? Membership.Prospect.SILENT : reported);
+        });
+        int replicas = reports.values().stream()
+                .mapToInt(RideThroughReport::redisReplicas)
+                .max()
+                .orElse(0);
+        return new Membership(membersFor(leader), prospects, replicas);
+    }
+
     private List<Member> membersFor(String leader) {
         var leaderTtl = requireNonNull(rows.get(leader)).ttl();
         var members = new ArrayList<Member>();
         rows.forEach((instance, row) -> {
-            var limit = Collections.max(List.of(leaderTtl, row.ttl())).multipliedBy(2);
+            var limit = Collections.max(List.of(leaderTtl, row.ttl()))
+                    .multipliedBy(bug == PlantedBug.LONG_MEMORY_INSTEAD_OF_REPLICAS ? 1_000 : 2);
             var silentAt = Deadline.after(limit, row.heartbeatAt());
             boolean stopped =
                     crashed.contains(instance) || store.candidacy(instance).equals("draining");

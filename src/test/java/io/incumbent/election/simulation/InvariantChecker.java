@@ -12,7 +12,9 @@ import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +29,14 @@ final class InvariantChecker {
      */
     private final Map<Bid, Long> verificationSentAt = new HashMap<>();
 
-    private final ConsentAssumption consentAssumption = new ConsentAssumption();
+    private final ConsentAssumption consentAssumption;
 
     private Term highestVerifiedTerm = Term.NONE;
     private @Nullable SimulatedInstance newestLeader;
 
     InvariantChecker(Simulation simulation) {
         this.simulation = simulation;
+        this.consentAssumption = new ConsentAssumption(simulation);
     }
 
     /**
@@ -200,6 +203,18 @@ final class InvariantChecker {
         if (simulation.stores().stillHoldsLease(instance.leaseStore(), bid)) {
             throw new InvariantViolation(
                     Invariant.RELEASE_ALWAYS_HAPPENS, instance + " released " + bid + " but still holds the lease");
+        }
+    }
+
+    /** Forgets the terms that neither store has kept after a zone has failed with both primaries. */
+    void forgetLostTerms() {
+        var stores = simulation.stores();
+        var kept = Collections.max(List.of(
+                stores.leadershipStore().latestTerm(),
+                stores.lease(SimulatedNetwork.Store.REDIS).highestTerm()));
+        if (simulation.excuses(Exemption.TERM_LOST_IN_BOTH_STORES, highestVerifiedTerm.isGreaterThan(kept))) {
+            highestVerifiedTerm = kept;
+            simulation.sessions().ifPresent(it -> it.forgetTermsAfter(kept.number()));
         }
     }
 

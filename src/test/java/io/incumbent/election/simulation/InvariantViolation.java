@@ -43,6 +43,7 @@ final class InvariantViolation extends Error {
         STATUS_NAMES_LEADER,
         STATUS_DETECTS_CRASH,
         STATUS_RECOVERS,
+        STATUS_PREDICTS_RIDE_THROUGH,
         /** A directed scenario reaches each state that it waits for. */
         SCRIPT_COMPLETES;
 

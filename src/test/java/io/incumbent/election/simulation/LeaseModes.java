@@ -163,13 +163,14 @@ final class LeaseModes {
      * bids. Without a notification, it must bid before the leader ends its search, which takes one renew interval.
      */
     boolean hasConfirmingStandby(SimulatedInstance leader) {
-        return simulation.instances().stream()
+        boolean confirms = simulation.instances().stream()
                 .filter(instance -> instance != leader && instance.isRunning() && !instance.isInBackoff())
                 .anyMatch(standby -> !missesNotifications()
                         || standby.timing()
                                         .renewInterval()
                                         .compareTo(leader.timing().renewInterval())
                                 <= 0);
+        return !simulation.excuses(Exemption.HANDOVER_MISSED, !confirms);
     }
 
     /**

@@ -139,9 +139,7 @@ final class OperatorSimulator {
      * works during a pause, or a transfer moves leadership to the named instance. Then checks cordoning.
      */
     void checkCommands(RecoveryCheck recovery, Duration renewInterval) {
-        if (recovery.runningInstances().size() < 2) {
-            return;
-        }
+        simulation.ensureRunning(2);
         switch (random.nextInt(3)) {
             case 0 -> checkCrashDuringPause(recovery, renewInterval);
             case 1 -> checkStepDownDuringPause(recovery, renewInterval);
@@ -155,14 +153,12 @@ final class OperatorSimulator {
      * not delay the election of another standby.
      */
     private void checkCordon(RecoveryCheck recovery) {
+        simulation.ensureRunning(3);
         recovery.runFor(simulation.parameters().longestTtl().multipliedBy(2));
         var leader = recovery.leader();
         var standbys = recovery.runningInstances().stream()
                 .filter(instance -> instance != leader)
                 .toList();
-        if (standbys.isEmpty()) {
-            return;
-        }
         var cordoned = pickRandom(standbys).toString();
         simulation.log("operator", () -> "cordons " + cordoned);
         simulation.stores().leadershipStore().setCordoned(cordoned, true);
@@ -175,9 +171,7 @@ final class OperatorSimulator {
         if (elected.equals(Optional.of(cordoned))) {
             throw new InvariantViolation(Invariant.INELIGIBLE_IS_NOT_ELECTED, cordoned + " was elected after a cordon");
         }
-        if (standbys.size() > 1) {
-            recovery.requireLeaderRecord("although only one standby is cordoned");
-        }
+        recovery.requireLeaderRecord("although only one standby is cordoned");
     }
 
     private void checkCrashDuringPause(RecoveryCheck recovery, Duration renewInterval) {
@@ -235,12 +229,11 @@ final class OperatorSimulator {
         issueStepDown(Optional.of(successor));
         recovery.runFor(renewInterval.multipliedBy(2).plus(GRACE_PERIOD));
         recovery.awaitSlowHandover(before);
-        if (simulation.leaseModes().missesNotifications()) {
-            // The successor may be unable to confirm, or may miss its reservation, but the group must have a leader.
-            recovery.requireLeaderRecord("after a transfer without notifications");
-            return;
-        }
         if (!recovery.requireLeaderRecord("after a transfer").instance().equals(successor.toString())) {
+            if (simulation.excuses(
+                    Exemption.HANDOVER_MISSED, simulation.leaseModes().missesNotifications())) {
+                return;
+            }
             throw new InvariantViolation(
                     queryFails ? Invariant.FAILED_QUERY_IS_RETRIED : Invariant.P6_LEADER_AVAILABLE,
                     successor + " is not leader after a transfer to it");

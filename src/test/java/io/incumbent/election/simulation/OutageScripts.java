@@ -30,18 +30,22 @@ final class OutageScripts {
         this.outages = simulation.outages();
         this.recovery = new RecoveryCheck(simulation);
         this.ttl = simulation.parameters().longestTtl();
+        simulation.zones().placeRedis(0, List.of(1, 2).subList(0, random.nextInt(3)));
     }
 
     /** Mixes outages with all other faults. Once the group has recovered, it must ride through another outage. */
     void runSwarm() {
-        if (survivesRandomFaults() && simulation.parameters().feature() == SimulationParameters.Feature.NONE) {
+        if (survivesRandomFaults()) {
+            simulation.priorities().awaitFailbacks(recovery);
             rideThrough(randomDuration(ttl.multipliedBy(2)));
         }
     }
 
     void runSwarmWithReleasedVersion() {
         outages.startReleasedVersion();
-        var _ = survivesRandomFaults();
+        if (survivesRandomFaults()) {
+            recovery.requireLeaderRecord("after the faults");
+        }
     }
 
     /** Returns false if the run has ended early, because it broke an assumption of the guarantee. */
@@ -52,11 +56,12 @@ final class OutageScripts {
             simulation.heal();
             simulation.sessions().ifPresent(SessionSimulator::resumeAll);
             simulation.runFor(ttl.multipliedBy(6));
+            simulation.ensureRunning(1);
             simulation.sessions().ifPresent(it -> recovery.runningInstances().forEach(it::start));
             simulation.runFor(ttl.multipliedBy(4));
-            return !recovery.runningInstances().isEmpty();
+            return true;
         } catch (InvariantViolation violation) {
-            if (simulation.checker().consentAssumption().excuses(violation, simulation.parameters())) {
+            if (simulation.checker().consentAssumption().excuses(violation)) {
                 return false;
             }
             throw violation;

@@ -111,6 +111,10 @@ enum PlantedBug {
     CLIENT_CLOSES_ON_AN_ERROR,
     /** A new leader knows only the instances with a recent heartbeat, which after an outage may be none. */
     ONLY_RECENT_HEARTBEATS_KNOWN,
+    /** The leader ignores the replicas of Redis, and never forgets a silent instance instead. */
+    LONG_MEMORY_INSTEAD_OF_REPLICAS,
+    /** WAIT runs on a connection that has written nothing, so it counts every replica that the primary lists. */
+    WAIT_ON_ANOTHER_CONNECTION,
     /** Failures of the work are never saved in PostgreSQL. */
     FAILURES_KEPT_IN_MEMORY,
     /** A restarted process does not inherit the failures of its predecessor. */

@@ -58,8 +58,9 @@ final class Priorities {
     /** A standby with another lease store confirms its availability only by chance, so a failback can be late. */
     boolean isLateFailback(SimulatedInstance former, SimulatedInstance current) {
         return failsBack
-                && simulation.leaseModes().isMixed()
-                && current.advertisement().priority() > former.advertisement().priority();
+                && current.advertisement().priority() > former.advertisement().priority()
+                && simulation.excuses(
+                        Exemption.HANDOVER_MISSED, simulation.leaseModes().isMixed());
     }
 
     /** Checks the leader, unless different settings or clock drift can outweigh the head start of a higher priority. */
@@ -71,7 +72,8 @@ final class Priorities {
         var parameters = simulation.parameters();
         double skewMillis =
                 2 * parameters.drift() * parameters.timing().renewInterval().toMillis();
-        if (outranked && !simulation.leaseModes().isMixed() && !parameters.mixedTimings() && skewMillis < 150) {
+        boolean outweighed = simulation.leaseModes().isMixed() || parameters.mixedTimings() || skewMillis >= 150;
+        if (outranked && !simulation.excuses(Exemption.HEAD_START_OUTWEIGHED, outweighed)) {
             throw new InvariantViolation(
                     Invariant.PREFERRED_INSTANCE_LEADS, leader + " is leader with a lower priority, " + context);
         }

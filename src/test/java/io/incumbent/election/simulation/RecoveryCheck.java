@@ -57,8 +57,7 @@ final class RecoveryCheck {
             checkPriorities();
             return;
         }
-        switch (simulation.random().nextInt(9)) {
-            case 7 -> checkStoreOutage();
+        switch (simulation.random().nextInt(10)) {
             case 0 -> checkCrash();
             case 1 -> checkStepDown();
             case 2 -> checkPartition();
@@ -66,6 +65,8 @@ final class RecoveryCheck {
             case 4 -> checkNonExpiringRecord();
             case 5 -> deadStandby().checkHandover();
             case 6 -> deadStandby().checkDeadSuccessor();
+            case 7 -> checkStoreOutage();
+            case 8 -> checkBlockedRenewals();
             default -> {
                 // Instances that share neither Redis nor a database are simply separate groups.
                 if (modes.mode() == LeaseModes.Mode.REDIS) {
@@ -108,9 +109,7 @@ final class RecoveryCheck {
             checkRestart();
             return;
         }
-        if (runningInstances().size() < 2) {
-            return;
-        }
+        simulation.ensureRunning(2);
         crashLeaderAndWait();
         requireLeaderRecord("after a crash");
         simulation.recordCoverage(CoverageScenario.TAKEOVER_AFTER_CRASH_MEASURED);
@@ -141,9 +140,7 @@ final class RecoveryCheck {
      * Checks that an instance connected to a copy of the database detects this within two TTLs and does not take over.
      */
     void checkCopiedDatabase() {
-        if (runningInstances().size() < 2) {
-            return;
-        }
+        simulation.ensureRunning(2);
         var instanceWithCopiedDatabase = simulation.startWithCopiedDatabase();
         runFor(parameters.longestTtl().multipliedBy(2).toNanos() + RECOVERY_NANOS);
         crashLeaderAndWait();
@@ -186,11 +183,11 @@ final class RecoveryCheck {
     }
 
     private void checkPriorities() {
-        if (runningInstances().size() > 1) {
-            crashLeaderAndWait();
-            simulation.priorities().requireHighestPriority(this, "after a crash");
-            simulation.recordCoverage(CoverageScenario.TAKEOVER_BY_PRIORITY_MEASURED);
-        }
+        simulation.ensureRunning(2);
+        simulation.priorities().awaitFailbacks(this);
+        crashLeaderAndWait();
+        simulation.priorities().requireHighestPriority(this, "after a crash");
+        simulation.recordCoverage(CoverageScenario.TAKEOVER_BY_PRIORITY_MEASURED);
     }
 
     /** Checks that the leader resumes its term after an outage of one store. */
@@ -203,16 +200,15 @@ final class RecoveryCheck {
         simulation.network().scheduleOutage(store, duration);
         runFor(duration.plus(parameters.longestTtl().multipliedBy(2)));
         // A standby with a shorter renew interval does not wait long enough, and one with another store sees no outage.
-        if (!requireLeaderRecord("after an outage").equals(before) && !parameters.mixedTimings() && !modes.isMixed()) {
+        if (!requireLeaderRecord("after an outage").equals(before)
+                && !simulation.excuses(Exemption.HEAD_START_OUTWEIGHED, parameters.mixedTimings() || modes.isMixed())) {
             throw new InvariantViolation(Invariant.PREVIOUS_LEADER_RESUMES, before + " did not resume after an outage");
         }
         simulation.recordCoverage(CoverageScenario.RESUMPTION_AFTER_OUTAGE_MEASURED);
     }
 
     void checkStepDown() {
-        if (runningInstances().size() < 2) {
-            return;
-        }
+        simulation.ensureRunning(2);
         if (simulation.random().nextBoolean()) {
             runUntilBidIsImminent();
         }
@@ -234,9 +230,9 @@ final class RecoveryCheck {
      * is sufficient, because the former leader can bid again before they do.
      */
     boolean hasHandedOver(LeaderRecord before, LeaderRecord after) {
-        return modes.missesNotifications()
-                ? after.term().isGreaterThan(before.term())
-                : !after.instance().equals(before.instance());
+        return !after.instance().equals(before.instance())
+                || (after.term().isGreaterThan(before.term())
+                        && simulation.excuses(Exemption.HANDOVER_MISSED, modes.missesNotifications()));
     }
 
     /**
@@ -284,9 +280,7 @@ final class RecoveryCheck {
      * the partition, and a candidate that is rejected there waits for the retry interval.
      */
     void checkPartition() {
-        if (runningInstances().size() < 2) {
-            return;
-        }
+        simulation.ensureRunning(2);
         var leader = leader();
         var store = simulation.random().nextBoolean() ? leader.leaseStore() : Store.POSTGRESQL;
         leader.setPartitioned(store, true);
@@ -301,9 +295,7 @@ final class RecoveryCheck {
      * renewing once its validity period ends.
      */
     void checkSlowLink() {
-        if (runningInstances().size() < 2) {
-            return;
-        }
+        simulation.ensureRunning(2);
         var leader = leader();
         var store = simulation.random().nextBoolean() ? leader.leaseStore() : Store.POSTGRESQL;
         leader.dropResponsesFrom(store);
@@ -315,6 +307,7 @@ final class RecoveryCheck {
 
     /** Checks that a leader that can read from both stores, but can renew in only one, is replaced. */
     void checkBlockedRenewals() {
+        simulation.ensureRunning(2);
         var leader = leader();
         boolean blocksLease = simulation.random().nextBoolean();
         var blocked =
@@ -348,9 +341,7 @@ final class RecoveryCheck {
 
     /** Checks failover when a crashed leader leaves behind a lease or term that expires hours later, or never. */
     void checkNonExpiringRecord() {
-        if (runningInstances().size() < 2) {
-            return;
-        }
+        simulation.ensureRunning(2);
         var leader = leader();
         leader.crash();
         simulation.log(leader.toString(), "crashes after healing");

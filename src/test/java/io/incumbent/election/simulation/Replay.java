@@ -1,6 +1,5 @@
 package io.incumbent.election.simulation;
 
-import java.util.HashMap;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.logging.Level;
@@ -27,10 +26,10 @@ final class Replay {
         var failure = count.isPresent()
                 ? scenario.runs(seed, count.get())
                         .parallel()
-                        .flatMap(run -> run.failure(bug, new HashMap<>()))
+                        .flatMap(run -> run.failure(bug, new Tally()))
                         .findFirst()
                 : new Run(scenario, seed)
-                        .execute(bug, new Trace(System.out), new HashMap<>())
+                        .execute(bug, new Trace(System.out), new Tally())
                         .map(InvariantViolation::getMessage);
         var seeds = count.map(it -> "seeds " + seed + " to " + (seed + it - 1)).orElse("seed " + seed);
         System.out.printf("%s, %s, %s: %s%n", scenario.name(), seeds, bug, failure.orElse("all invariants held"));

@@ -26,6 +26,42 @@ final class RideThroughMutants {
                     "boolean uninterrupted = true ||",
                     Invariant.P1_AT_MOST_ONE_LEADER),
             new CoreMutant(
+                    "does not wait for the replicas of Redis",
+                    "protocol/RideThroughTransitions",
+                    "|| !read.acknowledgment().isComplete()",
+                    "",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "expects the replicas that are connected now",
+                    "store/RedisReplicas",
+                    "OptionalInt.of(mostSeen)",
+                    "online",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "lets the number of replicas decay",
+                    "store/RedisReplicas",
+                    "mostSeen = Math.max(mostSeen, stored)",
+                    "mostSeen = Math.max(mostSeen - 1, online.orElse(stored))",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "keeps the number of replicas only in memory",
+                    "consent/RideThroughOutlook",
+                    "replicas.onStored(membership.redisReplicas());",
+                    "",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "accepts one of two replicas",
+                    "protocol/Acknowledgment",
+                    "received >= expected.getAsInt()",
+                    "received >= Math.min(1, expected.getAsInt())",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "accepts the acknowledgment of an earlier grant after a reconnect",
+                    "protocol/RideThroughTransitions",
+                    "acknowledged.earlier(",
+                    "offered.earlier(",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
                     "accepts consent to an older request",
                     "protocol/RideThroughTransitions",
                     "return replies.contains(",

@@ -1,8 +1,6 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -10,13 +8,13 @@ import java.util.stream.Stream;
 /** Identifies a simulation run, which always takes the same course for the same code. */
 record Run(Scenario scenario, long seed) {
 
-    /** Returns the violation that ended the run, if any. A run that passes adds its counts to {@code coverage}. */
-    Optional<InvariantViolation> execute(PlantedBug bug, Trace trace, Map<CoverageScenario, Integer> coverage) {
+    /** Returns the violation that ended the run, if any. A run that passes is added to the tally. */
+    Optional<InvariantViolation> execute(PlantedBug bug, Trace trace, Tally tally) {
         try {
             return SimulatedThreads.onVirtualThread(() -> {
                 try (var simulation = Simulation.of(scenario, seed, bug, trace)) {
                     simulation.run(scenario);
-                    simulation.coverage().forEach((reached, count) -> coverage.merge(reached, count, Integer::sum));
+                    tally.add(simulation);
                     return Optional.empty();
                 } catch (InvariantViolation violation) {
                     return Optional.of(violation);
@@ -28,14 +26,14 @@ record Run(Scenario scenario, long seed) {
     }
 
     boolean violates(Invariant invariant, PlantedBug bug) {
-        return execute(bug, Trace.SILENT, new HashMap<>())
+        return execute(bug, Trace.SILENT, new Tally())
                 .filter(violation -> violation.invariant() == invariant)
                 .isPresent();
     }
 
     /** Executes the run without a trace, and describes its violation, if any. */
-    Stream<String> failure(PlantedBug bug, Map<CoverageScenario, Integer> coverage) {
-        return execute(bug, Trace.SILENT, coverage).stream()
+    Stream<String> failure(PlantedBug bug, Tally tally) {
+        return execute(bug, Trace.SILENT, tally).stream()
                 .map(violation -> violation.getMessage() + ". " + replayHint(bug));
     }
 

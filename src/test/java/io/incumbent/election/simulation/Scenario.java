@@ -135,6 +135,11 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
                     ANY_WORK,
                     new Drawn(UNIQUE_IDS.and(MIXED_TIMINGS).and(uses(Feature.NONE)), false, true),
                     OutageScripts::partitionDuringOutage),
+            zones("zones", 24, ANY_WORK, ZoneScripts::failAnyZone),
+            zones("zone-forgotten-standbys", 6, ANY_WORK, ZoneScripts::forgetStandbys),
+            zones("zone-restart", 3, ANY_WORK, ZoneScripts::restartInIsolation),
+            zones("zone-unknown-standbys", 9, ANY_WORK, ZoneScripts::partitionFromUnknownStandbys),
+            zones("zone-lost-renewal", 8, NO_WORK, ZoneScripts::loseUnacknowledgedRenewal),
             work(
                     "work-swarm",
                     10,
@@ -160,6 +165,11 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static Scenario work(
             String name, int seeds, List<Workload> workloads, Group group, Consumer<WorkScripts> script) {
         return new Scenario(name, seeds, workloads, group, it -> script.accept(new WorkScripts(it)));
+    }
+
+    private static Scenario zones(String name, int seeds, List<Workload> workloads, Consumer<ZoneScripts> script) {
+        return new Scenario(
+                name, seeds, workloads, new Drawn(PLAIN, false, true), it -> script.accept(new ZoneScripts(it)));
     }
 
     private static Scenario outageSwarm(String name, int seeds, Consumer<OutageScripts> script) {

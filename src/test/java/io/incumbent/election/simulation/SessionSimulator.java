@@ -104,6 +104,11 @@ final class SessionSimulator {
         latestTerm = term;
     }
 
+    void forgetTermsAfter(long term) {
+        termOwners.keySet().removeIf(it -> it > term);
+        latestTerm = Math.min(latestTerm, term);
+    }
+
     void resumeAll() {
         applications.forEach(SimulatedApplication::resume);
     }
@@ -130,17 +135,12 @@ final class SessionSimulator {
         resumeAll();
         var longestTtl = simulation.parameters().longestTtl();
         simulation.runFor(longestTtl.multipliedBy(6));
-        // An instance that was shutting down may have been the last one.
-        if (simulation.instances().stream().noneMatch(SimulatedInstance::isRunning)) {
-            return;
-        }
+        simulation.ensureRunning(2);
         simulation.instances().stream().filter(SimulatedInstance::isRunning).forEach(this::start);
         simulation.runFor(longestTtl.multipliedBy(2));
         requireActive("after the faults have ended").kill();
         simulation.runFor(Duration.ofSeconds(3));
-        if (simulation.instances().stream().filter(SimulatedInstance::isRunning).count() > 1) {
-            requireActive("3 s after the active one was killed");
-        }
+        requireActive("3 s after the active one was killed");
     }
 
     private SimulatedApplication requireActive(String when) {

@@ -144,6 +144,7 @@ final class SimulatedInstance {
 
     private Environment environment() {
         Callable<Optional<String>> healthCheck = () -> applicationHealthy ? Optional.empty() : Optional.of("503");
+        var consents = new SimulatedConsents(simulation, this);
         return new Environment(
                 new Environment.Clocks(
                         this::now,
@@ -157,8 +158,8 @@ final class SimulatedInstance {
                 advertisement,
                 new Environment.Stores(
                         calls,
-                        new SimulatedLease(simulation, this),
-                        supportsConsent ? Optional.of(new SimulatedConsents(simulation, this)) : Optional.empty(),
+                        new SimulatedLease(simulation, this, consents),
+                        supportsConsent ? Optional.of(consents) : Optional.empty(),
                         new SimulatedTermStore(simulation, this),
                         (_, dispatcher) -> new SimulatedSubscription(dispatcher, this::now),
                         () -> TestCoordinator.READY,

@@ -10,10 +10,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Connects one instance to its simulated lease store, using the TTL of that instance. */
-record SimulatedLease(Simulation simulation, SimulatedInstance self) implements LeaseStore {
+record SimulatedLease(Simulation simulation, SimulatedInstance self, SimulatedConsents consents) implements LeaseStore {
 
     @Override
     public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
+        consents.countReplicas();
         return oldPrimary()
                 .map(it -> it.acquire(bid, record, self.timing().ttl()))
                 .orElseGet(() -> simulation.stores().acquire(self, bid, record));

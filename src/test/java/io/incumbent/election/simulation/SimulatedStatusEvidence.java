@@ -135,7 +135,9 @@ final class SimulatedStatusEvidence {
                 store.termExpiredAt(id).map(this::toInstant),
                 Optional.of(timing.ttl()),
                 Optional.of(timing.margin()),
-                Optional.of(timing.renewInterval()));
+                Optional.of(timing.renewInterval()),
+                Optional.of(
+                        simulation.stores().peers().rideThroughOf(id).obstacle().orElse("")));
     }
 
     private Instant toInstant(long databaseTime) {

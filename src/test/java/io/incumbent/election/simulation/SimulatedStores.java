@@ -42,6 +42,7 @@ final class SimulatedStores {
     private final Map<Store, Bid> lastReleasedBids = new EnumMap<>(Store.class);
     private final Map<Store, Long> leaseReleaseTimes = new EnumMap<>(Store.class);
     private long databaseClockSetBackAt = -1;
+    private long renewalLostAt = -1;
 
     SimulatedStores(Simulation simulation, DriftingClock redisClock, DriftingClock databaseClock) {
         this.simulation = simulation;
@@ -233,6 +234,9 @@ final class SimulatedStores {
             case 1 -> lease.deleteTermKey();
             default -> lease.deleteAllKeys();
         }
+        if (lease.holder().isEmpty()) {
+            simulation.checker().consentAssumption().onLeaseLost();
+        }
         lastReleasedBids.remove(Store.REDIS);
         simulation.log("redis", "loses keys");
     }
@@ -259,6 +263,7 @@ final class SimulatedStores {
         simulation.recordCoverageIfLeaderExists(CoverageScenario.COMMITS_LOST_WHILE_LEADING);
         fenceLock.dropAllSessions();
         leadershipStore.discardCommitsAfter(since, now());
+        renewalLostAt = now();
         peers.discardLostTerms();
         workTables.discardCommitsAfter(since);
         if (simulation.leaseModes().mode() != LeaseModes.Mode.REDIS) {
@@ -271,6 +276,11 @@ final class SimulatedStores {
         simulation.recordCoverageIfLeaderExists(CoverageScenario.STORE_CLOCK_JUMPED_WHILE_LEADING);
         simulation.log(store.toString(), () -> "wall clock jumps ahead by " + TraceFormat.of(amount.toString(), 0));
         clock(store).jump(amount.toNanos());
+        if (store == Store.REDIS) {
+            simulation.checker().consentAssumption().onLeaseLost();
+        } else {
+            renewalLostAt = now();
+        }
     }
 
     /** Steps a store's clock back, which delays the expiry of its records. All invariants must still hold. */
@@ -316,6 +326,7 @@ final class SimulatedStores {
         recordRedisFault(CoverageScenario.FOREIGN_LEASE_WHILE_LEADING);
         simulation.log("redis", "the lease is set manually");
         lease.overwriteWithForeignLease();
+        simulation.checker().consentAssumption().onLeaseLost();
     }
 
     /** Schedules a failover to a Redis replica whose data is {@code lag} out of date. */
@@ -326,6 +337,7 @@ final class SimulatedStores {
                 recordRedisFault(CoverageScenario.REDIS_RESTORED_WHILE_LEADING);
                 simulation.log("redis", "fails over to a stale replica");
                 lease.failOver();
+                simulation.checker().consentAssumption().onLeaseLost();
                 lease.holder().ifPresent(regrantedBids::add);
                 lastReleasedBids.remove(Store.REDIS);
             }
@@ -337,7 +349,8 @@ final class SimulatedStores {
      * writes is ignored.
      */
     boolean stillHoldsLease(Store store, Bid bid) {
-        return lease(store).holder().equals(Optional.of(bid)) && !regrantedBids.contains(bid);
+        return lease(store).holder().equals(Optional.of(bid))
+                && !simulation.excuses(Exemption.RELEASED_LEASE_RESTORED, regrantedBids.contains(bid));
     }
 
     private void recordRedisFault(CoverageScenario scenario) {
@@ -383,6 +396,11 @@ final class SimulatedStores {
     /** Returns the real time at which the database clock was last set back, or -1 if it never was. */
     long databaseClockSetBackAt() {
         return databaseClockSetBackAt;
+    }
+
+    /** Returns whether PostgreSQL has lost commits, or its clock has jumped ahead, within the given time. */
+    boolean lostRenewalWithin(Duration time) {
+        return renewalLostAt >= 0 && now() - renewalLostAt <= time.toNanos();
     }
 
     long leaseReleasedAt(Store store) {

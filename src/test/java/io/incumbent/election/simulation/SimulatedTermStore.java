@@ -50,6 +50,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     @Override
     public TermResponse claim(Bid bid, Term highest) {
         requireWritableRow();
+        self.database().peers().writeReport(self);
         self.database().statusEvidence().recordHeartbeat(self);
         if (simulation.parameters().bug() == PlantedBug.CLAIM_IGNORES_TERM_OF_OTHER_MODE && isTermHeldInOtherMode()) {
             self.database()

@@ -128,7 +128,9 @@ final class SimulatedTermWork implements TermWork {
                     .map(instance.database().statusEvidence()::instance)
                     .filter(nominee -> nominee.login().preparedAt() >= drainedAt)
                     .isPresent();
-            if (!accepted && !simulation.parameters().reusedIds()) {
+            if (!accepted
+                    && !simulation.excuses(
+                            Exemption.REUSED_IDS, simulation.parameters().reusedIds())) {
                 throw new InvariantViolation(
                         Invariant.P7_SUCCESSOR_ACCEPTED, instance + " sent " + event + " without an acceptance");
             }

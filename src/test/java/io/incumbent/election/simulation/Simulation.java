@@ -6,13 +6,16 @@ import io.incumbent.platform.config.InstanceIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +50,7 @@ final class Simulation implements AutoCloseable {
 
     private final Map<CoverageScenario, Integer> coverage = new EnumMap<>(CoverageScenario.class);
 
+    private final Set<Exemption> exemptions = EnumSet.noneOf(Exemption.class);
     private boolean healed;
     private int startCount;
 
@@ -134,9 +138,7 @@ final class Simulation implements AutoCloseable {
     void runSwarm() {
         injectRandomFaults();
         heal();
-        // Production never reuses IDs. With reused IDs, the safety invariants still hold, but electing the next leader
-        // can take a long time.
-        if (!parameters.reusedIds()) {
+        if (!excuses(Exemption.REUSED_IDS, parameters.reusedIds())) {
             sessions.ifPresentOrElse(SessionSimulator::checkRecovery, () -> new RecoveryCheck(this).run());
         }
     }
@@ -178,9 +180,7 @@ final class Simulation implements AutoCloseable {
             }
             checker.check();
             sessions.ifPresent(SessionSimulator::check);
-            if (setup.isEmpty() && workload == Workload.NONE) {
-                statusChecker.checkIfDue();
-            }
+            statusChecker.checkIfDue();
         }
     }
 
@@ -203,6 +203,16 @@ final class Simulation implements AutoCloseable {
                         .count()
                 < targetCount) {
             startInstance();
+        }
+    }
+
+    /** Starts instances until the given number are running, and gives them time to join. */
+    void ensureRunning(int count) {
+        long missing =
+                count - instances.stream().filter(SimulatedInstance::isRunning).count();
+        if (missing > 0) {
+            LongStream.range(0, missing).forEach(_ -> startInstance());
+            runFor(parameters.longestTtl().multipliedBy(2));
         }
     }
 
@@ -230,6 +240,7 @@ final class Simulation implements AutoCloseable {
     private void track(SimulatedInstance instance) {
         instances.add(instance);
         allInstances.add(instance);
+        zones.place(instance);
         sessions.ifPresent(it -> it.onInstanceStart(instance));
         if (leaseModes.mode() == LeaseModes.Mode.SWITCHING) {
             log(instance.toString(), () -> "keeps its lease in " + instance.leaseStore());
@@ -306,6 +317,18 @@ final class Simulation implements AutoCloseable {
                 parameters.clockNearOverflow() ? Long.MAX_VALUE - random.nextLong(200 * second) : random.nextLong();
         double deviation = parameters.extremeRates() ? (random.nextBoolean() ? 1 : -1) : random.nextDouble(-1, 1);
         return new DriftingClock(origin, 1 + deviation * parameters.drift());
+    }
+
+    /** Returns whether the exemption applies, and counts it if so. Call this only for a check that would fail. */
+    boolean excuses(Exemption exemption, boolean applies) {
+        if (applies) {
+            exemptions.add(exemption);
+        }
+        return applies;
+    }
+
+    Set<Exemption> exemptions() {
+        return exemptions;
     }
 
     void recordCoverage(CoverageScenario scenario) {

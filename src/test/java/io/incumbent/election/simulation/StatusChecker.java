@@ -3,7 +3,6 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
-import io.incumbent.election.simulation.SimulationParameters.UnreliableStore;
 import io.incumbent.election.status.GroupStatus;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus;
@@ -52,7 +51,7 @@ final class StatusChecker {
         this.parameters = simulation.parameters();
         this.allInstances = allInstances;
         // With reused IDs, an ID does not identify a process. Bugs in the election have their own invariants.
-        this.enabled = !parameters.reusedIds()
+        this.enabled = !simulation.excuses(Exemption.REUSED_IDS, parameters.reusedIds())
                 && (parameters.bug() == PlantedBug.NONE
                         || parameters.bug().name().startsWith("STATUS_"));
     }
@@ -108,20 +107,31 @@ final class StatusChecker {
     }
 
     private void checkRealLeaderIsReported(GroupStatus status, SimulatedInstance leader) {
-        if (parameters.unreliableStore() == UnreliableStore.POSTGRESQL || status.state() == State.UNKNOWN) {
-            return;
-        }
-        // PostgreSQL does not record consent. OutageScripts checks what the instances report during a ride-through.
-        boolean ridesThrough = leader.role() instanceof Role.Leader riding && riding.isRidingThrough(leader.now());
-        // Because of clock drift, PostgreSQL may see the validity period end up to one margin early.
-        boolean aboutToExpire = leader.role() instanceof Role.Leader role
-                && role.trustedUntil()
-                        .hasPassed(leader.now() + leader.timing().margin().toNanos());
         require(
-                names(status, leader) || ((aboutToExpire || ridesThrough) && status.state() == State.NO_LEADER),
+                names(status, leader) || isExcused(status, leader),
                 Invariant.STATUS_NAMES_LEADER,
                 "the real leader is " + leader,
                 status);
+    }
+
+    private boolean isExcused(GroupStatus status, SimulatedInstance leader) {
+        if (status.state() == State.UNKNOWN) {
+            var reporter = Optional.ofNullable(status.reportedBy()).map(this::findInstance);
+            return simulation.excuses(
+                    Exemption.STATUS_WITHOUT_DATABASE,
+                    reporter.filter(it -> it != leader && it.isPartitionedFrom(SimulatedNetwork.Store.POSTGRESQL))
+                            .isPresent());
+        }
+        boolean ridesThrough = leader.role() instanceof Role.Leader riding && riding.isRidingThrough(leader.now());
+        boolean aboutToExpire = leader.role() instanceof Role.Leader role
+                && role.trustedUntil()
+                        .hasPassed(leader.now() + leader.timing().margin().toNanos());
+        boolean namesNobody = status.state() == State.NO_LEADER;
+        var sinceLoss = ridesThrough ? leader.timing().databaseOutageLimit().orElseThrow() : parameters.longestTtl();
+        return simulation.excuses(Exemption.STATUS_DURING_RIDE_THROUGH, namesNobody && ridesThrough)
+                || simulation.excuses(Exemption.STATUS_WITHIN_MARGIN, namesNobody && aboutToExpire)
+                || simulation.excuses(
+                        Exemption.STATUS_AFTER_LOST_RENEWAL, simulation.stores().lostRenewalWithin(sinceLoss));
     }
 
     private void checkCrashedInstances(GroupStatus status) {
@@ -148,24 +158,25 @@ final class StatusChecker {
         var running = allInstances.stream()
                 .filter(instance -> instance != leader && instance.isRunning() && !instance.isInBackoff())
                 .map(SimulatedInstance::toString)
-                // After the clock is set back, a former leader's heartbeats can appear to precede its last renewal.
-                .filter(id -> !clockWasSetBackSince(0)
-                        || simulation
-                                .stores()
-                                .leadershipStore()
-                                .termExpiredAt(id)
-                                .isEmpty())
                 .toList();
         var standbys = Optional.ofNullable(status.instances()).orElse(List.of()).stream()
                 .filter(InstanceStatus::mayTakeOver)
                 .map(InstanceStatus::instance)
                 .toList();
-        // Crashed instances of older releases may still be listed. Their limit is checked separately.
-        boolean exact = simulation.stores().statusEvidence().hasFrequentHeartbeats() && !clockWasSetBackSince(0);
+        // After the clock is set back, a former leader's heartbeats can appear to precede its last renewal.
+        boolean listsAll = running.stream()
+                .filter(id -> !standbys.contains(id))
+                .allMatch(id ->
+                        simulation.stores().leadershipStore().termExpiredAt(id).isPresent() && clockWasSetBackSince(0));
+        boolean listsNoOthers = running.containsAll(standbys)
+                || clockWasSetBackSince(0)
+                || simulation.excuses(
+                        Exemption.STATUS_OF_EARLIER_RELEASE,
+                        !simulation.stores().statusEvidence().hasFrequentHeartbeats());
         require(
                 names(status, leader)
-                        && standbys.containsAll(running)
-                        && (!exact || standbys.size() == running.size())
+                        && listsAll
+                        && listsNoOthers
                         && status.state() == (standbys.isEmpty() ? State.NO_STANDBY : State.HEALTHY),
                 Invariant.STATUS_RECOVERS,
                 "the leader is " + leader + " and the standbys are " + running,
@@ -182,13 +193,13 @@ final class StatusChecker {
 
     /** Returns whether a duration has certainly elapsed on the database clock since the given real time. */
     private boolean hasElapsed(Duration duration, long since) {
-        return !clockWasSetBackSince(since)
-                && now() - since
-                        > parameters.realDurationOnSlowestClock(duration).toNanos() + 1_000;
+        return now() - since > parameters.realDurationOnSlowestClock(duration).toNanos() + 1_000
+                && !clockWasSetBackSince(since);
     }
 
     private boolean clockWasSetBackSince(long time) {
-        return simulation.stores().databaseClockSetBackAt() >= time;
+        return simulation.excuses(
+                Exemption.STATUS_AFTER_CLOCK_SET_BACK, simulation.stores().databaseClockSetBackAt() >= time);
     }
 
     private SimulatedInstance findInstance(String id) {

@@ -31,18 +31,17 @@ final class WorkChecker {
         overlapAllowed = true;
     }
 
-    /** Ignores work that began during the faults, because a pause can delay both its start and its end. */
+    /** Excuses work that began during the faults, because a pause can delay both its start and its end. */
     void onStart(Execution next) {
         for (var earlier : hosts.executions()) {
-            if (!earlier.startedAfterFaults()) {
-                continue;
-            }
-            if (earlier.isRunning() && !overlapAllowed) {
+            boolean mayBeDelayed = !earlier.startedAfterFaults();
+            if (earlier.isRunning() && !simulation.excuses(Exemption.WORK_OVERRAN, overlapAllowed || mayBeDelayed)) {
                 throw new InvariantViolation(Invariant.FAILBACK_CAUSES_NO_OVERLAP, next + " overlaps " + earlier);
             }
             if (earlier.hasFailed()
                     && earlier.instance() == next.instance()
-                    && isShorter(next.startedAt() - earlier.startedAt(), MIN_START_INTERVAL)) {
+                    && isShorter(next.startedAt() - earlier.startedAt(), MIN_START_INTERVAL)
+                    && !simulation.excuses(Exemption.WORK_OVERRAN, mayBeDelayed)) {
                 throw new InvariantViolation(Invariant.P10_START_RATE, next + " started within a second of " + earlier);
             }
         }
@@ -73,7 +72,9 @@ final class WorkChecker {
             }
         }
         long share = 100 * worked / period.toNanos();
-        if (share < percent) {
+        boolean drawnWithFailback = simulation.setup().isEmpty()
+                && simulation.priorities().failbackDelay().isPresent();
+        if (share < percent && !simulation.excuses(Exemption.FAILBACK_ATTEMPTS, drawnWithFailback)) {
             throw new InvariantViolation(
                     Invariant.P10_WORK_FAILS_OVER, "healthy hosts worked for only " + share + "% of " + period);
         }
@@ -88,14 +89,16 @@ final class WorkChecker {
                 .filter(it -> it.hasFailed() && it.startedAfterFaults())
                 .filter(it -> it.host().equals(attempt.host()) && it.term() < attempt.term())
                 .toList();
-        // In a drawn group, work can fail faster than the ranks spread, and then pass through a second broken host.
         var previous = hosts.executions().get(hosts.executions().indexOf(attempt) - 1);
-        if (failures.isEmpty() || (previous.hasFailed() && simulation.setup().isEmpty())) {
+        if (failures.isEmpty()) {
             return;
         }
         long terms = failures.stream().map(Execution::term).distinct().count();
         var backoff = simulation.parameters().timing().renewInterval().multipliedBy(10L << Math.min(terms - 1, 4));
-        if (isShorter(attempt.startedAt() - failures.getLast().endedAt(), backoff)) {
+        if (isShorter(attempt.startedAt() - failures.getLast().endedAt(), backoff)
+                && !simulation.excuses(
+                        Exemption.RANKS_NOT_YET_SPREAD,
+                        previous.hasFailed() && simulation.setup().isEmpty())) {
             throw new InvariantViolation(
                     Invariant.P10_FAILBACK_BACKS_OFF, attempt + " started within " + backoff + " of a failure there");
         }

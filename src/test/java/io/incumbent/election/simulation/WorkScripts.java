@@ -153,8 +153,7 @@ final class WorkScripts {
         simulation.instances().stream().filter(it -> !it.isRunning()).toList().forEach(simulation::restartOnHost);
         checker.awaitHealthyHost(
                 ttl.plusMinutes(1).multipliedBy(2L * hosts.names().size()));
-        checker.requireStays(
-                ttl.multipliedBy(10), simulation.priorities().failbackDelay().isPresent() ? 0 : 100);
+        checker.requireStays(ttl.multipliedBy(10), 100);
     }
 
     private void breakAllButLast(Duration timeToFailure) {

@@ -3,9 +3,10 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -20,7 +21,7 @@ final class Zones {
     private final Simulation simulation;
 
     /** The processes of one machine share a runtime directory. */
-    private final Map<SimulatedDirectory, Integer> machines = new IdentityHashMap<>();
+    private final Map<SimulatedDirectory, Integer> machines = new HashMap<>();
 
     private final List<Integer> redisReplicas = new ArrayList<>();
     private int redisPrimary;
@@ -37,8 +38,13 @@ final class Zones {
         this.simulation = simulation;
     }
 
+    /** Assigns the machines to the zones in turn. */
+    void place(SimulatedInstance instance) {
+        machines.putIfAbsent(instance.directory(), machines.size() % COUNT);
+    }
+
     int of(SimulatedInstance instance) {
-        return machines.computeIfAbsent(instance.directory(), _ -> machines.size() % COUNT);
+        return Objects.requireNonNull(machines.get(instance.directory()));
     }
 
     void placeRedis(int primary, List<Integer> replicas) {
@@ -103,6 +109,7 @@ final class Zones {
             simulation
                     .stores()
                     .promotePostgresReplica(synchronous ? simulation.scheduler().now() : isolatedAt);
+            simulation.checker().forgetLostTerms();
         }
     }
 

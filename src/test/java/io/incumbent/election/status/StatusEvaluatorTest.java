@@ -314,7 +314,8 @@ class StatusEvaluatorTest {
                 termExpiredAt,
                 Optional.of(TTL),
                 Optional.of(Duration.ofSeconds(1)),
-                Optional.of(Duration.ofSeconds(3)));
+                Optional.of(Duration.ofSeconds(3)),
+                Optional.empty());
     }
 
     /** Returns a gap of instance {@link #A}. The times are in seconds before now. */

@@ -1,0 +1,135 @@
+package io.incumbent.election.consent;
+
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.Term;
+import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.RideThroughReport;
+import io.incumbent.election.loop.PollListener;
+import io.incumbent.election.loop.TransitionListener;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.Membership.Prospect;
+import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.RedisReplicas;
+import io.incumbent.election.store.StoreCalls;
+import io.incumbent.election.store.StoreCalls.Store;
+import io.incumbent.platform.logging.Diagnosis;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.logging.OutageLog;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Determines whether the leader could ride through a PostgreSQL outage that began now, and publishes the result in this
+ * instance's row. It also keeps the number of Redis replicas in that row, and adopts the number from the other rows.
+ */
+public final class RideThroughOutlook implements TransitionListener, PollListener {
+
+    private static final Log LOG = Log.of(RideThroughOutlook.class);
+
+    private final boolean enabled;
+    private final RedisReplicas replicas;
+    private final StoreCalls calls;
+    private final Advertisement advertisement;
+
+    private volatile Map<String, Prospect> prospects = Map.of();
+    private Term highestTerm = Term.NONE;
+    private Optional<Diagnosis> loggedObstacle = Optional.empty();
+
+    public RideThroughOutlook(Timing timing, RedisReplicas replicas, StoreCalls calls, Advertisement advertisement) {
+        this.enabled = timing.ridesThroughDatabaseOutage();
+        this.replicas = replicas;
+        this.calls = calls;
+        this.advertisement = advertisement;
+        advertisement.setRideThrough(new RideThroughReport(true, initialObstacle(), 0), false);
+    }
+
+    @Override
+    public void onPoll(Poll poll, Role role, long sentAt) {
+        poll.membership().ifPresent(membership -> {
+            replicas.onStored(membership.redisReplicas());
+            prospects = membership.prospects();
+        });
+    }
+
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        var previous = advertisement.rideThrough();
+        var obstacle = step.role() instanceof Role.Leader ? previous.obstacle() : initialObstacle();
+        if (event instanceof Event.MembersPolled && step.role() instanceof Role.Leader leader) {
+            obstacle = obstacle(leader);
+            logReplicas();
+        }
+        boolean canConsent = reachesRedis() && !hasSeenHigherTerm(step.role(), now);
+        var report = new RideThroughReport(canConsent, obstacle, replicas.mostSeen());
+        boolean urgent = event instanceof Event.MembersPolled
+                || canConsent != previous.canConsent()
+                || report.redisReplicas() > previous.redisReplicas();
+        advertisement.setRideThrough(report, enabled && urgent);
+    }
+
+    private Optional<String> initialObstacle() {
+        return Optional.of(
+                enabled
+                        ? "The leader has not read the list of instances yet."
+                        : "The setting incumbent.election.database-outage is step-down.");
+    }
+
+    private Optional<String> obstacle(Role.Leader leader) {
+        var known = leader.rideThrough().known();
+        if (known.isEmpty()) {
+            return initialObstacle();
+        }
+        if (!reachesRedis()) {
+            return Optional.of("The leader cannot reach Redis.");
+        }
+        return replicas.obstacle().map(Diagnosis::text).or(() -> known.get().instances().stream()
+                .flatMap(instance -> obstacleOf(instance).stream())
+                .findFirst());
+    }
+
+    private Optional<String> obstacleOf(String instance) {
+        var name = LogText.sanitizeValue(instance);
+        return switch (prospects.getOrDefault(instance, Prospect.SILENT)) {
+            case CONSENTS -> Optional.empty();
+            case SILENT ->
+                Optional.of(name
+                        + " has stopped sending heartbeats. The leader needs its consent for up to two more TTLs.");
+            case CANNOT_CONSENT ->
+                Optional.of(name + " cannot consent, because it cannot reach Redis or has seen a higher term.");
+            case UNREPORTED ->
+                Optional.of(name + " runs an earlier version, which does not report whether it can consent.");
+        };
+    }
+
+    /** An instance that returns from an isolated zone may have seen terms that both stores have lost. */
+    private boolean hasSeenHigherTerm(Role role, long now) {
+        var term = role.verifiedRecord(now)
+                .or(() -> role.knownLeader(now))
+                .map(LeaderRecord::term)
+                .orElse(highestTerm);
+        if (term.isGreaterThan(highestTerm)) {
+            highestTerm = term;
+        }
+        return highestTerm.isGreaterThan(term);
+    }
+
+    private boolean reachesRedis() {
+        return calls.status(Store.REDIS).map(OutageLog.Status::reachable).orElse(true);
+    }
+
+    /** The other obstacles are brief, or are logged elsewhere. */
+    private void logReplicas() {
+        var obstacle = replicas.obstacle();
+        if (!replicas.isCounting() && !obstacle.equals(loggedObstacle)) {
+            loggedObstacle = obstacle;
+            obstacle.ifPresentOrElse(
+                    it -> LOG.warn(LogMessage.of("ride-through is unavailable: " + it.text())),
+                    () -> LOG.info(LogMessage.of("the replicas of Redis allow a ride-through again")));
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.incumbent.election.postgres;
+
+import io.incumbent.platform.database.connection.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * How the PostgreSQL primary replicates.
+ *
+ * @param standbyNames the value of {@code synchronous_standby_names}
+ */
+public record Replication(String standbyNames, List<Client> clients) {
+
+    private static final String SELECT_STANDBY_NAMES =
+            "SELECT current_setting('synchronous_standby_names') FOR KEY SHARE";
+
+    /** Only a logical replication client is connected to a database. The state requires pg_read_all_stats. */
+    private static final String SELECT_CLIENTS = """
+            SELECT r.application_name, r.state,
+                   a.datid IS NULL AND r.application_name NOT IN ('pg_basebackup', 'pg_receivewal') AS is_standby
+              FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid), (SELECT) route FOR KEY SHARE OF route
+            """;
+
+    /** The long form of {@code synchronous_standby_names}. A plain list requires one standby. */
+    private static final Pattern COUNT_AND_LIST =
+            Pattern.compile("(?is)\\s*(?:ANY|FIRST)?\\s*(\\d+)\\s*\\((.*)\\)\\s*");
+
+    private static final Pattern STANDBY_NAME = Pattern.compile("\"((?:[^\"]|\"\")*)\"|[^\\s,\"]+");
+
+    /** A replication client, which can also be a backup or a logical subscriber. */
+    public record Client(String name, Optional<String> state, boolean isStandby) {}
+
+    public static Replication read(Connection connection) throws SQLException {
+        return new Replication(
+                Sql.queryOne(connection, SELECT_STANDBY_NAMES, row -> row.getString(1)),
+                Sql.query(
+                        connection,
+                        SELECT_CLIENTS,
+                        row -> new Client(
+                                row.getString("application_name"),
+                                Sql.optionalString(row, "state"),
+                                row.getBoolean("is_standby"))));
+    }
+
+    public boolean isSynchronous() {
+        return !standbyNames.isBlank();
+    }
+
+    /** Returns how many of the listed clients a synchronous commit waits for. */
+    public int requiredStandbys() {
+        var longForm = COUNT_AND_LIST.matcher(standbyNames);
+        return longForm.matches() ? Integer.parseInt(longForm.group(1)) : 1;
+    }
+
+    public boolean isListed(Client client) {
+        var longForm = COUNT_AND_LIST.matcher(standbyNames);
+        return STANDBY_NAME
+                .matcher(longForm.matches() ? longForm.group(2) : standbyNames)
+                .results()
+                .map(name ->
+                        name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
+                .anyMatch(name -> name.equals("*") || name.equalsIgnoreCase(client.name()));
+    }
+
+    /** Returns whether a standby is connected for which no commit ever waits. */
+    public boolean hasAsynchronousStandby() {
+        return clients.stream().anyMatch(client -> client.isStandby() && !isListed(client));
+    }
+}

@@ -1,0 +1,94 @@
+package io.incumbent.election.store;
+
+import io.incumbent.platform.logging.Diagnosis;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * How many replicas must acknowledge a lease renewal during a ride-through. Unless it is configured, this is the most
+ * that the group has ever seen, because a replica that has disappeared may have been promoted. This class is
+ * thread-safe.
+ */
+public final class RedisReplicas {
+
+    public static final String SETTING = "incumbent.redis.replicas";
+
+    private final OptionalInt configured;
+    private OptionalInt online = OptionalInt.empty();
+    private int mostSeen;
+    private boolean lacksWait;
+
+    public RedisReplicas(OptionalInt configured) {
+        this.configured = configured;
+    }
+
+    /**
+     * Records a count of the primary's replicas. A silent one proves only that Redis is replicated, because a primary
+     * keeps listing the dead connection of a replica that has already reconnected.
+     */
+    public synchronized void onCount(int listed, int responding) {
+        online = OptionalInt.of(responding);
+        mostSeen = Math.max(mostSeen, Math.max(responding, Math.min(listed, 1)));
+    }
+
+    /** Adopts the number in PostgreSQL, because an instance that starts in an isolated zone sees no replica. */
+    public synchronized void onStored(int stored) {
+        mostSeen = Math.max(mostSeen, stored);
+    }
+
+    /** Records whether acknowledgments need the WAIT command, although Redis rejects it. */
+    public synchronized void setLacksWait(boolean lacking) {
+        lacksWait = lacking;
+    }
+
+    public boolean isConfiguredAsNone() {
+        return configured.equals(OptionalInt.of(0));
+    }
+
+    /** Returns whether the first attempt to count the replicas is still in progress. */
+    public synchronized boolean isCounting() {
+        return online.isEmpty() && !lacksWait;
+    }
+
+    public synchronized int mostSeen() {
+        return mostSeen;
+    }
+
+    /** Returns how many replicas must acknowledge, or empty if they have never been counted. */
+    public synchronized OptionalInt expected() {
+        if (configured.isPresent()) {
+            return configured;
+        }
+        return online.isPresent() || mostSeen > 0 ? OptionalInt.of(mostSeen) : OptionalInt.empty();
+    }
+
+    /** Returns why the replicas would prevent a ride-through now. */
+    public synchronized Optional<Diagnosis> obstacle() {
+        if (expected().equals(OptionalInt.of(0))) {
+            return Optional.empty();
+        }
+        if (online.isEmpty()) {
+            return Optional.of(unreported());
+        }
+        if (online.getAsInt() < expected().orElseThrow()) {
+            return Optional.of(missing(online.getAsInt(), expected().orElseThrow()));
+        }
+        return lacksWait
+                ? Optional.of(Diagnosis.of(
+                        "The replicas of Redis cannot acknowledge in time without the WAIT command.",
+                        "Allow it with `ACL SETUSER <user> +wait`, or increase incumbent.election.ttl."))
+                : Optional.empty();
+    }
+
+    public static Diagnosis missing(int responding, int expected) {
+        return Diagnosis.of(
+                "Redis replicas are missing (responding: %d, expected: %d).".formatted(responding, expected),
+                "Restore them. Only if they were removed permanently, set " + SETTING + " to the remaining number.");
+    }
+
+    public static Diagnosis unreported() {
+        return Diagnosis.of(
+                "Redis has not reported its replicas.",
+                "Allow the INFO or WAIT command. Only if Redis has no replicas, set " + SETTING + "=0.");
+    }
+}
