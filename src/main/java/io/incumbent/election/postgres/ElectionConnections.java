@@ -51,7 +51,8 @@ public final class ElectionConnections implements PoolStates {
         this.coordination = coordination;
         this.trafficPool = trafficPool;
         this.electionPool = new MonitoredPool(coordination, onePercent.multipliedBy(SHARING_TIMEOUT_PERCENT));
-        this.freshConnections = searchPath.appliedTo(FreshConnections.withSettingsOf(verify));
+        this.freshConnections =
+                searchPath.appliedTo(FreshConnections.withSettingsOf(verify)).withTimeout(timing.callTimeout());
         this.syncMeters = syncMeters;
         // The acquisition timeout must be shorter than the call timeout. Otherwise, each call would queue behind an
         // abandoned one, and the pool would never open a connection.

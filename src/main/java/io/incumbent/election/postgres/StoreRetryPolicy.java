@@ -1,5 +1,6 @@
 package io.incumbent.election.postgres;
 
+import io.incumbent.platform.database.waits.ReplicationWaits;
 import io.smallrye.faulttolerance.api.Guard;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -26,6 +27,7 @@ final class StoreRetryPolicy {
                 .duration(timeout.toMillis(), ChronoUnit.MILLIS);
         var withRetry = withTimeout.done().withRetry().maxRetries(poolSize).jitter(0, ChronoUnit.MILLIS);
         withRetry.maxDuration(timeout.toMillis(), ChronoUnit.MILLIS).beforeRetry(beforeRetry);
+        withRetry.abortOn(ReplicationWaits.StalledException.class);
         return withRetry.done().build();
     }
 

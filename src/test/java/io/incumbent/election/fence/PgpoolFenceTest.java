@@ -8,6 +8,7 @@ import io.incumbent.election.FencedStatement;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.waits.TransactionTimeouts;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Pgpool;
 import io.incumbent.stores.PostgresServer;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -143,6 +145,23 @@ class PgpoolFenceTest {
                 .filter(line -> line.startsWith(name + " = "))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void transactionTimeoutsReachPrimaryAndAllowReadsOnStandby() throws Exception {
+        try (var pgpool = startPgpool(ONLY_SEQUENCES_WRITE, BALANCE_EVERY_STATEMENT);
+                var connection = PostgresServer.connect(pgpool.url(servers.store.url) + "?socketTimeout=20")) {
+            new TransactionTimeouts(Duration.ofMinutes(1)).applyTo(connection);
+            var showTimeout = "SELECT current_setting('statement_timeout') FOR KEY SHARE";
+
+            // The driver switches to named statements after five executions.
+            for (int i = 0; i < 7; i++) {
+                assertThat(Sql.query(connection, showTimeout, row -> row.getString(1)))
+                        .containsExactly("1min");
+                assertThat(Sql.query(connection, "SELECT term FROM leadership", row -> row.getLong(1)))
+                        .hasSize(1);
+            }
+        }
     }
 
     private static Pgpool startPgpool(String... settings) throws IOException {

@@ -51,6 +51,7 @@ public class ConnectionPool {
     private final Map<PGConnection, Long> busyNanos = Collections.synchronizedMap(new WeakHashMap<>());
     private final AgroalDataSource pool;
     private final Duration acquisitionTimeout;
+    private final Duration statementTimeout;
     private final int size;
     private final Semaphore permits;
     private final ConnectionOpener opener;
@@ -70,6 +71,7 @@ public class ConnectionPool {
         ConfigRules.requireNotAbove(
                 "incumbent.pool.initial-size", sizes.initialSize(), "incumbent.pool.max-size", sizes.maxSize());
         this.acquisitionTimeout = config.acquisitionTimeout();
+        this.statementTimeout = config.statementTimeout();
         this.size = sizes.maxSize();
         this.permits = new Semaphore(size, true);
         this.opener = new ConnectionOpener(pool, permits, Thread::startVirtualThread);
@@ -78,6 +80,10 @@ public class ConnectionPool {
 
     public int size() {
         return size;
+    }
+
+    public Duration statementTimeout() {
+        return statementTimeout;
     }
 
     /** Returns the number of times that a connection has been borrowed. */

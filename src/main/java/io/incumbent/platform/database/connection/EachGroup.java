@@ -7,11 +7,9 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.PGStatement;
 
 /**
  * Runs a query that is written for one group on many groups in a single statement, as a lateral subquery. The list of
@@ -52,9 +50,10 @@ public record EachGroup(Map<String, Long> terms) {
         var values = new ArrayList<@Nullable Object>();
         values.add(terms.keySet().toArray(String[]::new));
         values.add(terms.values().stream().mapToLong(Long::longValue).toArray());
-        var statement = connection.prepareStatement(TEMPLATE.formatted(toSubquery(query, values)));
-        statement.unwrap(PGStatement.class).setPrepareThreshold(0); // The best plan depends on the number of groups.
-        return Sql.query(statement, row -> Map.entry(row.getString("each_name"), mapper.read(row)), values.toArray(), 0)
+        var sql = TEMPLATE.formatted(toSubquery(query, values));
+        // The best plan depends on the number of groups.
+        var request = new Sql.Request(sql, values, /* cached= */ false, /* atomic= */ true);
+        return Sql.query(connection, request, row -> Map.entry(row.getString("each_name"), mapper.read(row)), 0)
                 .stream()
                 .collect(Collectors.groupingBy(
                         Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
@@ -70,9 +69,6 @@ public record EachGroup(Map<String, Long> terms) {
             var value = bound.next();
             if (value instanceof Column column) {
                 return column.expression;
-            }
-            if (Optional.empty().equals(value)) {
-                return "NULL"; // With a null parameter, the driver would not send the statements as one transaction.
             }
             values.add(value);
             return "?";

@@ -2,8 +2,10 @@ package io.incumbent.platform.database.connection;
 
 import io.agroal.api.AgroalDataSource;
 import io.agroal.pool.ConnectionFactory;
+import io.incumbent.platform.database.waits.TransactionTimeouts;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 
 /**
  * Opens a new, unpooled connection on every call. An {@link Error}, such as a failure to create the driver's login
@@ -13,6 +15,15 @@ import java.sql.SQLException;
 public interface FreshConnections {
 
     Connection open() throws SQLException;
+
+    /** Returns a factory on whose connections the server enforces the timeout. This adds no round trip. */
+    default FreshConnections withTimeout(Duration timeout) {
+        return () -> {
+            var connection = open();
+            new TransactionTimeouts(timeout).applyTo(connection);
+            return connection;
+        };
+    }
 
     /**
      * Returns a factory that opens connections directly, using the settings of a data source. The data source itself is

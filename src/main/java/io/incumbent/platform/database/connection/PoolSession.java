@@ -1,6 +1,8 @@
 package io.incumbent.platform.database.connection;
 
 import io.agroal.api.AgroalPoolInterceptor;
+import io.incumbent.platform.database.waits.ReplicationWaits;
+import io.incumbent.platform.database.waits.TransactionTimeouts;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
@@ -12,10 +14,9 @@ import org.postgresql.PGConnection;
  * Applies the session settings of a pool once, when a connection is opened. Statements must not change these settings,
  * because restoring them between uses would cost a round trip each time.
  *
- * <p>Behind a connection pooler, clients share sessions, so this class leaves named prepared statements off and sets no
- * timeouts. Only the role's defaults apply ({@code ALTER ROLE ... SET statement_timeout}). The SQL detects a pooler in
- * the same way as {@link PoolerCheck}. The settings are not sent in the startup packet, because PgBouncer would reject
- * them.
+ * <p>Behind a connection pooler, clients share sessions, so this class leaves named prepared statements off and uses
+ * {@link TransactionTimeouts} instead. The SQL detects a pooler in the same way as {@link PoolerCheck}. The settings
+ * are not sent in the startup packet, because PgBouncer would reject them.
  */
 @Singleton
 public class PoolSession implements AgroalPoolInterceptor {
@@ -29,7 +30,20 @@ public class PoolSession implements AgroalPoolInterceptor {
                    set_config('idle_in_transaction_session_timeout', :idle_timeout_ms::text, false),
                    set_config('default_transaction_isolation', 'read committed', false)
              WHERE pg_backend_pid() = :backend_pid
+               FOR KEY SHARE
             """);
+
+    /** A cheap test that includes other applications' commits. {@link ReplicationWaits} makes the exact one. */
+    private static final SqlStatement INSPECT = SqlStatement.of("""
+            SELECT pg_backend_pid() = :backend_pid AS direct,
+                   EXISTS (SELECT FROM pg_stat_get_activity(NULL)
+                            WHERE wait_event = 'SyncRep'
+                              AND query_start < clock_timestamp() - :statement_timeout_ms * interval '1 ms')
+                       AND has_function_privilege('pg_lock_status()', 'EXECUTE') AS may_be_stalled
+               FOR KEY SHARE
+            """);
+
+    private record Session(boolean direct, boolean mayBeStalled) {}
 
     private final Duration statementTimeout;
     private final Duration idleInTransactionTimeout;
@@ -53,14 +67,15 @@ public class PoolSession implements AgroalPoolInterceptor {
     @Override
     public void onConnectionCreate(Connection connection) {
         try {
-            int backendPid = connection.unwrap(PGConnection.class).getBackendPID();
             searchPath.apply(connection);
-            var settings = APPLY_SETTINGS
-                    .with("backend_pid", backendPid)
-                    .with("statement_timeout_ms", statementTimeout)
-                    .with("idle_timeout_ms", idleInTransactionTimeout);
-            if (settings.queryFirst(connection, _ -> true).isPresent()) {
+            var session = applySettings(connection);
+            if (session.direct()) {
                 PoolerCheck.enableNamedStatements(connection);
+            } else {
+                new TransactionTimeouts(statementTimeout, idleInTransactionTimeout).applyTo(connection);
+            }
+            if (session.mayBeStalled()) {
+                ReplicationWaits.suspectStall(connection, statementTimeout);
             }
             connection.setNetworkTimeout(Runnable::run, Math.toIntExact(networkTimeout.toMillis()));
         } catch (SQLException e) {
@@ -70,6 +85,25 @@ public class PoolSession implements AgroalPoolInterceptor {
                 e.addSuppressed(closeFailure);
             }
             throw new IllegalStateException("failed to configure the database session", e);
+        }
+    }
+
+    private Session applySettings(Connection connection) throws SQLException {
+        int backendPid = connection.unwrap(PGConnection.class).getBackendPID();
+        var settings = APPLY_SETTINGS
+                .with("backend_pid", backendPid)
+                .with("statement_timeout_ms", statementTimeout)
+                .with("idle_timeout_ms", idleInTransactionTimeout);
+        try {
+            return settings.then(INSPECT.with("backend_pid", backendPid).with("statement_timeout_ms", statementTimeout))
+                    .queryOne(
+                            connection, row -> new Session(row.getBoolean("direct"), row.getBoolean("may_be_stalled")));
+        } catch (SQLException e) {
+            if (!SqlStates.state(e).equals(SqlStates.INSUFFICIENT_PRIVILEGE)) {
+                throw e;
+            }
+            // An administrator has revoked access to the activity statistics.
+            return new Session(settings.queryFirst(connection, _ -> true).isPresent(), false);
         }
     }
 

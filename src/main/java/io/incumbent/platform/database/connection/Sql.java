@@ -1,7 +1,8 @@
 package io.incumbent.platform.database.connection;
 
+import io.incumbent.platform.database.waits.ReplicationWaits;
+import io.incumbent.platform.database.waits.TransactionTimeouts;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -10,12 +11,15 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGStatement;
+import org.postgresql.util.PGobject;
 
 /**
  * Runs short SQL with at most three positional parameters. Everything else, including every change to rows, is a
@@ -41,31 +45,51 @@ public final class Sql {
         Object extract(T item);
     }
 
-    /** Executes the SQL and returns the update count of its first statement, or -1 if that statement is a query. */
-    public static int execute(Connection connection, String sql, Object... values) throws SQLException {
-        return execute(connection.prepareStatement(sql), values);
+    /**
+     * The SQL of one round trip.
+     *
+     * @param cached whether the SQL may be prepared under a name
+     * @param atomic whether its statements must form one transaction in autocommit mode
+     */
+    record Request(String sql, List<@Nullable Object> values, boolean cached, boolean atomic) {
+
+        Request(String sql, @Nullable Object[] values, boolean cached, boolean atomic) {
+            this(sql, Arrays.<@Nullable Object>asList(values), cached, atomic);
+        }
+
+        private Request precededBy(TransactionTimeouts timeouts) {
+            var allValues = new ArrayList<@Nullable Object>(timeouts.values());
+            allValues.addAll(values);
+            return new Request(TransactionTimeouts.SQL + ";\n" + sql, allValues, cached, true);
+        }
     }
 
-    static int execute(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
-        try (statement) {
-            bind(statement, values).execute();
-            return statement.getUpdateCount();
-        }
+    @FunctionalInterface
+    private interface ResultReader<T> {
+        T read(Statement executed) throws SQLException;
+    }
+
+    /** Executes the SQL and returns the update count of its first statement, or -1 if that statement is a query. */
+    public static int execute(Connection connection, String sql, Object... values) throws SQLException {
+        return execute(connection, new Request(sql, values, true, false));
+    }
+
+    static int execute(Connection connection, Request request) throws SQLException {
+        return send(connection, request, Statement::getUpdateCount);
     }
 
     /** Executes the SQL and returns the rows of its last query. */
     public static <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... values)
             throws SQLException {
-        return query(connection.prepareStatement(sql), mapper, values, 0);
+        return query(connection, new Request(sql, values, true, false), mapper, 0);
     }
 
     /** @param ignoredQueries the number of queries at the end of the statement whose rows are not wanted */
-    static <T> List<T> query(
-            PreparedStatement statement, RowMapper<T> mapper, @Nullable Object[] values, int ignoredQueries)
+    static <T> List<T> query(Connection connection, Request request, RowMapper<T> mapper, int ignoredQueries)
             throws SQLException {
-        try (statement) {
+        return send(connection, request, statement -> {
             var results = new ArrayList<ResultSet>();
-            boolean isQuery = bind(statement, values).execute();
+            boolean isQuery = statement.getUpdateCount() < 0;
             while (isQuery || statement.getUpdateCount() >= 0) {
                 if (isQuery) {
                     results.add(statement.getResultSet());
@@ -78,7 +102,7 @@ public final class Sql {
                 rows.add(mapper.read(results.get(wanted)));
             }
             return rows;
-        }
+        });
     }
 
     public static <T> Optional<T> queryFirst(Connection connection, String sql, RowMapper<T> mapper, Object... values)
@@ -114,11 +138,36 @@ public final class Sql {
         return Optional.ofNullable(row.getObject(column, OffsetDateTime.class)).map(OffsetDateTime::toInstant);
     }
 
-    private static PreparedStatement bind(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
-        for (int i = 0; i < values.length; i++) {
-            statement.setObject(i + 1, toJdbcValue(statement.getConnection(), values[i]));
+    private static <T> T send(Connection connection, Request request, ResultReader<T> reader) throws SQLException {
+        var timeouts = TransactionTimeouts.neededBefore(connection, request.sql());
+        var complete = timeouts.map(request::precededBy).orElse(request);
+        try (var statement = connection.prepareStatement(complete.sql())) {
+            if (!complete.cached()) {
+                statement.unwrap(PGStatement.class).setPrepareThreshold(0);
+            }
+            boolean needsTypedNulls = complete.atomic() && connection.getAutoCommit();
+            for (int i = 0; i < complete.values().size(); i++) {
+                var value = toJdbcValue(connection, complete.values().get(i));
+                statement.setObject(i + 1, value == null && needsTypedNulls ? typedNull() : value);
+            }
+            statement.execute();
+            ReplicationWaits.requireNotCanceled(statement);
+            if (timeouts.isPresent()) {
+                statement.getMoreResults();
+            }
+            return reader.read(statement);
         }
-        return statement;
+    }
+
+    /**
+     * If a null has no type, the driver describes the statement, and from then on sends it in a round trip of its own.
+     * In autocommit mode, that is also a transaction of its own. The type {@code unknown} prevents that, and still lets
+     * the server infer the real type.
+     */
+    private static PGobject typedNull() {
+        var value = new PGobject();
+        value.setType("unknown");
+        return value;
     }
 
     private static @Nullable Object toJdbcValue(Connection connection, @Nullable Object value) throws SQLException {

@@ -1,8 +1,8 @@
 package io.incumbent.platform.database.connection;
 
 import io.incumbent.platform.config.Resources;
+import io.incumbent.platform.database.waits.ReplicationWaits;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,8 +15,6 @@ import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.PGStatement;
-import org.postgresql.util.PGobject;
 
 /**
  * Immutable SQL with named parameters, such as {@code :group_name}. Keep it in a private constant, so that it is parsed
@@ -159,8 +157,7 @@ public final class SqlStatement {
     /**
      * Appends a statement that is sent in the same round trip. Both must be completely bound.
      *
-     * <p>In autocommit mode, they form one transaction if they include a durable write or have no null value. See
-     * {@link #valuesFor}.
+     * <p>In autocommit mode, they form one transaction if they include a durable write or have no null value.
      */
     public SqlStatement then(SqlStatement next) {
         var allValues = Arrays.copyOf(boundValues(), values.length + next.values.length);
@@ -170,12 +167,12 @@ public final class SqlStatement {
 
     /** Returns the update count of the first statement, or -1 if that statement is a query. */
     public int execute(Connection connection) throws SQLException {
-        return Sql.execute(prepare(connection), valuesFor(connection));
+        return Sql.execute(connection, prepare(connection));
     }
 
     /** Returns the rows of the last query. */
     public <T> List<T> query(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
-        return Sql.query(prepare(connection), mapper, valuesFor(connection), options.contains(Option.DURABLE) ? 1 : 0);
+        return Sql.query(connection, prepare(connection), mapper, options.contains(Option.DURABLE) ? 1 : 0);
     }
 
     public <T> Optional<T> queryFirst(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
@@ -187,36 +184,17 @@ public final class SqlStatement {
         return query(connection, mapper).getFirst();
     }
 
-    private PreparedStatement prepare(Connection connection) throws SQLException {
-        var _ = boundValues();
+    private Sql.Request prepare(Connection connection) throws SQLException {
         var sql = new StringJoiner(";\n").add(text);
         if (options.contains(Option.DURABLE)) {
+            ReplicationWaits.requireNoStall(connection);
             sql.add(REQUIRE_DURABLE_COMMIT);
         }
         if (options.contains(Option.COMMITS)) {
             sql.add("COMMIT");
         }
-        var statement = connection.prepareStatement(sql.toString());
-        if (options.contains(Option.UNCACHED)) {
-            statement.unwrap(PGStatement.class).setPrepareThreshold(0);
-        }
-        return statement;
-    }
-
-    /**
-     * If a null has no type, the driver describes the statement, and from then on sends it in a round trip of its own.
-     * In autocommit mode, a write would commit before {@link #REQUIRE_DURABLE_COMMIT}. The type {@code unknown}
-     * prevents that, and still lets the server infer the real type.
-     */
-    private @Nullable Object[] valuesFor(Connection connection) throws SQLException {
-        if (!options.contains(Option.DURABLE) || !connection.getAutoCommit()) {
-            return values;
-        }
-        var typedNull = new PGobject();
-        typedNull.setType("unknown");
-        return Arrays.stream(values)
-                .map(value -> Optional.empty().equals(value) ? typedNull : value)
-                .toArray();
+        return new Sql.Request(
+                sql.toString(), boundValues(), !options.contains(Option.UNCACHED), options.contains(Option.DURABLE));
     }
 
     @Nullable

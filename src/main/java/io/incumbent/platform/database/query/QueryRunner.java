@@ -7,12 +7,14 @@ import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.connection.SqlStates;
+import io.incumbent.platform.database.waits.TransactionTimeouts;
 import io.smallrye.faulttolerance.api.Guard;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,9 @@ public class QueryRunner {
 
     private final Semaphore permits;
 
+    /** Ends an abandoned query on the server, where it would otherwise last until the pool's statement timeout. */
+    private final TransactionTimeouts serverTimeouts;
+
     @Inject
     public QueryRunner(
             ConnectionPool connections,
@@ -55,6 +60,8 @@ public class QueryRunner {
         this.acquisitionTimeout = config.timeout().multipliedBy(3).dividedBy(8);
         this.maxConcurrentQueries = Math.max(1, poolSize / 4);
         this.permits = new Semaphore(maxConcurrentQueries, true);
+        this.serverTimeouts =
+                new TransactionTimeouts(Collections.min(List.of(config.timeout(), connections.statementTimeout())));
         var builder = Guard.create().withDescription("query");
         builder.withTimeout()
                 .duration(config.timeout().toMillis(), ChronoUnit.MILLIS)
@@ -73,6 +80,7 @@ public class QueryRunner {
         this.acquisitionTimeout = shared.acquisitionTimeout;
         this.maxConcurrentQueries = shared.maxConcurrentQueries;
         this.permits = shared.permits;
+        this.serverTimeouts = shared.serverTimeouts;
         this.guard = shared.guard;
     }
 
@@ -125,7 +133,11 @@ public class QueryRunner {
             throw new PoolExhaustedException(maxConcurrentQueries, acquisitionTimeout, permits.getQueueLength());
         }
         try {
-            return connections.withConnection(acquisitionTimeout, query);
+            return connections.withConnection(acquisitionTimeout, connection -> {
+                try (var _ = serverTimeouts.applyTemporarilyTo(connection)) {
+                    return query.run(connection);
+                }
+            });
         } finally {
             permits.release();
         }

@@ -8,6 +8,7 @@ import io.incumbent.platform.database.connection.PoolerCheck;
 import io.incumbent.platform.database.connection.SearchPath;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
 import io.incumbent.platform.database.schema.SchemaVersion.Compatibility;
+import io.incumbent.platform.database.waits.TransactionTimeouts;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
@@ -217,6 +218,8 @@ public final class DatabaseSetup implements DatabaseReadiness {
         boolean pooled = PoolerCheck.adaptToPooler(connection);
         if (!pooled && shouldMigrate) {
             SchemaLock.setTimeouts(connection, config, lockTimeout);
+        } else {
+            new TransactionTimeouts(NETWORK_TIMEOUT).applyTo(connection);
         }
         status.advanceTo(DatabaseState.CHECKING_SCHEMA, "reading the schema version");
         var pollDelay = new Backoff(config.pollInterval(), config.pollInterval(), ThreadLocalRandom.current());

@@ -1,0 +1,102 @@
+package io.incumbent.platform.database.waits;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
+import org.postgresql.util.PSQLState;
+import org.postgresql.util.PSQLWarning;
+
+/**
+ * Limits the number of commits that wait for a synchronous standby. No timeout ends such a wait, and canceling it would
+ * make an unreplicated write visible.
+ *
+ * <p>Abandoning a commit closes its connection, so the waiting backends can only pile up through new connections. A
+ * connection that is opened during a stall therefore rejects durable writes until the stall is over. It queries the
+ * server before each attempt, so the first write after a recovery or a failover succeeds.
+ */
+public final class ReplicationWaits {
+
+    /**
+     * Finds an overdue commit by this role in Incumbent's schema. Other applications may wait for a stricter
+     * acknowledgment, and PgBouncer does not reliably forward the application name.
+     *
+     * <p>If there is one, the query takes a transaction ID, so that its end writes a WAL record. A standby that has
+     * just become synchronous releases the waiting commits only with its next reply, which takes up to ten seconds on
+     * an idle server.
+     */
+    private static final String FIND_OVERDUE_COMMIT = """
+            SELECT a.pid, set_config('synchronous_commit', 'off', true), pg_current_xact_id()
+              FROM (SELECT) route, pg_stat_get_activity(NULL) a
+             WHERE a.wait_event = 'SyncRep' AND a.query_start < clock_timestamp() - ? * interval '1 ms'
+               AND pg_get_userbyid(a.usesysid) = session_user
+               AND a.datid = (SELECT oid FROM pg_database WHERE datname = current_database())
+               AND a.pid IN (SELECT l.pid FROM pg_lock_status() l JOIN pg_class locked ON locked.oid = l.relation
+                               JOIN pg_class own USING (relnamespace)
+                              WHERE l.mode = 'RowExclusiveLock' AND own.oid = to_regclass('leadership'))
+             LIMIT 1 FOR KEY SHARE OF route""";
+
+    private static final Map<BaseConnection, Duration> SUSPECTED = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private ReplicationWaits() {}
+
+    /** Thrown instead of sending a write. An open transaction must be rolled back. */
+    public static final class StalledException extends SQLTransientException {
+        private static final long serialVersionUID = 1L;
+
+        /** As after a lock timeout, the write has had no effect and can be retried. */
+        private static final String LOCK_NOT_AVAILABLE = "55P03";
+
+        StalledException(int pid) {
+            super(
+                    "the write was not sent, because backend " + pid + " is still waiting for a synchronous standby",
+                    LOCK_NOT_AVAILABLE);
+        }
+    }
+
+    /** Makes {@link #requireNoStall} query the server until no commit has been waiting for longer than the timeout. */
+    public static void suspectStall(Connection connection, Duration timeout) throws SQLException {
+        SUSPECTED.put(connection.unwrap(BaseConnection.class), timeout);
+    }
+
+    /** Call this before a durable write. It sends nothing unless a stall is suspected. */
+    public static void requireNoStall(Connection connection) throws SQLException {
+        var physical = connection.unwrap(BaseConnection.class);
+        var timeout = SUSPECTED.get(physical);
+        if (timeout == null) {
+            return;
+        }
+        boolean beginsTransaction =
+                !connection.getAutoCommit() && physical.getTransactionState() == TransactionState.IDLE;
+        try (var statement = connection.prepareStatement(FIND_OVERDUE_COMMIT)) {
+            statement.setLong(1, timeout.toMillis());
+            var overdue = statement.executeQuery();
+            if (overdue.next()) {
+                throw new StalledException(overdue.getInt("pid"));
+            }
+        }
+        if (beginsTransaction) {
+            connection.rollback(); // The write must begin its transaction, to set the isolation level and timeouts.
+        }
+        SUSPECTED.remove(physical);
+    }
+
+    /**
+     * Fails if someone canceled the wait of the statement's commit. PostgreSQL then reports success with a warning,
+     * although a failover could lose the commit.
+     */
+    public static void requireNotCanceled(Statement executed) throws SQLException {
+        for (var warning = executed.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+            var message = warning instanceof PSQLWarning fromServer ? fromServer.getServerErrorMessage() : null;
+            if (message != null && "SyncRepWaitForLSN".equals(message.getRoutine())) {
+                throw new SQLException(message.getMessage(), PSQLState.QUERY_CANCELED.getState());
+            }
+        }
+    }
+}
