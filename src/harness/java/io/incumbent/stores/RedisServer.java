@@ -43,7 +43,7 @@ public final class RedisServer implements AutoCloseable {
      * Extracts the Redis executable and returns a copy made with {@code cp}. Running the extracted file directly can
      * fail with "Text file busy", because a concurrent fork may inherit this JVM's open file descriptor for it.
      */
-    private static Path extractExecutable(Path directory) throws IOException {
+    static Path extractExecutable(Path directory) throws IOException {
         var override = System.getenv("REDIS_SERVER");
         if (override != null) {
             return Path.of(override);
@@ -99,6 +99,16 @@ public final class RedisServer implements AutoCloseable {
     public static RedisServer start(ProcessGroup processes, int port) throws IOException {
         var directory = Files.createDirectory(processes.directory().resolve("redis"));
         return new RedisServer(directory, port, List.of(), Optional.of(processes));
+    }
+
+    /** Starts a replica of this server, and waits until it is online. */
+    public RedisServer startReplica() {
+        var replica = start("--replicaof", "127.0.0.1", Integer.toString(port));
+        Awaitility.await("the Redis replica is online")
+                .atMost(START_TIMEOUT_SECONDS, SECONDS)
+                .until(() -> withClient(client -> client.info("replication"))
+                        .contains("port=" + replica.port + ",state=online"));
+        return replica;
     }
 
     public String url() {

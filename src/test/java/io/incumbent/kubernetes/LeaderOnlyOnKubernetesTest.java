@@ -63,6 +63,8 @@ class LeaderOnlyOnKubernetesTest {
                 "bundled.postgresql.image=" + IMAGES.postgres() + ",bundled.redis.image=" + IMAGES.redis(),
                 "--set",
                 "incumbent.application.socket=/run/incumbent/session.sock",
+                "--set",
+                "incumbent.election.database-outage=ride-through",
                 "--set-json",
                 CONTAINERS.formatted(IMAGES.example().orElseThrow())));
         var release = new Release(namespace, "incumbent", values).install();

@@ -41,12 +41,14 @@ final class CronChaos implements AutoCloseable {
     static final boolean SHORT_RUN = TICKS == 0;
     static final List<String> JOBS = SHORT_RUN ? List.of("backup") : List.of("backup", "report");
 
+    private static final OutageSettings OUTAGE = OutageSettings.selectedOr(OutageSettings.RECOMMENDED);
+
     /** A JVM needs much more CPU time to start than the native binary. All other times are relative to this one. */
     private static final Duration PERIOD =
-            Duration.ofMillis(InstanceCluster.ON_JVM ? 12_000 : RideThrough.ENABLED ? 3600 : 2400);
+            Duration.ofMillis(InstanceCluster.ON_JVM ? 12_000 : OUTAGE.ridesThroughPostgres() ? 3600 : 2400);
 
     /** The renew interval and the call timeout, in periods. Riding through needs time for the consent after both. */
-    private static final double CALL_PERIODS = RideThrough.ENABLED ? 0.125 : 0.2;
+    private static final double CALL_PERIODS = OUTAGE.ridesThroughPostgres() ? 0.125 : 0.2;
 
     private static final Duration WINDOW = PERIOD.dividedBy(2);
 
@@ -75,7 +77,7 @@ final class CronChaos implements AutoCloseable {
 
         /** Returns whether both the fault and the jobs of its tick must outlast the TTL. */
         boolean testsRideThrough() {
-            return RideThrough.ENABLED && (this == POSTGRES_CRASH || this == POSTGRES_FREEZE);
+            return OUTAGE.ridesThroughPostgres() && (this == POSTGRES_CRASH || this == POSTGRES_FREEZE);
         }
     }
 
@@ -189,8 +191,7 @@ final class CronChaos implements AutoCloseable {
                 "-c",
                 CronInvocation.JOB);
         var record = processes.directory().resolve(job + "-" + tick + "-" + host.name());
-        return new CronInvocation(
-                processes, tick, host.name(), record, RideThrough.addIfEnabled(environment), arguments);
+        return new CronInvocation(processes, tick, host.name(), record, OUTAGE.addTo(environment), arguments);
     }
 
     /** Returns false if the fault found no victim, or if another outage was in progress. */

@@ -1,5 +1,7 @@
 package io.incumbent.process;
 
+import static io.incumbent.process.OutageSettings.RECOMMENDED;
+import static io.incumbent.process.OutageSettings.RIDE_THROUGH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
@@ -26,8 +28,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Verifies that a program, a session and a job ride through PostgreSQL outages. By default, there is one short outage.
- * {@code make chaos-run MODE=outages} injects many, and finally partitions only the leaders from PostgreSQL.
+ * Verifies that a program, a session and a job ride through PostgreSQL outages with a replicated Redis. By default,
+ * there is one short outage. {@code make chaos-run MODE=outages} injects many, and finally partitions only the leaders
+ * from PostgreSQL.
  */
 @Timeout(value = 5, unit = TimeUnit.HOURS)
 @NeedsProcesses
@@ -40,6 +43,10 @@ class OutageChaosTest {
     private static final Duration TTL = Duration.parse(TestConfig.DEFAULT.get("incumbent.election.ttl"));
     private static final int EXIT_SKIPPED = 75;
 
+    /** This test always rides through PostgreSQL outages, so the selection affects only the setting for Redis. */
+    private static final OutageSettings SETTINGS =
+            OutageSettings.selectedOr(RECOMMENDED) == RIDE_THROUGH ? RIDE_THROUGH : RECOMMENDED;
+
     private final SplittableRandom random = new SplittableRandom(Long.getLong("incumbent.chaos.seed", 1));
     private final List<OutageAudit> audits = new ArrayList<>();
 
@@ -47,9 +54,10 @@ class OutageChaosTest {
     void workOutlivesPostgresOutages() throws Exception {
         try (var database = new OutageDatabase();
                 var redis = RedisServer.start();
-                var program = new OutageGroup(Work.PROGRAM, database, redis);
-                var session = new OutageGroup(Work.SESSION, database, redis);
-                var job = new OutageGroup(Work.JOB, database, redis)) {
+                var _ = redis.startReplica();
+                var program = new OutageGroup(Work.PROGRAM, SETTINGS, database, redis);
+                var session = new OutageGroup(Work.SESSION, SETTINGS, database, redis);
+                var job = new OutageGroup(Work.JOB, SETTINGS, database, redis)) {
             program.start(2);
             session.start(1);
             job.start(0);

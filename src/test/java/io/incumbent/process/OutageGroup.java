@@ -34,7 +34,7 @@ final class OutageGroup implements AutoCloseable {
     }
 
     /** Reports SIGTERM but keeps working until SIGKILL, which is the worst case for an overlap. */
-    private static final String SCRIPT = """
+    static final String SCRIPT = """
             report() { echo "$1 $INCUMBENT_TERM $(date +%s%6N)" >>"$WORK_LOG"; }
             trap 'report stopping' TERM
             report started
@@ -46,13 +46,14 @@ final class OutageGroup implements AutoCloseable {
     private final RedisServer redis;
     private final ProcessGroup processes =
             ProcessGroup.named("incumbent-outages").open();
-    private final InstanceCluster cluster = InstanceCluster.of(RideThrough.SETTINGS);
+    private final InstanceCluster cluster;
     private final List<Member> members = new ArrayList<>();
 
-    OutageGroup(Work work, OutageDatabase database, RedisServer redis) throws IOException {
+    OutageGroup(Work work, OutageSettings settings, OutageDatabase database, RedisServer redis) throws IOException {
         this.work = work;
         this.database = database;
         this.redis = redis;
+        this.cluster = InstanceCluster.of(settings.environment());
     }
 
     /** Starts the leader, and then its standbys. */

@@ -54,8 +54,10 @@ final class RunChaos implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    static final OutageSettings OUTAGE = OutageSettings.selectedOr(OutageSettings.STEP_DOWN);
+
     /** Riding through needs time for the consent after a failed renewal. */
-    private static final Duration TTL = Duration.ofSeconds(RideThrough.ENABLED ? 3 : 2);
+    private static final Duration TTL = Duration.ofSeconds(OUTAGE.ridesThroughPostgres() ? 3 : 2);
 
     private static final Map<String, String> TIMING = Map.of(
             "INCUMBENT_ELECTION_TTL", TTL.toString(),
@@ -113,7 +115,7 @@ final class RunChaos implements AutoCloseable {
         var database = postgres.newDatabase();
         this.cluster = InstanceCluster.of(
                 InstanceCluster.withOverrides(
-                        InstanceCluster.storeEnvironment(postgres, database, redis), RideThrough.addIfEnabled(TIMING)),
+                        InstanceCluster.storeEnvironment(postgres, database, redis), OUTAGE.addTo(TIMING)),
                 DROP_PRIVILEGES_PREFIX);
         this.proxies = IntStream.range(0, INSTANCES)
                 .mapToObj(_ -> new Proxies(new TcpProxy(postgres.port()), new TcpProxy(redis.port())))

@@ -33,7 +33,7 @@ class RunChaosTest {
     @Test
     void programNeverRunsConcurrently(@TempDir Path records) throws Exception {
         var random = new SplittableRandom(Long.getLong("incumbent.chaos.seed", 1));
-        var allFaults = RunFault.enabled();
+        var allFaults = RunFault.enabled(RunChaos.OUTAGE);
         var faults = ROUNDS == 0
                 ? Slice.of(allFaults, 4)
                 : Stream.generate(() -> allFaults.get(random.nextInt(allFaults.size())))

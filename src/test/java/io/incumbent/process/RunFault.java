@@ -36,7 +36,11 @@ enum RunFault {
     PARTITION_AFTER_OUTAGE;
 
     /** Returns the faults to inject. The outages are included only if the instances ride through them. */
-    static List<RunFault> enabled() {
-        return RideThrough.ENABLED ? List.of(values()) : List.copyOf(EnumSet.range(KILL, PARTITION_UNDER_LOAD));
+    static List<RunFault> enabled(OutageSettings settings) {
+        return switch (settings) {
+            case STEP_DOWN -> List.copyOf(EnumSet.range(KILL, PARTITION_UNDER_LOAD));
+            case RECOMMENDED -> List.copyOf(EnumSet.complementOf(EnumSet.of(REDIS_OUTAGE)));
+            case RIDE_THROUGH -> List.of(values());
+        };
     }
 }

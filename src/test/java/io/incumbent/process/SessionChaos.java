@@ -41,8 +41,10 @@ final class SessionChaos implements AutoCloseable {
         REDIS_CRASH
     }
 
+    private static final OutageSettings OUTAGE = OutageSettings.selectedOr(OutageSettings.RECOMMENDED);
+
     /** Riding through needs time for the consent after a failed renewal. */
-    private static final Duration TTL = Duration.ofSeconds(RideThrough.ENABLED ? 3 : 2);
+    private static final Duration TTL = Duration.ofSeconds(OUTAGE.ridesThroughPostgres() ? 3 : 2);
 
     /** The trigger runs during the commit and locks one row, so it sees the writes in the order of their commits. */
     private static final String SCHEMA = """
@@ -80,7 +82,7 @@ final class SessionChaos implements AutoCloseable {
         this.random = new SplittableRandom(seed);
         this.database = InstanceCluster.migratedDatabase(postgres);
         this.cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                RideThrough.addIfEnabled(InstanceCluster.storeEnvironment(postgres, database, redis)),
+                OUTAGE.addTo(InstanceCluster.storeEnvironment(postgres, database, redis)),
                 Map.of(
                         "INCUMBENT_ELECTION_TTL", TTL.toString(),
                         "INCUMBENT_ELECTION_RENEW_INTERVAL", "500ms",
