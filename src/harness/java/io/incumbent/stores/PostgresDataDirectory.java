@@ -37,8 +37,14 @@ record PostgresDataDirectory(Path dataDirectory, Path program, List<String> opti
     }
 
     void start() {
+        start(List.of());
+    }
+
+    /** Starts the server through a command prefix, such as {@code nsenter}. */
+    void start(List<String> wrapper) {
         var quoted = options.stream().map(option -> "\"" + option + "\"").toList();
         pgCtl(
+                wrapper,
                 "start",
                 "-w",
                 "-t",
@@ -51,7 +57,7 @@ record PostgresDataDirectory(Path dataDirectory, Path program, List<String> opti
 
     void stop(String mode) {
         if (Files.exists(dataDirectory.resolve("postmaster.pid"))) {
-            pgCtl("stop", "-w", "-t", "30", "-m", mode);
+            pgCtl(List.of(), "stop", "-w", "-t", "30", "-m", mode);
         }
     }
 
@@ -96,8 +102,9 @@ record PostgresDataDirectory(Path dataDirectory, Path program, List<String> opti
         }
     }
 
-    private void pgCtl(String action, String... arguments) {
+    private void pgCtl(List<String> wrapper, String action, String... arguments) {
         var command = command(program.resolveSibling("pg_ctl"), action, "-D", dataDirectory.toString());
+        command.addAll(0, wrapper);
         command.addAll(List.of(arguments));
         run(command);
     }

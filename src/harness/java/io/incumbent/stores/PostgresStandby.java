@@ -30,12 +30,8 @@ public final class PostgresStandby implements AutoCloseable {
     static PostgresStandby of(PostgresServer primary, PostgresDataDirectory files) {
         var directory = files.dataDirectory().resolveSibling("" + UUID.randomUUID());
         try {
-            backUp(primary, files.dataDirectory(), directory);
-            Files.createFile(directory.resolve("standby.signal"));
-            Files.writeString(
-                    directory.resolve("postgresql.auto.conf"),
-                    "\nprimary_conninfo = 'host=127.0.0.1 port=%d user=%s'\n".formatted(primary.port(), primary.user()),
-                    StandardOpenOption.APPEND);
+            backUp(primary.url(), files.dataDirectory(), directory);
+            follow(directory, "127.0.0.1", primary.port());
             int port = Ports.free();
             var standby = new PostgresStandby(files.withDirectoryAndPort(directory, port), port);
             standby.files.start();
@@ -67,8 +63,17 @@ public final class PostgresStandby implements AutoCloseable {
         files.delete();
     }
 
-    private static void backUp(PostgresServer primary, Path from, Path to) throws SQLException, IOException {
-        try (var connection = PostgresServer.connect(primary.url());
+    /** Configures a base backup to stream from the given primary. */
+    static void follow(Path directory, String host, int port) throws IOException {
+        Files.createFile(directory.resolve("standby.signal"));
+        Files.writeString(
+                directory.resolve("postgresql.auto.conf"),
+                "\nprimary_conninfo = 'host=%s port=%d user=%s'\n".formatted(host, port, PostgresServer.USER),
+                StandardOpenOption.APPEND);
+    }
+
+    static void backUp(String primaryUrl, Path from, Path to) throws SQLException, IOException {
+        try (var connection = PostgresServer.connect(primaryUrl);
                 var statement = connection.createStatement()) {
             statement.execute("SELECT pg_backup_start('standby', fast => true)");
             copy(from, to);

@@ -26,6 +26,11 @@ final class PostgresTemplate {
         }
     }
 
+    /** Returns the path of the {@code postgres} executable that can run a copy. */
+    static Path program() {
+        return PostgresDataDirectory.of(DIRECTORY).program();
+    }
+
     private static Path create() {
         var directory = Path.of(System.getProperty("java.io.tmpdir"), "incumbent-pg-template-" + UUID.randomUUID());
         try {

@@ -20,6 +20,7 @@ public enum Program {
     PYTHON_FRAMEWORKS("python3-with-frameworks"),
     GO("go"),
     GPG("gpg"),
+    IP("ip"),
     NPM("npm"),
     BUSYBOX("busybox"),
     REDIS_SERVER("redis-server"),

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** A TCP proxy that injects network faults: it can drop traffic silently, delay responses and close connections. */
 public final class TcpProxy implements AutoCloseable {
 
     private final Acceptor acceptor;
     private final IntSupplier target;
+    private final Supplier<Socket> upstreamSockets;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final AtomicInteger blackholedConnections = new AtomicInteger();
     private volatile boolean blackholing;
@@ -34,7 +36,7 @@ public final class TcpProxy implements AutoCloseable {
      * @param target supplies the target port for each new connection; 0 makes the proxy close the connection
      */
     public TcpProxy(IntSupplier target) {
-        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target);
+        this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target, Socket::new);
     }
 
     /**
@@ -43,10 +45,11 @@ public final class TcpProxy implements AutoCloseable {
      * @param address the address to listen on; on Linux, every address in 127.0.0.0/8 is local
      */
     public TcpProxy(InetSocketAddress address, int target) {
-        this(address, () -> target);
+        this(address, () -> target, Socket::new);
     }
 
-    private TcpProxy(InetSocketAddress address, IntSupplier target) {
+    TcpProxy(InetSocketAddress address, IntSupplier target, Supplier<Socket> upstreamSockets) {
+        this.upstreamSockets = upstreamSockets;
         this.target = target;
         try {
             var serverSocket = new ServerSocket();
@@ -89,7 +92,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private void accept(Socket client) {
-        var upstream = new Socket();
+        var upstream = upstreamSockets.get();
         sockets.addAll(List.of(client, upstream));
         Thread.ofVirtual().start(() -> connect(client, upstream));
     }
