@@ -62,8 +62,10 @@ final class PostgresChecks implements Check {
             DatabaseErrorMessage errors,
             int ownConnections,
             LeaseStoreType leaseStore) {
-        this.connections = () -> withQueryTimeout(connections.open());
-        this.directConnections = directConnections.map(direct -> () -> withQueryTimeout(direct.open()));
+        this.connections =
+                () -> withQueryTimeout(connections.withTimeout(QUERY_TIMEOUT).open());
+        this.directConnections = directConnections.map(direct ->
+                () -> withQueryTimeout(direct.withTimeout(QUERY_TIMEOUT).open()));
         this.searchPath = searchPath;
         this.schema = schema;
         this.group = group;
