@@ -26,6 +26,7 @@ public final class ConsentDriver implements TransitionListener {
 
     private final ConsentMachine machine;
     private final ConsentCalls calls;
+    private final RideThroughOutlook outlook;
     private final BooleanSupplier canTakeOver;
     private final BooleanSupplier missesNotifications;
 
@@ -41,10 +42,12 @@ public final class ConsentDriver implements TransitionListener {
             Timing timing,
             Ticker ticker,
             ConsentCalls calls,
+            RideThroughOutlook outlook,
             BooleanSupplier canTakeOver,
             BooleanSupplier missesNotifications) {
         this.machine = new ConsentMachine(timing);
         this.calls = calls;
+        this.outlook = outlook;
         this.canTakeOver = canTakeOver;
         this.missesNotifications = missesNotifications;
         this.state = ConsentState.initial(ticker.nanos());
@@ -77,12 +80,14 @@ public final class ConsentDriver implements TransitionListener {
         if (before instanceof Role.Standby && step.role() instanceof Role.Bidding) {
             bidWithheld = !mayBid();
         }
-        var context = new ConsentMachine.Context(
-                step.role(), canTakeOver.getAsBoolean(), missesNotifications.getAsBoolean(), now);
+        // A replaced leader cannot bid before it has stepped down.
+        boolean couldLead = canTakeOver.getAsBoolean() && !(step.role() instanceof Role.Leader);
+        var context = new ConsentMachine.Context(step.role(), couldLead, missesNotifications.getAsBoolean(), now);
         var result = machine.next(state, event, context);
         var newReply = result.state().reply().filter(reply -> !state.reply().equals(Optional.of(reply)));
         state = result.state();
         wakeAt = result.wakeAt();
+        outlook.update(step.role(), event, state.highestTerm(), now);
         result.calls().forEach(call -> calls.start(call, now));
         bidIfPromiseEnded(step.role(), event);
         if (newReply.orElse(null) instanceof ConsentReply.Veto veto) {

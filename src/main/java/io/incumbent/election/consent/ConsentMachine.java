@@ -80,6 +80,7 @@ record ConsentMachine(Timing timing) {
 
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
                 state.withHighestTerm(rejected.highestTerm());
+            case Event.StoresAgreed(var term) -> state.withAgreedTerm(term);
             case Event _ -> state;
         };
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The state of the {@link ConsentMachine}.
  *
- * @param highestTerm the highest term that this instance has led or has read from Redis
+ * @param highestTerm the highest term that this instance has led or read from Redis, unless both stores have lost it
  * @param received the latest request, unless its bid has been released
  * @param reply the latest reply of this instance
  * @param promisedUntil when this instance may bid again, or empty if it may bid now
@@ -54,6 +54,16 @@ record ConsentState(
     ConsentState withHighestTerm(Term term) {
         return term.isGreaterThan(highestTerm)
                 ? new ConsentState(term, received, reply, promisedUntil, commits, reads)
+                : this;
+    }
+
+    /**
+     * Forgets the higher terms, which were issued in a zone whose primaries have both been replaced. A promise must end
+     * first, because otherwise the release of a lower term could end it.
+     */
+    ConsentState withAgreedTerm(Term term) {
+        return promisedUntil.isEmpty() && highestTerm.isGreaterThan(term)
+                ? new ConsentState(term, Optional.empty(), reply, promisedUntil, commits, reads)
                 : this;
     }
 

@@ -1,14 +1,11 @@
 package io.incumbent.election.consent;
 
-import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.loop.PollListener;
-import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
-import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Membership.Prospect;
 import io.incumbent.election.store.Poll;
@@ -27,7 +24,7 @@ import java.util.Optional;
  * Determines whether the leader could ride through a PostgreSQL outage that began now, and publishes the result in this
  * instance's row. It also keeps the number of Redis replicas in that row, and adopts the number from the other rows.
  */
-public final class RideThroughOutlook implements TransitionListener, PollListener {
+public final class RideThroughOutlook implements PollListener {
 
     private static final Log LOG = Log.of(RideThroughOutlook.class);
 
@@ -37,7 +34,6 @@ public final class RideThroughOutlook implements TransitionListener, PollListene
     private final Advertisement advertisement;
 
     private volatile Map<String, Prospect> prospects = Map.of();
-    private Term highestTerm = Term.NONE;
     private Optional<Diagnosis> loggedObstacle = Optional.empty();
 
     public RideThroughOutlook(Timing timing, RedisReplicas replicas, StoreCalls calls, Advertisement advertisement) {
@@ -56,15 +52,18 @@ public final class RideThroughOutlook implements TransitionListener, PollListene
         });
     }
 
-    @Override
-    public void onTransition(Role before, Event event, Step step, long now) {
+    /** Follows each step of the election, on its thread. */
+    void update(Role role, Event event, Term highestTerm, long now) {
         var previous = advertisement.rideThrough();
-        var obstacle = step.role() instanceof Role.Leader ? previous.obstacle() : initialObstacle();
-        if (event instanceof Event.MembersPolled && step.role() instanceof Role.Leader leader) {
+        var obstacle = role instanceof Role.Leader ? previous.obstacle() : initialObstacle();
+        if (event instanceof Event.MembersPolled && role instanceof Role.Leader leader) {
             obstacle = obstacle(leader);
             logReplicas();
         }
-        boolean canConsent = reachesRedis() && !hasSeenHigherTerm(step.role(), now);
+        boolean knowsHigherTerm = role.knownLeader(now)
+                .filter(leader -> highestTerm.isGreaterThan(leader.term()))
+                .isPresent();
+        boolean canConsent = reachesRedis() && !knowsHigherTerm;
         var report = new RideThroughReport(canConsent, obstacle, replicas.mostSeen());
         boolean urgent = event instanceof Event.MembersPolled
                 || canConsent != previous.canConsent()
@@ -104,18 +103,6 @@ public final class RideThroughOutlook implements TransitionListener, PollListene
             case UNREPORTED ->
                 Optional.of(name + " runs an earlier version, which does not report whether it can consent.");
         };
-    }
-
-    /** An instance that returns from an isolated zone may have seen terms that both stores have lost. */
-    private boolean hasSeenHigherTerm(Role role, long now) {
-        var term = role.verifiedRecord(now)
-                .or(() -> role.knownLeader(now))
-                .map(LeaderRecord::term)
-                .orElse(highestTerm);
-        if (term.isGreaterThan(highestTerm)) {
-            highestTerm = term;
-        }
-        return highestTerm.isGreaterThan(term);
     }
 
     private boolean reachesRedis() {

@@ -83,6 +83,14 @@ public final class SplitBrainCheck implements PeriodicTask {
                 var postgres = observed.get().holder();
                 log.recordComparison(redis, postgres);
                 evaluate(ownRecord, SplitBrain.between(redis, postgres), postgres, now);
+                var leaseHolder = redis.flatMap(LeaseHolder::record);
+                if (ownRecord.isEmpty()
+                        && postgres.isPresent()
+                        && leaseHolder
+                                .filter(it -> isSameTerm(it, postgres.get()))
+                                .isPresent()) {
+                    inbox.accept(new Event.StoresAgreed(postgres.get().term()));
+                }
             }
         });
     }

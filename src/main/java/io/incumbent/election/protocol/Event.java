@@ -114,6 +114,9 @@ public sealed interface Event {
     /** A standby has tested whether PostgreSQL would let it take over. */
     record TakeoverTested(long sentAt, TakeoverResult result) implements ConsentEvent {}
 
+    /** Redis and the PostgreSQL primary both name the leader of this term, which is another instance. */
+    record StoresAgreed(Term term) implements ConsentEvent {}
+
     /** A promise not to bid has ended while the lease is free. */
     record PromiseEnded() implements ConsentEvent {}
 }

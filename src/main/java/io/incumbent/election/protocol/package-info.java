@@ -130,7 +130,8 @@
  *       renewal. It repeats the request and reads the replies every 250 ms, and does not renew the lease meanwhile.
  *   <li>An instance consents only while it has no bid that could succeed and knows of no higher term. It then does not
  *       bid for the leader's TTL, counting from when it first read the stamp. Only a stored release of the leader's bid
- *       ends that promise early. An instance that has stopped consents once to all requests.
+ *       ends that promise early. An instance that has stopped consents once to all requests. An instance forgets a
+ *       higher term once both stores name the leader of a lower one.
  *   <li>If all known instances consent to the stamp and all replicas have the lease before trust expires, the term is
  *       trusted for as long as that lease renewal. Each promise started after the renewal was sent, so it outlasts the
  *       trust. The leader then renews the lease and asks again, twice per renew interval, up to a limit that counts

@@ -113,7 +113,8 @@ public final class ElectionFactory {
                 && operators.pause().isEmpty()
                 && guard.filter(OtherDatabaseGuard::isDeferring).isEmpty();
         BooleanSupplier missesRequests = () -> timing.ridesThroughDatabaseOutage() && subscription.isInterrupted();
-        var consent = consentCalls.map(it -> new ConsentDriver(timing, ticker, it, canTakeOver, missesRequests));
+        var consent = consentCalls.map(
+                it -> new ConsentDriver(timing, ticker, it, outlook.orElseThrow(), canTakeOver, missesRequests));
         var notifier = new LeadershipNotifier();
         var diagnosis = new WaitDiagnosis(backend.database(), calls::status, eligibility, operators::pause);
         var gaps = new GapReport(backend.terms()::recordGapCause, ticker);
@@ -124,7 +125,6 @@ public final class ElectionFactory {
         sessions.ifPresent(listeners::add);
         guard.ifPresent(listeners::add);
         consent.ifPresent(it -> listeners.addAll(List.of(it, departure)));
-        outlook.ifPresent(listeners::add);
         timing.databaseOutageLimit()
                 .ifPresent(limit -> listeners.addAll(List.of(new MemberRefresh(poller), new RideThroughLog(limit))));
         listeners.addAll(List.of(

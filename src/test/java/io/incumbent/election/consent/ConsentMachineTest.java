@@ -70,6 +70,17 @@ class ConsentMachineTest {
     }
 
     @Test
+    void forgetsLostTermOnlyAfterItsPromiseHasEnded() {
+        apply(request(), STANDBY, 0);
+        apply(new Event.StoresAgreed(new Term(5)), STANDBY, 1);
+        assertThat(state.highestTerm()).isEqualTo(new Term(7));
+
+        apply(new Event.Tick(), STANDBY, 10);
+        apply(new Event.StoresAgreed(new Term(5)), STANDBY, 11);
+        assertThat(state.highestTerm()).isEqualTo(new Term(5));
+    }
+
+    @Test
     void consentsAfterItsUnverifiedTermWasLost() {
         var record = new LeaderRecord(STANDBY.bid(), new Term(8), "host", Instant.EPOCH);
         apply(new Event.TermResponded(STANDBY.bid(), NOW, new TermResponse.Granted(record)), STANDBY, 0);

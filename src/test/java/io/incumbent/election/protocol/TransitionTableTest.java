@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
+import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Command.AcquireLease;
 import io.incumbent.election.protocol.Command.ClaimTerm;
 import io.incumbent.election.protocol.Command.Drain;
@@ -85,6 +86,7 @@ class TransitionTableTest {
                             request, NOW, mailbox, new Acknowledgment(OptionalInt.of(0), 0, Duration.ZERO)),
                     new Event.ConsentRequested(),
                     new Event.RequestRead(Optional.of(mailbox)),
+                    new Event.StoresAgreed(Term.NONE),
                     new Event.TakeoverTested(NOW, TakeoverResult.POSSIBLE));
             transition(role, new Event.PromiseEnded(), "0s", role.getClass());
         }

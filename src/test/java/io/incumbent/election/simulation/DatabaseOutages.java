@@ -89,6 +89,7 @@ final class DatabaseOutages {
         split = Optional.of(new Split(instances, newPrimary.copy()));
         if (random.nextBoolean()) {
             newPrimary.deleteLeaseKey();
+            simulation.checker().consentAssumption().onLeaseLost();
         }
         simulation.scheduler().after(duration.toNanos(), () -> {
             split = Optional.empty();

@@ -19,7 +19,7 @@ enum Exemption {
     /** P11: Redis broke the assumption of ride-through. This alone ends a run. See {@link ConsentAssumption}. */
     ACKNOWLEDGED_LEASE_LOST(0.1),
     /** P3 needs one store that keeps the latest term, but a zone failed with both primaries. Terms may then repeat. */
-    TERM_LOST_IN_BOTH_STORES(0.5),
+    TERM_LOST_IN_BOTH_STORES(1),
     /** Production never reuses an ID. Such runs check safety, but not recovery, the status or the successor. */
     REUSED_IDS(5),
     /** A store remembers only the latest release, so a late request or a lost write can restore a released lease. */

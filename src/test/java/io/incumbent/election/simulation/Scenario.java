@@ -61,7 +61,7 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static final Predicate<SimulationParameters> MAX_DRIFT = it -> it.drift() > 0 && it.extremeRates();
     private static final Predicate<SimulationParameters> SMALL = PLAIN.and(it -> it.instanceCount() == 3);
     private static final Predicate<SimulationParameters> LONG_TTL =
-            it -> it.drift() == 0 && it.timing().ttl().toSeconds() >= 9;
+            PLAIN.and(it -> it.drift() == 0 && it.timing().ttl().toSeconds() >= 9);
     private static final Predicate<SimulationParameters> SLOW_POLLS =
             SMALL.and(it -> it.drift() == 0 && it.timing().renewInterval().toSeconds() >= 10);
 
@@ -126,7 +126,7 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
                     "outage-late-reconnect",
                     6,
                     ANY_WORK,
-                    new Drawn(PLAIN.and(LONG_TTL), false, true),
+                    new Drawn(LONG_TTL, false, true),
                     OutageScripts::reconnectLate),
             outage("outage-stale-heartbeats", 8, NO_WORK, OutageScripts::partitionAfterOutage),
             outage(
@@ -138,6 +138,7 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             zones("zones", 24, ANY_WORK, ZoneScripts::failAnyZone),
             zones("zone-forgotten-standbys", 6, ANY_WORK, ZoneScripts::forgetStandbys),
             zones("zone-restart", 3, ANY_WORK, ZoneScripts::restartInIsolation),
+            zones("zone-lost-terms", 3, NO_WORK, ZoneScripts::returnWithLostTerms),
             zones("zone-unknown-standbys", 9, ANY_WORK, ZoneScripts::partitionFromUnknownStandbys),
             zones("zone-lost-renewal", 8, NO_WORK, ZoneScripts::loseUnacknowledgedRenewal),
             work(

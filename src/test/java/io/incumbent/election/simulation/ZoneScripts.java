@@ -1,5 +1,7 @@
 package io.incumbent.election.simulation;
 
+import io.incumbent.election.EndReason;
+import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.RideThrough;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
@@ -72,6 +74,23 @@ final class ZoneScripts {
         stopOldPostgres();
         zones.failOverPostgres();
         requireRecovery();
+    }
+
+    /** An instance returns with the memory of terms that both stores have lost. It must still consent. */
+    void returnWithLostTerms() {
+        isolateLeaderWithPrimaries();
+        for (int i = 0; i < 2; i++) {
+            recovery.leader().handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN));
+            simulation.runFor(ttl);
+        }
+        stopOldPostgres();
+        zones.failOverPostgres();
+        requireRecovery();
+        simulation.runFor(ttl.multipliedBy(2));
+        requireOutlook(true);
+        simulation.outages().takeDown(ttl.multipliedBy(3));
+        simulation.runFor(ttl.multipliedBy(2));
+        requireWork("during the next outage");
     }
 
     /** The standbys restart during an outage, so the leader never learns of them. Then its zone is cut off. */
