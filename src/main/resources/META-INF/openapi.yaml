@@ -1838,7 +1838,7 @@ components:
           required: [available, reason]
           properties:
             available: {type: boolean, examples: [false], description: True if the leader knows of no obstacle.}
-            reason: {type: [string, "null"], examples: [The leader cannot reach Redis.],
+            reason: {type: [string, "null"], examples: [The leader cannot renew its lease in Redis.],
               description: "The obstacle, as text for people. Null if ride-through is available."}
         pause: {anyOf: [{$ref: "#/components/schemas/Pause"}, {type: "null"}],
           description: When and why failover was paused. Null if it is not paused.}

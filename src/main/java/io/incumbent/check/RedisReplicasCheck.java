@@ -40,23 +40,19 @@ record RedisReplicasCheck(
         new ReplicaCounter(client.commands(), replicas, timing, ticker)
                 .onReport(report)
                 .join();
-        int online = replicas.mostSeen();
         replicas.onStored(stored.getAsInt());
-        results.accept(replicas.obstacle().map(this::unavailable).orElseGet(() -> compare(online)));
+        results.accept(replicas.obstacle()
+                .map(this::unavailable)
+                .or(() -> replicas.settingTooLow().map(it -> Result.warning(name(), it.problem(), it.fix())))
+                .orElseGet(this::available));
     }
 
     private Result unavailable(Diagnosis obstacle) {
         return Result.warning(name(), "Ride-through is unavailable. " + obstacle.problem(), obstacle.fix());
     }
 
-    private Result compare(int online) {
+    private Result available() {
         int expected = replicas.expected().orElseThrow();
-        if (expected < online) {
-            return Result.warning(
-                    name(),
-                    "%s is %d, but Redis has more replicas (%d).".formatted(RedisReplicas.SETTING, expected, online),
-                    "Raise or remove the setting. Otherwise, a partition can cause two leaders.");
-        }
         return Result.ok(
                 name(),
                 expected == 0

@@ -165,8 +165,13 @@ class RedisChecksTest {
     }
 
     private List<Result> checkReplicas(OptionalInt configured, int stored, String renewInterval) {
-        var timing = ElectionSettings.timing(
-                TestConfig.of(ElectionConfig.class, Map.of("incumbent.election.renew-interval", renewInterval)));
+        var timing = ElectionSettings.timing(TestConfig.of(
+                ElectionConfig.class,
+                Map.of(
+                        "incumbent.election.database-outage",
+                        "ride-through",
+                        "incumbent.election.renew-interval",
+                        renewInterval)));
         var client = RedisClients.create(vertx, server.url());
         try {
             return CheckRunner.run(List.of(new RedisReplicasCheck(

@@ -87,6 +87,11 @@ class ReshardedClusterTest {
                     .as("the copy of the term in Redis")
                     .isEqualTo(Long.toString(term));
 
+            // With both keys on the target, its errors arrive through an ASK redirect.
+            assertThat(redisCli(0, "migrate %s %d %s 0 5000".formatted(HOST, ports.get(1), KEYS.term())))
+                    .isEqualTo("OK");
+            assertThat(assertRemainsLeader(cluster, leader)).isEqualTo(term);
+
             // The repair is not atomic, and it can leave the slot open while the leader writes to it. redis-cli refuses
             // to reshard until the slot is closed and all nodes have learned about the migration.
             await().atMost(TIMEOUT).untilAsserted(() -> {

@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * How long a standby could have taken over while the leader was asking for consent.
  *
- * @param since when the first test of the streak succeeded
+ * @param since when the first successful test of the streak was sent
  * @param length the time from then until the latest successful test was sent
  * @param rowWasLocked whether the latest test found the group's row locked
  */
@@ -25,8 +25,8 @@ record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked,
     }
 
     /** The row must be locked twice in a row to end the streak, because another standby's test also locks it. */
-    CommitStreak after(TakeoverResult result, long sentAt, long now) {
-        long start = since.orElse(now);
+    CommitStreak after(TakeoverResult result, long sentAt) {
+        long start = since.orElse(sentAt);
         return switch (result) {
             case POSSIBLE -> new CommitStreak(Optional.of(start), Duration.ofNanos(sentAt - start), false, nextTestAt);
             case ROW_LOCKED -> rowWasLocked ? broken() : new CommitStreak(since, length, true, nextTestAt);

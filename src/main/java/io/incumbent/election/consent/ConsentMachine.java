@@ -110,7 +110,7 @@ record ConsentMachine(Timing timing) {
     }
 
     private ConsentState onTakeoverTested(ConsentState state, long sentAt, TakeoverResult result, long now) {
-        var commits = state.commits().after(result, sentAt, now);
+        var commits = state.commits().after(result, sentAt);
         return state.withCommits(state.received()
                 .map(it -> commits.withNextTest(it.request(), timing, now))
                 .orElse(commits));

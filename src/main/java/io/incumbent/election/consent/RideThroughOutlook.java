@@ -6,6 +6,7 @@ import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.loop.PollListener;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Membership.Prospect;
 import io.incumbent.election.store.Poll;
@@ -35,6 +36,10 @@ public final class RideThroughOutlook implements PollListener {
 
     private volatile Map<String, Prospect> prospects = Map.of();
     private Optional<Diagnosis> loggedObstacle = Optional.empty();
+    private boolean loggedSetting;
+
+    /** Whether this instance was granted the lease although another one is the leader. */
+    private boolean usesOtherLease;
 
     public RideThroughOutlook(Timing timing, RedisReplicas replicas, StoreCalls calls, Advertisement advertisement) {
         this.enabled = timing.ridesThroughDatabaseOutage();
@@ -60,10 +65,16 @@ public final class RideThroughOutlook implements PollListener {
             obstacle = obstacle(leader);
             logReplicas();
         }
+        if (event instanceof Event.TermResponded(var _, var _, TermResponse.Rejected rejected)) {
+            usesOtherLease =
+                    role instanceof Role.SteppingDown && rejected.holder().isPresent();
+        } else if (role instanceof Role.Leader || role.knownLeader(now).isPresent()) {
+            usesOtherLease = false;
+        }
         boolean knowsHigherTerm = role.knownLeader(now)
                 .filter(leader -> highestTerm.isGreaterThan(leader.term()))
                 .isPresent();
-        boolean canConsent = reachesRedis() && !knowsHigherTerm;
+        boolean canConsent = reachesRedis() && !knowsHigherTerm && !usesOtherLease;
         var report = new RideThroughReport(canConsent, obstacle, replicas.mostSeen());
         boolean urgent = event instanceof Event.MembersPolled
                 || canConsent != previous.canConsent()
@@ -83,8 +94,8 @@ public final class RideThroughOutlook implements PollListener {
         if (known.isEmpty()) {
             return initialObstacle();
         }
-        if (!reachesRedis()) {
-            return Optional.of("The leader cannot reach Redis.");
+        if (!leader.renewals().lease().isGranted()) {
+            return Optional.of("The leader cannot renew its lease in Redis.");
         }
         return replicas.obstacle().map(Diagnosis::text).or(() -> known.get().instances().stream()
                 .flatMap(instance -> obstacleOf(instance).stream())
@@ -99,7 +110,8 @@ public final class RideThroughOutlook implements PollListener {
                 Optional.of(name
                         + " has stopped sending heartbeats. The leader needs its consent for up to two more TTLs.");
             case CANNOT_CONSENT ->
-                Optional.of(name + " cannot consent, because it cannot reach Redis or has seen a higher term.");
+                Optional.of(
+                        name + " cannot consent, because it does not reach the leader's Redis or saw a higher term.");
             case UNREPORTED ->
                 Optional.of(name + " runs an earlier version, which does not report whether it can consent.");
         };
@@ -111,6 +123,12 @@ public final class RideThroughOutlook implements PollListener {
 
     /** The other obstacles are brief, or are logged elsewhere. */
     private void logReplicas() {
+        if (!loggedSetting) {
+            replicas.settingTooLow().ifPresent(warning -> {
+                loggedSetting = true;
+                LOG.warn(warning.toLogMessage());
+            });
+        }
         var obstacle = replicas.obstacle();
         if (!replicas.isCounting() && !obstacle.equals(loggedObstacle)) {
             loggedObstacle = obstacle;

@@ -78,7 +78,7 @@ public final class RideThroughLog implements TransitionListener {
                                 .collect(Collectors.joining(", "))
                         + ", which may have crashed, may be unable to reach Redis, or may run an earlier version";
             case RideThrough.AwaitingConsent _, RideThrough.AwaitingLease _ ->
-                "Redis did not respond in time, or this process was paused";
+                "Redis did not renew the lease in time, or this process was paused";
             case RideThrough.Inactive _ when wasRiding -> "it has outlasted incumbent.election.database-outage-limit";
             case RideThrough.Inactive _ -> "it began before this leader had read the list of instances";
         };

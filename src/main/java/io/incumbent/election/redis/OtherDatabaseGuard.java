@@ -153,8 +153,9 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
         LOG.error(LogMessage.of("this group and Redis server are also used with another database, which is"
                         + " a copy of this one. PostgreSQL has no record of the leader that holds the lease in"
                         + " Redis. This instance will not try to acquire leadership while that leader or one"
-                        + " of its successors is active. If PostgreSQL has failed over, that leader still uses"
-                        + " the former primary: stop that server. " + RedisRecordLog.SEPARATE_SERVICE_ADVICE)
+                        + " of its successors is active. If PostgreSQL has failed over, its former primary is still"
+                        + " running, and either instance may be using it. Stop the former primary. "
+                        + RedisRecordLog.SEPARATE_SERVICE_ADVICE)
                 .with("key", "incumbent.election.group")
                 .with("value", group)
                 .with("otherInstance", LogText.sanitizeValue(holder.instance())));

@@ -60,7 +60,7 @@ public final class RedisLease implements LeaseStore {
      * @param reservation how long a released lease is reserved for the successor
      * @param databaseId supplies the ID of this group's database, which is known before the first bid
      * @param random generates the unique stamp in each lease value
-     * @param replicaCounter empty unless this instance rides through PostgreSQL outages
+     * @param replicaCounter receives the state of the replication with each bid and renewal
      */
     public RedisLease(
             RedisAPI redis,
@@ -85,6 +85,7 @@ public final class RedisLease implements LeaseStore {
 
     @Override
     public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
+        var counter = replicaCounter.filter(ReplicaCounter::wantsReport);
         var fields = syncMeters.measure(
                 Store.REDIS,
                 record.isPresent() ? Operation.RENEWAL : Operation.CLAIM,
@@ -98,10 +99,10 @@ public final class RedisLease implements LeaseStore {
                         record.map(LeaderRecord::hostname).orElse(""),
                         record.map(leader -> leader.since().toString()).orElse(""),
                         keys.channel(),
-                        Boolean.toString(replicaCounter.isPresent())));
+                        Boolean.toString(counter.isPresent())));
         var reply = new LeaseReply(fields);
-        if (replicaCounter.isPresent()) {
-            var _ = replicaCounter.get().onReport(reply.replication());
+        if (counter.isPresent()) {
+            var _ = counter.get().onReport(reply.replication());
         }
         var state = toLeaseState(reply);
         if (reply.isGranted()) {
@@ -193,7 +194,7 @@ public final class RedisLease implements LeaseStore {
      */
     private List<String> eval(String script, Duration timeout, String... arguments) {
         return eval(script, List.of(keys.lease(), keys.term(), keys.reserved()), arguments)
-                .onFailure(error -> String.valueOf(error.getMessage()).startsWith("TRYAGAIN"))
+                .onFailure(error -> String.valueOf(error.getMessage()).contains("TRYAGAIN"))
                 .recoverWithUni(() -> eval(script, List.of(keys.lease()), arguments)
                         .chain(leaseFields -> evalOnTermKey(leaseFields, script, arguments)))
                 .await()

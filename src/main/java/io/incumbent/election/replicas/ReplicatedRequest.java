@@ -11,7 +11,6 @@ import io.vertx.mutiny.redis.client.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Runs the script that requests consent, and finds out how many replicas have the grant that the script has seen.
@@ -30,15 +29,13 @@ public final class ReplicatedRequest {
     private final Redis redis;
     private final RedisReplicas replicas;
 
-    /** The offset that the replicas must reach if WAIT is unavailable. That can take several requests. */
-    private volatile Optional<Target> target = Optional.empty();
+    /** The offset that the replicas must reach. Unlike a wait, it lasts across requests, which suits slow links. */
+    private Optional<Target> target = Optional.empty();
 
-    private record Target(ConsentRequest request, String leaseValue, ReplicationInfo position) {
+    /** The request that relies on the offset alone, because WAIT has failed. */
+    private volatile Optional<ConsentRequest> waitFailedFor = Optional.empty();
 
-        boolean belongsTo(ConsentRequest other) {
-            return request.bid().equals(other.bid()) && request.number() == other.number();
-        }
-    }
+    private record Target(String leaseValue, ReplicationInfo position) {}
 
     public record Reply(List<String> fields, Acknowledgment acknowledgment) {}
 
@@ -49,10 +46,8 @@ public final class ReplicatedRequest {
 
     public Reply send(ConsentRequest request, Request script, Duration timeout) {
         int expected = replicas.expected().orElse(0);
-        Supplier<Uni<Reply>> withoutWait =
-                () -> redis.send(script).map(reply -> compareOffsets(request, fields(reply)));
-        if (expected == 0 || target.filter(it -> it.belongsTo(request)).isPresent()) {
-            return withoutWait.get().await().atMost(timeout);
+        if (expected == 0 || skipsWait(request)) {
+            return sendWithoutWait(script).await().atMost(timeout);
         }
         // WAIT covers only the writes of its own connection, and a batch never spans two connections. It fails if WAIT
         // is denied, and also after a redirect, which only a single request follows.
@@ -61,27 +56,42 @@ public final class ReplicatedRequest {
                 .map(replies ->
                         toReply(fields(replies.getFirst()), replies.getLast().toInteger()))
                 .onFailure()
-                .recoverWithUni(_ -> withoutWait.get())
+                .recoverWithUni(_ -> {
+                    waitFailedFor = Optional.of(request);
+                    return sendWithoutWait(script);
+                })
                 .await()
                 .atMost(timeout);
     }
 
-    private synchronized Reply compareOffsets(ConsentRequest request, List<String> fields) {
+    private synchronized boolean skipsWait(ConsentRequest request) {
+        return target.isPresent()
+                && waitFailedFor
+                        .filter(it -> it.bid().equals(request.bid()) && it.number() == request.number())
+                        .isPresent();
+    }
+
+    private Uni<Reply> sendWithoutWait(Request script) {
+        return redis.send(script).map(reply -> toReply(fields(reply), 0));
+    }
+
+    private synchronized int countByOffset(List<String> fields) {
         var info = ReplicationInfo.parse(fields.get(REPLICATION)).filter(ReplicationInfo::hasPosition);
         if (info.isEmpty()) {
             target = Optional.empty();
-            return toReply(fields, 0);
+            return 0;
         }
         var leaseValue = fields.get(LEASE_VALUE);
         var position = target.filter(it -> it.leaseValue().equals(leaseValue))
                 .map(Target::position)
                 .filter(earlier -> earlier.id().equals(info.get().id()))
                 .orElse(info.get());
-        target = Optional.of(new Target(request, leaseValue, position));
-        return toReply(fields, info.get().replicasThatReached(position));
+        target = Optional.of(new Target(leaseValue, position));
+        return info.get().replicasThatReached(position);
     }
 
-    private Reply toReply(List<String> fields, int received) {
+    private Reply toReply(List<String> fields, int countedByWait) {
+        int received = Math.max(countedByWait, countByOffset(fields));
         var remaining = Duration.ofMillis(Math.max(0, Long.parseLong(fields.get(LEASE_PTTL))));
         return new Reply(fields, new Acknowledgment(replicas.expected(), received, remaining));
     }

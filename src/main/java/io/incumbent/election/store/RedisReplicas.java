@@ -80,10 +80,22 @@ public final class RedisReplicas {
                 : Optional.empty();
     }
 
+    /** Returns a warning if the setting omits replicas that are online. */
+    public synchronized Optional<Diagnosis> settingTooLow() {
+        if (configured.isEmpty() || configured.getAsInt() >= online.orElse(0)) {
+            return Optional.empty();
+        }
+        return Optional.of(Diagnosis.of(
+                "%s is %d, but Redis has more replicas (%d)."
+                        .formatted(SETTING, configured.getAsInt(), online.getAsInt()),
+                "Raise or remove the setting. Otherwise, a partition can cause two leaders."));
+    }
+
     public static Diagnosis missing(int responding, int expected) {
         return Diagnosis.of(
                 "Redis replicas are missing (responding: %d, expected: %d).".formatted(responding, expected),
-                "Restore them. Only if they were removed permanently, set " + SETTING + " to the remaining number.");
+                "Reconnect them. Do not replace a replica that may have been promoted. Only if it was shut down"
+                        + " permanently, replace it or set " + SETTING + " to the remaining number.");
     }
 
     public static Diagnosis unreported() {

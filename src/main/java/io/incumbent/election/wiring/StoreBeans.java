@@ -142,9 +142,7 @@ final class StoreBeans {
                     new SecureRandom(),
                     log,
                     meters,
-                    timing.ridesThroughDatabaseOutage()
-                            ? Optional.of(new ReplicaCounter(redis.get().commands(), replicas, timing, ticker))
-                            : Optional.empty());
+                    Optional.of(new ReplicaCounter(redis.get().commands(), replicas, timing, ticker)));
             subscribe = (_, dispatcher) -> new RedisSubscription(redis.get(), keys, log, timing, ticker, dispatcher);
         } else {
             var postgresLease = new PostgresLease(store, identity.group(), timing.ttl(), timing.reservation());

@@ -102,6 +102,30 @@ class ReplicatedRedisTest {
     }
 
     @Test
+    void learnsReplicaBeforeRideThroughIsTurnedOn() {
+        try (var _ = startReplica()) {
+            var leader = new Leader("+wait", OptionalInt.empty(), "step-down");
+            leader.renew();
+
+            assertThat(leader.replicas.mostSeen()).isOne();
+        }
+    }
+
+    @Test
+    void slowReplicaNeedsOnlyToHaveReachedGrant() {
+        try (var replica = startReplica()) {
+            var leader = new Leader("+wait", OptionalInt.empty());
+            leader.renew();
+            await().until(() -> leader.request().isComplete());
+            replica.pause();
+
+            assertThat(leader.request().isComplete())
+                    .as("although WAIT times out for the repeated request")
+                    .isTrue();
+        }
+    }
+
+    @Test
     void healthyRenewalIsOneRequest() {
         try (var _ = startReplica()) {
             var leader = new Leader("+wait", OptionalInt.empty());
@@ -125,7 +149,7 @@ class ReplicatedRedisTest {
     }
 
     private final class Leader {
-        private final Timing timing = ElectionSettings.timing(TestConfig.of(ElectionConfig.class, Map.of()));
+        private final Timing timing;
         private final TestTicker ticker = new TestTicker();
         private final RedisReplicas replicas;
         private final RedisLease lease;
@@ -133,6 +157,12 @@ class ReplicatedRedisTest {
         private long number;
 
         Leader(String rules, OptionalInt configured) {
+            this(rules, configured, "ride-through");
+        }
+
+        Leader(String rules, OptionalInt configured, String databaseOutage) {
+            timing = ElectionSettings.timing(
+                    TestConfig.of(ElectionConfig.class, Map.of("incumbent.election.database-outage", databaseOutage)));
             primary.withClient(
                     redis -> redis.aclSetUser("app", ("on >secret allkeys allchannels +@all " + rules).split(" ")));
             var client = RedisClients.create(vertx, primary.url().replace("://", "://app:secret@"));
