@@ -16,6 +16,9 @@ import java.util.Optional;
  */
 record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked, Deadline nextTestAt) {
 
+    /** A test takes several requests, which count toward the limit of ten per second. */
+    private static final Duration MIN_TEST_INTERVAL = Duration.ofSeconds(1);
+
     static CommitStreak none(long now) {
         return new CommitStreak(Optional.empty(), Duration.ZERO, false, new Deadline(now));
     }
@@ -38,9 +41,10 @@ record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked,
         return new CommitStreak(since, length, rowWasLocked, at);
     }
 
-    /** Schedules two tests per renew interval, and one for the moment at which it would justify a veto. */
+    /** Schedules up to two tests per renew interval, and one for the moment at which it would justify a veto. */
     CommitStreak withNextTest(ConsentRequest request, Timing timing, long now) {
-        var next = Deadline.after(request.renewInterval().dividedBy(2), now);
+        var next =
+                Deadline.after(request.renewInterval().dividedBy(2), now).later(Deadline.after(MIN_TEST_INTERVAL, now));
         if (since.isPresent() && !justifiesVetoOf(request, timing)) {
             next = next.earlier(Deadline.after(timing.vetoDelay(request), since.get()));
         }

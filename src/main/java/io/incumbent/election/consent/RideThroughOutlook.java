@@ -1,5 +1,6 @@
 package io.incumbent.election.consent;
 
+import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.RideThroughReport;
@@ -66,8 +67,9 @@ public final class RideThroughOutlook implements PollListener {
             logReplicas();
         }
         if (event instanceof Event.TermResponded(var _, var _, TermResponse.Rejected rejected)) {
-            usesOtherLease =
-                    role instanceof Role.SteppingDown && rejected.holder().isPresent();
+            usesOtherLease = role instanceof Role.SteppingDown withdrawing
+                    && withdrawing.reason() == EndReason.UNVERIFIED
+                    && rejected.holder().isPresent();
         } else if (role instanceof Role.Leader || role.knownLeader(now).isPresent()) {
             usesOtherLease = false;
         }
@@ -76,8 +78,9 @@ public final class RideThroughOutlook implements PollListener {
                 .isPresent();
         boolean canConsent = reachesRedis() && !knowsHigherTerm && !usesOtherLease;
         var report = new RideThroughReport(canConsent, obstacle, replicas.mostSeen());
+        // An instance with another lease keeps sending claims, which include the report.
         boolean urgent = event instanceof Event.MembersPolled
-                || canConsent != previous.canConsent()
+                || (canConsent != previous.canConsent() && !usesOtherLease)
                 || report.redisReplicas() > previous.redisReplicas();
         advertisement.setRideThrough(report, enabled && urgent);
     }

@@ -103,10 +103,10 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
 
     /**
      * Returns when a leader retries a failed read. The minimum delay leaves room within the rate limit for the requests
-     * that follow if it has been replaced: a rejected renewal, a release, and a query for the new leader.
+     * that follow if it has been replaced: a rejected renewal, a release, and the first bids.
      */
     Deadline nextReadRetry(long now) {
-        return nextRetry(now).later(Deadline.after(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2), now));
+        return nextRetry(now).later(Deadline.after(Timing.MIN_REQUEST_INTERVAL.multipliedBy(3), now));
     }
 
     /** Returns whether a lease was granted so recently that its holder may still be claiming a term. */

@@ -181,6 +181,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             case LeaseResponse.Rejected _ ->
                 Step.to(scheduleRetry(role.withRenewals(role.renewals().withLease(new RenewalState.Pending())), now));
             case LeaseResponse.Reserved _ -> Step.to(role); // This is a late response to the original lease request.
+            case LeaseResponse.Failed()
+            when isOvertaken(role.renewals().lease(), role.leaseTrust(), sentAt) -> Step.to(role);
             case LeaseResponse.Failed() -> Step.to(onLeaseRenewalFailed(role, now));
         };
     }
@@ -197,8 +199,15 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             case TermResponse.Rejected _ -> onContradicted(role, now);
             // These are late responses to the original claim.
             case TermResponse.Reserved _, TermResponse.Cordoned _ -> Step.to(role);
+            case TermResponse.Failed()
+            when isOvertaken(role.renewals().term(), role.termTrust(), sentAt) -> Step.to(role);
             case TermResponse.Failed() -> Step.to(onTermRenewalFailed(role, now));
         };
+    }
+
+    /** Returns whether a later renewal has been granted, in which case the failure of this one needs no retry. */
+    private boolean isOvertaken(RenewalState state, Deadline trust, long sentAt) {
+        return state.isGranted() && trust.isAfter(deadlines.trust(sentAt));
     }
 
     private Leader onLeaseRenewalFailed(Leader role, long now) {

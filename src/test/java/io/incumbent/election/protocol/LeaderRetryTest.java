@@ -11,14 +11,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.protocol.Timing.RedisOutage;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaderRetryTest {
 
     @ParameterizedTest
-    @CsvSource({"0.5s, 0.25s, 0.25s", "1s, 0.25s, 0.334s", "3s, 0.5s, 1s"})
-    void failedReadIsRetriedAtMostFourTimesPerSecond(String renewInterval, String minDelay, String maxDelay) {
+    @CsvSource({"0.5s, 0.375s, 0.375s", "1s, 0.375s, 0.375s", "3s, 0.5s, 1s"})
+    void failedReadIsRetriedAtMostThreeTimesPerSecond(String renewInterval, String minDelay, String maxDelay) {
         var brief = duration("0.1s");
         var timing = new Timing(duration("10s"), duration(renewInterval), brief, brief, brief, RedisOutage.STEP_DOWN);
         var election = new Election(timing, new SplittableRandom(1));
@@ -30,5 +31,18 @@ class LeaderRetryTest {
                 assertThat(leader.renewAt().remaining(NOW)).isBetween(duration(minDelay), duration(maxDelay));
             }
         }
+    }
+
+    @Test
+    void failureThatLaterGrantHasOvertakenIsNotRetried() {
+        var election = new Election(SampleRoles.TIMING, new SplittableRandom(1));
+        var leader = SampleRoles.LEADER;
+        long beforeLatestGrant = SampleRoles.NOW - 1;
+
+        assertThat(List.of(
+                        new Event.LeaseResponded(leader.bid(), beforeLatestGrant, new LeaseResponse.Failed()),
+                        new Event.TermResponded(leader.bid(), beforeLatestGrant, new TermResponse.Failed())))
+                .allSatisfy(failure -> assertThat(election.next(leader, failure, SampleRoles.NOW))
+                        .isEqualTo(Step.to(leader)));
     }
 }

@@ -62,9 +62,8 @@ final class ApplicationFaults {
             setHealthy(leader, false);
             recovery.runFor(renewInterval.multipliedBy(5).plus(GRACE_PERIOD));
             recovery.awaitSlowHandover(before);
-            if (recovery.requireLeaderRecord("although only one application is unhealthy")
-                    .instance()
-                    .equals(leader.toString())) {
+            if (!recovery.hasHandedOver(
+                    before, recovery.requireLeaderRecord("although only one application is unhealthy"))) {
                 throw new InvariantViolation(
                         Invariant.P6_LEADER_AVAILABLE, leader + " is unhealthy but did not hand over to a standby");
             }
