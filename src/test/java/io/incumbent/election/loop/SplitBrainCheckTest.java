@@ -12,6 +12,7 @@ import io.incumbent.election.postgres.LeadershipStore;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Event.HolderMismatch;
+import io.incumbent.election.protocol.Event.StoresAgreed;
 import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.TermResponse;
@@ -202,7 +203,7 @@ class SplitBrainCheckTest {
     }
 
     @Test
-    void reportsNothingWhenStoresAgree() {
+    void reportsOnlyAgreementWhenStoresAgree() {
         runCheck();
         runCheck();
         var record = claim(OUR_BID);
@@ -212,7 +213,7 @@ class SplitBrainCheckTest {
         runCheck(leaderRole(record));
 
         assertThat(log.count()).isZero();
-        assertThat(events).isEmpty();
+        assertThat(events).as("from the one check by a standby").containsExactly(new StoresAgreed(record.term()));
     }
 
     @Test
