@@ -153,7 +153,7 @@ class SqlStatementsTest {
             """)
     void electionRepeatsExpressionsUnchanged(String marker, String expression) throws IOException {
         var sql = read(SQL_DIRECTORY.resolve("election"))
-                + read(Path.of("src/main/resources/db/migration/V9__fence_requires_primary.sql"));
+                + read(Path.of("src/main/resources/db/migration/V18__fence_lock_timeout.sql"));
         long markers =
                 Pattern.compile(marker, Pattern.LITERAL).matcher(sql).results().count();
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -43,14 +44,16 @@ class FenceFunctionTest {
     @BeforeAll
     static void startServer() {
         store = LeadershipStoreFixture.create();
-        store.execute("CREATE TABLE effect (what text)");
+        store.execute(
+                "CREATE TABLE effect (what text)",
+                "CREATE TABLE item (id int PRIMARY KEY)",
+                "CREATE TABLE sale (item int REFERENCES item DEFERRABLE INITIALLY DEFERRED)");
     }
 
     @BeforeEach
     void setUp() throws SQLException {
         store.clear();
         store.execute("TRUNCATE effect");
-        setFenceTimeout("2s");
         a = store.instance("a");
         b = store.instance("b");
         a.claimOrFail(1);
@@ -61,6 +64,7 @@ class FenceFunctionTest {
     @AfterEach
     void close() throws SQLException {
         appConnection.close();
+        store.execute("ALTER FUNCTION incumbent_fence RESET lock_timeout");
     }
 
     @Test
@@ -131,6 +135,44 @@ class FenceFunctionTest {
         assertThat(currentTimeouts()).isEqualTo("0 0 0");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 2s", "1min, 2s", "500ms, 500ms"})
+    void appliesStricterLockTimeoutUntilCommit(String callerTimeout, String expected) throws SQLException {
+        execute("SET lock_timeout = '" + callerTimeout + "'", FENCE_SQL);
+        assertThat(lockTimeout()).isEqualTo(expected);
+        assertThat(currentTimeouts()).isEqualTo("2s 2s 2s");
+        appConnection.commit();
+
+        assertThat(lockTimeout()).isEqualTo(callerTimeout);
+    }
+
+    @Test
+    void ownerCanRaiseLimit() throws SQLException {
+        setFenceTimeout("5000");
+
+        execute("SET LOCAL lock_timeout = '4s'", FENCE_SQL);
+
+        assertThat(currentTimeouts()).isEqualTo("5s 5s 5s");
+        assertThat(lockTimeout()).isEqualTo("4s");
+    }
+
+    @Test
+    void limitsLockWaitOfDeferredConstraint() throws SQLException {
+        store.execute("INSERT INTO item VALUES (1)");
+        try (var blocker = PostgresServer.connect(store.url);
+                var statement = blocker.createStatement()) {
+            blocker.setAutoCommit(false);
+            // The timeout ends the test if nothing limits the wait.
+            statement.execute("SET idle_in_transaction_session_timeout = '20s'; SELECT FROM item FOR UPDATE");
+            execute("INSERT INTO sale VALUES (1)", FENCE_SQL);
+            execute("SET LOCAL transaction_timeout = 0"); // As before PostgreSQL 17.
+
+            assertThatThrownBy(appConnection::commit)
+                    .isInstanceOfSatisfying(
+                            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("55P03"));
+        }
+    }
+
     @Test
     void fenceTimeoutOverridesLongerSessionTimeout() throws SQLException {
         setFenceTimeout("300ms");
@@ -178,6 +220,13 @@ class FenceFunctionTest {
         try (var row = appConnection.createStatement().executeQuery(SHOW_TIMEOUTS)) {
             row.next();
             return row.getString(1) + " " + row.getString(2) + " " + row.getString(3);
+        }
+    }
+
+    private String lockTimeout() throws SQLException {
+        try (var row = appConnection.createStatement().executeQuery("SHOW lock_timeout")) {
+            row.next();
+            return row.getString(1);
         }
     }
 
