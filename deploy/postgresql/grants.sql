@@ -39,6 +39,7 @@ BEGIN
         'SELECT ON %I.instance_failures',
         'SELECT ON %I.database_identity',
         'SELECT, INSERT, UPDATE, DELETE ON %I.signals',
+        'SELECT, INSERT, UPDATE, DELETE ON %I.signal_requests',
         'SELECT, INSERT, UPDATE, DELETE ON %I.deliveries',
         'SELECT, INSERT, DELETE ON %I.delivery_pauses',
         'SELECT, INSERT, UPDATE ON %I.schedules',

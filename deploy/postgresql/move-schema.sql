@@ -25,6 +25,7 @@ ALTER TABLE public.leadership_jobs SET SCHEMA incumbent;
 ALTER VIEW public.instance_failures SET SCHEMA incumbent;
 ALTER TABLE public.leadership_orders SET SCHEMA incumbent;
 ALTER TABLE public.signals SET SCHEMA incumbent;
+ALTER TABLE public.signal_requests SET SCHEMA incumbent;
 ALTER TABLE public.deliveries SET SCHEMA incumbent;
 ALTER TABLE public.delivery_pauses SET SCHEMA incumbent;
 ALTER TABLE public.schedules SET SCHEMA incumbent;

@@ -46,7 +46,8 @@ BEGIN
            AND NOT (n.nspname = schema_name AND c.relname IN (
                    'incumbent_schema_history', 'schema_compatibility', 'database_identity', 'instance_metadata',
                    'leadership', 'leadership_gap', 'leadership_history', 'leadership_lease', 'leadership_orders',
-                   'signals', 'deliveries', 'delivery_pauses', 'schedules', 'work_failures', 'leadership_jobs'))
+                   'signals', 'deliveries', 'delivery_pauses', 'schedules', 'work_failures', 'leadership_jobs',
+                   'signal_requests'))
            AND quote_ident(role_name)::regrole IN (SELECT c.relowner UNION SELECT grantee FROM aclexplode(c.relacl));
         IF FOUND THEN
             RAISE 'role % also uses table %, so its search_path and timeouts must not change', role_name, conflict

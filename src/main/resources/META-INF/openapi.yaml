@@ -711,6 +711,12 @@ paths:
           in: header
           description: The deduplication key. Used if there is no `webhook-id` header.
           schema: {type: string, pattern: "^[ -~]{1,255}$"}
+        - name: Incumbent-Request-Id
+          in: header
+          description: >-
+            A value that the load balancer generates for each incoming request. If a webhook has no key and is not
+            deduplicated by body, requests with the same value and body are duplicates.
+          schema: {type: string}
         - name: traceparent
           in: header
           description: >-

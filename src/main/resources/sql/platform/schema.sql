@@ -105,6 +105,9 @@ WITH expected (tab, columns, privileges) AS (VALUES
     ('schema_compatibility',
      ARRAY['version', 'works_with_from'],
      ARRAY['SELECT']),
+    ('signal_requests',
+     ARRAY['arrived_at', 'body_digest', 'confirmed', 'group_name', 'key', 'signal', 'source'],
+     ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('signals',
      ARRAY['body', 'body_digest', 'content_type', 'group_name', 'headers', 'id', 'json', 'key', 'key_use',
            'received_at', 'received_by', 'received_term', 'source', 'traceparent', 'tracestate'],
@@ -122,7 +125,8 @@ expected_index (name) AS (SELECT unnest(
           'leadership_history_began', 'leadership_history_instance', 'leadership_history_open',
           'leadership_history_pk', 'leadership_history_reason', 'leadership_jobs_pk', 'leadership_lease_pk',
           'leadership_orders_pk', 'leadership_orders_term', 'leadership_pk', 'schedules_pk',
-          'schema_compatibility_pk', 'signals_key_once', 'signals_pk', 'work_failures_name', 'work_failures_pk']))
+          'schema_compatibility_pk', 'signal_requests_age', 'signal_requests_body', 'signal_requests_pk',
+          'signals_key_once', 'signals_pk', 'work_failures_name', 'work_failures_pk']))
 SELECT kind, string_agg(part, ', ') AS parts FROM (
     SELECT 1 AS kind, tab || '.' || name AS part FROM expected_column
      WHERE NOT EXISTS (SELECT FROM pg_attribute
@@ -167,7 +171,8 @@ SELECT string_agg(DISTINCT coalesce(quote_ident(r.rolname), 'PUBLIC'), ', ') AS 
  WHERE c.oid IN (SELECT to_regclass(unnest(ARRAY[
        'database_identity', 'deliveries', 'instance_metadata', 'instances', 'leadership', 'leadership_gap',
        'leadership_history', 'leadership_lease', 'leadership_orders', 'schedules', 'schema_compatibility', 'signals',
-       'delivery_pauses', 'work_failures', 'instance_failures', 'leadership_jobs', 'incumbent_schema_history'])))
+       'delivery_pauses', 'work_failures', 'instance_failures', 'leadership_jobs', 'signal_requests',
+       'incumbent_schema_history'])))
    AND a.privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER')
    AND CASE WHEN a.grantee = 0 THEN true
             WHEN r.oid = c.relowner OR r.rolname = current_user OR r.rolname = ANY (:expected_roles::text[]) THEN false

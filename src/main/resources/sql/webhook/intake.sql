@@ -1,7 +1,6 @@
 -- The statements of IdempotentInsert and BodyKeyUses. An empty array stands for a column of nulls.
 --
--- A signal from the outage buffer has an age, which is measured after the transaction has begun. Subtracting it from
--- now() yields the time of arrival on the database's clock, and a delay can only make the signal appear older. The
+-- A signal that was buffered or can be a resend has a time of arrival, which DatabaseClock has determined. The
 -- delivery's due time is not backdated, because it could fall below the dispatcher's low-water mark.
 
 -- name: force_generic_plan
@@ -14,13 +13,13 @@ SELECT set_config('plan_cache_mode', 'force_generic_plan', true) FOR KEY SHARE;
 WITH input AS (
     SELECT id, source, key, digest, body, content_type, traceparent, tracestate, headers, coalesce(json, true) AS json,
            ordering_key, coalesce(last_use, 0) AS last_use, coalesce(key_use, 0) AS key_use, place,
-           coalesce(now() - age_ms * interval '1 ms', clock_timestamp()) AS received_at
+           coalesce(arrived_at, clock_timestamp()) AS received_at
       FROM unnest(:ids::uuid[], :sources::text[], :keys::text[], :digests::bytea[], :bodies::bytea[],
                   :content_types::text[], :traceparents::text[], :tracestates::text[], :headers::text[],
                   :json_flags::boolean[], :ordering_keys::text[], :last_uses::integer[], :key_uses::integer[],
-                  :ages_ms::bigint[])
+                  :arrival_times::timestamptz[])
            WITH ORDINALITY AS t (id, source, key, digest, body, content_type, traceparent, tracestate, headers,
-                                 json, ordering_key, last_use, key_use, age_ms, place)),
+                                 json, ordering_key, last_use, key_use, arrived_at, place)),
 stored AS (
     INSERT INTO signals (id, group_name, source, key, key_use, body_digest, body, content_type,
                          traceparent, tracestate, headers, json, received_at, received_by, received_term)
@@ -46,13 +45,13 @@ RETURNING signal;
 WITH input AS (
     SELECT id, source, key, digest, body, content_type, traceparent, tracestate, headers, coalesce(json, true) AS json,
            ordering_key, coalesce(last_use, 0) AS last_use, coalesce(key_use, 0) AS key_use, place,
-           coalesce(now() - age_ms * interval '1 ms', clock_timestamp()) AS received_at
+           coalesce(arrived_at, clock_timestamp()) AS received_at
       FROM unnest(:ids::uuid[], :sources::text[], :keys::text[], :digests::bytea[], :bodies::bytea[],
                   :content_types::text[], :traceparents::text[], :tracestates::text[], :headers::text[],
                   :json_flags::boolean[], :ordering_keys::text[], :last_uses::integer[], :key_uses::integer[],
-                  :ages_ms::bigint[])
+                  :arrival_times::timestamptz[])
            WITH ORDINALITY AS t (id, source, key, digest, body, content_type, traceparent, tracestate, headers,
-                                 json, ordering_key, last_use, key_use, age_ms, place)),
+                                 json, ordering_key, last_use, key_use, arrived_at, place)),
 stored AS (
     INSERT INTO signals (id, group_name, source, key, key_use, body_digest, body, content_type,
                          traceparent, tracestate, headers, json, received_at, received_by, received_term)
@@ -86,12 +85,12 @@ SELECT i.place, s.id, s.body_digest
 -- Finds the last use of each key and locks it if it has expired. A use that is more than one window in the future was
 -- stored before the clock was set back. Its real age is unknown, so it counts as expired.
 SELECT i.place, coalesce(last.key_use, 0), coalesce(last.over, true)
-  FROM unnest(:sources::text[], :keys::text[], :window_seconds::integer[], :ages_ms::bigint[])
-       WITH ORDINALITY AS i (source, key, span, age_ms, place)
+  FROM unnest(:sources::text[], :keys::text[], :window_seconds::integer[], :arrival_times::timestamptz[])
+       WITH ORDINALITY AS i (source, key, span, arrived_at, place)
   LEFT JOIN LATERAL (
       SELECT s.id, s.key_use,
              s.received_at NOT BETWEEN around.at - around.span AND around.at + around.span AS over
-        FROM signals s, (SELECT coalesce(now() - i.age_ms * interval '1 ms', clock_timestamp()) AS at,
+        FROM signals s, (SELECT coalesce(i.arrived_at, clock_timestamp()) AS at,
                                 make_interval(secs => i.span) AS span) AS around
        WHERE s.group_name = :group_name AND s.source = i.source AND s.key = i.key AND s.key_use > 0
        ORDER BY s.key_use DESC LIMIT 1

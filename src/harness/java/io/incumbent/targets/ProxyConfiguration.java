@@ -15,6 +15,7 @@ final class ProxyConfiguration {
 
     private static final Path COMPOSE_CONFIG = Path.of("src/main/docker/haproxy.cfg");
     private static final Path DOCUMENTATION_PAGE = Path.of("docs/load-balancers.md");
+    private static final Path RECIPE_PAGE = Path.of("docs/tradingview.md");
     private static final Pattern NGINX_BLOCK = Pattern.compile("```nginx\n(.*?)```", Pattern.DOTALL);
     private static final Pattern HAPROXY_ROUTE_TO_ALL_BLOCK =
             Pattern.compile("```haproxy\n(frontend clients\n.*?)```", Pattern.DOTALL);
@@ -151,19 +152,23 @@ final class ProxyConfiguration {
 
     static String haproxyForBufferingInstances(int port, List<Integer> instances) throws IOException {
         var baseConfig = Files.readString(COMPOSE_CONFIG);
+        var frontend =
+                FRONTEND.matcher(baseConfig).results().findFirst().orElseThrow().group();
         return baseConfig.substring(0, baseConfig.indexOf("resolvers engine"))
-                + "frontend clients\n bind 127.0.0.1:%d\n default_backend buffered\n".formatted(port)
-                + documentedBlock("backend buffered", instances).replace(" resolvers engine init-addr none", "");
+                + frontend.replace(":8080", "127.0.0.1:" + port).replace("backend leader", "backend buffered")
+                + documentedBlock(DOCUMENTATION_PAGE, "backend buffered", instances)
+                        .replace(" resolvers engine init-addr none", "");
     }
 
     static String nginxForBufferingInstances(int port, List<Integer> instances) throws IOException {
         return NGINX_TEMPLATE.formatted("access_log off;\n"
-                + documentedBlock("upstream buffered", instances).replace("listen 8080", "listen 127.0.0.1:" + port));
+                + documentedBlock(RECIPE_PAGE, "upstream buffered", instances)
+                        .replace("listen 8080", "listen 127.0.0.1:" + port));
     }
 
     /** Returns the code block that starts with the given text, pointed at two instances. */
-    private static String documentedBlock(String start, List<Integer> instances) throws IOException {
-        var page = Files.readString(DOCUMENTATION_PAGE);
+    private static String documentedBlock(Path file, String start, List<Integer> instances) throws IOException {
+        var page = Files.readString(file);
         int index = page.indexOf("\n" + start);
         return page.substring(index, page.indexOf("```", index))
                 .replace("instance-1:8080", "127.0.0.1:" + instances.get(0))

@@ -46,6 +46,7 @@ class OnlineMigrationTest {
                     "ALTER TABLE delivery_pauses SET SCHEMA aside",
                     "ALTER TABLE work_failures SET SCHEMA aside",
                     "ALTER TABLE leadership_jobs SET SCHEMA aside",
+                    "ALTER TABLE signal_requests SET SCHEMA aside",
                     "ALTER VIEW instance_failures SET SCHEMA aside",
                     "DELETE FROM incumbent_schema_history WHERE version::int >= 6");
             reader.setAutoCommit(false);

@@ -7,6 +7,14 @@ import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.intake.arrival.ArrivalOrder;
+import io.incumbent.webhook.intake.arrival.DatabaseClock;
+import io.incumbent.webhook.intake.arrival.RecoveryDelay;
+import io.incumbent.webhook.intake.resend.Confirmations;
+import io.incumbent.webhook.intake.resend.RequestTable;
+import io.incumbent.webhook.intake.resend.ResendFilter;
+import io.incumbent.webhook.intake.row.NewSignal;
+import io.incumbent.webhook.intake.row.SignalRow;
 import io.incumbent.webhook.intake.source.Source;
 import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.signal.LocalWakeup;
@@ -29,6 +37,7 @@ final class IntakeFixture {
     final AtomicInteger wakeups = new AtomicInteger();
     final IntakePipeline intake;
     final BufferFlusher flusher;
+    final Confirmations confirmations;
     private final AtomicLong skippedNanos = new AtomicLong();
     private final IntakeMeters intakeMeters = new IntakeMeters(meters);
     private final SignalWriter writer;
@@ -42,22 +51,45 @@ final class IntakeFixture {
         var wakeup = new LocalWakeup();
         wakeup.onSignalsDue(wakeups::incrementAndGet);
         FenceTimeout fence = () -> FencedTestLeadership.DEFAULT_TIMEOUT;
+        Ticker ticker = () -> System.nanoTime() + skippedNanos.get();
+        var loops = new Loops(System::nanoTime, meters);
+        var insert = newInsert(leadership, settings);
+        var requests = new RequestTable(leadership.identity());
+        confirmations = new Confirmations(leadership.connections(), requests, ticker, loops);
+        var recovery = new RecoveryDelay(leadership, ticker);
+        var transaction = new BatchTransaction(
+                insert,
+                new DatabaseClock(ticker),
+                new ResendFilter(requests, confirmations),
+                recovery,
+                new ArrivalOrder(leadership.identity()));
         writer = new SignalWriter(
                 leadership,
                 leadership.connections(),
-                newInsert(leadership, settings),
+                insert,
+                transaction,
                 wakeup,
                 intakeMeters,
-                new BodyMismatches(meters, System::nanoTime),
+                new StoredResults(new BodyMismatches(meters, System::nanoTime), config),
                 System::nanoTime,
                 config,
                 fence);
-        Ticker ticker = () -> System.nanoTime() + skippedNanos.get();
-        var loops = new Loops(System::nanoTime, meters);
-        flusher = new BufferFlusher(writer, new RejectedSignals(meters, ticker), intakeMeters, config, ticker, loops);
+
+        flusher = new BufferFlusher(
+                writer, recovery, new RejectedSignals(meters, ticker), intakeMeters, config, ticker, loops);
         var buffered = new BufferedIntake(flusher, config, sources, ticker);
         intake = new IntakePipeline(
-                parser, leadership, new SignalIds(), intakeMeters, writer, buffered, flusher, config, loops);
+                parser,
+                leadership,
+                new SignalIds(),
+                intakeMeters,
+                writer,
+                buffered,
+                flusher,
+                confirmations,
+                config,
+                ticker,
+                loops);
     }
 
     static IntakeFixture of(FencedTestLeadership leadership, Map<String, String> settings) {

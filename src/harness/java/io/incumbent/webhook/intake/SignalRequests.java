@@ -3,6 +3,7 @@ package io.incumbent.webhook.intake;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.signal.SignalBody;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -16,6 +16,7 @@ import io.incumbent.webhook.intake.source.Source;
 import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.signal.SignalBody;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -121,9 +122,9 @@ class IntakeRoute {
         return names.isEmpty() ? "default" : names.getFirst();
     }
 
-    private static void send(RoutingContext context, Reply reply) {
+    private static Future<Void> send(RoutingContext context, Reply reply) {
         reply.headers().forEach(context.response()::putHeader);
-        context.response().setStatusCode(reply.status()).end(reply.body());
+        return context.response().setStatusCode(reply.status()).end(reply.body());
     }
 
     private void receive(RoutingContext context) {
@@ -148,8 +149,8 @@ class IntakeRoute {
     private void store(RoutingContext context, IntakeRequest request) {
         var eventLoop = context.vertx().getOrCreateContext();
         var _ = intake.submit(request)
-                .whenComplete((result, failure) ->
-                        eventLoop.runOnContext(_ -> respond(context, request.head(), result, failure)));
+                .whenComplete(
+                        (result, failure) -> eventLoop.runOnContext(_ -> respond(context, request, result, failure)));
     }
 
     /** Returns the source names given in the path and in the query string. */
@@ -181,15 +182,13 @@ class IntakeRoute {
     }
 
     private void respond(
-            RoutingContext context,
-            IntakeRequest.Head head,
-            @Nullable IntakeResult result,
-            @Nullable Throwable failure) {
+            RoutingContext context, IntakeRequest request, @Nullable IntakeResult result, @Nullable Throwable failure) {
         if (result == null) {
             context.fail(failure);
             return;
         }
         RejectionRecorder.recordReason(context, result);
+        var head = request.head();
         var problem = responses.toProblem(result);
         var customReply = findSource(head.sourceNames()).flatMap(Source::successResponse);
         if (problem.isPresent()) {
@@ -197,10 +196,13 @@ class IntakeRoute {
             problem.get().send(context.response());
         } else if (result instanceof IntakeResult.Challenged(var reply)) {
             send(context, reply);
-        } else if (customReply.isPresent()) {
-            send(context, customReply.get());
-        } else {
-            context.response().putHeader(HttpHeaders.CONTENT_TYPE, JSON_TYPE).end(IntakeResponses.toJson(result));
+        } else if (!context.response().closed()) {
+            var written = customReply.isPresent()
+                    ? send(context, customReply.get())
+                    : context.response()
+                            .putHeader(HttpHeaders.CONTENT_TYPE, JSON_TYPE)
+                            .end(IntakeResponses.toJson(result));
+            written.onSuccess(request.successSent()::complete);
         }
     }
 

@@ -3,6 +3,8 @@ package io.incumbent.webhook.intake;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.webhook.intake.row.SignalColumns;
+import io.incumbent.webhook.intake.row.SignalRow;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -76,7 +78,7 @@ class BodyKeyUses {
                 .with("group_name", identity.group())
                 .with("sources", SignalColumns.sources(rows))
                 .with("keys", SignalColumns.keys(rows))
-                .with("ages_ms", SignalColumns.agesInMillis(rows))
+                .with("arrival_times", SignalColumns.arrivalTimes(rows))
                 .with("window_seconds", windows)
                 .query(connection, readUse);
         return uses.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));

@@ -5,6 +5,7 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.intake.row.NewSignal;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;

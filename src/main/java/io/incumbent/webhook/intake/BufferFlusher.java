@@ -9,14 +9,15 @@ import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.AdmissionLimit.Ticket;
 import io.incumbent.webhook.intake.RejectedSignals.Reason;
 import io.incumbent.webhook.intake.RejectedSignals.Rejection;
+import io.incumbent.webhook.intake.arrival.RecoveryDelay;
 import io.incumbent.webhook.intake.buffer.BufferEntry;
 import io.incumbent.webhook.intake.buffer.OutageBuffer;
+import io.incumbent.webhook.intake.row.SignalRow;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.jboss.logging.Logger.Level;
 
@@ -38,14 +39,11 @@ class BufferFlusher {
     private static final Rejection SHUTDOWN =
             new Rejection(Reason.BUFFER_SHUTDOWN, "The instance shut down before PostgreSQL confirmed the write.");
 
-    /**
-     * A webhook in the buffer.
-     *
-     * @param storedId completes with the ID of the stored signal, or with empty if the webhook is dropped
-     */
-    record Request(SignalRow row, Ticket ticket, CompletableFuture<Optional<UUID>> storedId) {}
+    /** A webhook in the buffer. */
+    record Request(SignalRow row, Ticket ticket) {}
 
     private final SignalWriter writer;
+    private final RecoveryDelay recovery;
     private final RejectedSignals rejections;
     private final SignalsConfig config;
     private final RateLimitedLog errorLog;
@@ -56,12 +54,14 @@ class BufferFlusher {
 
     BufferFlusher(
             SignalWriter writer,
+            RecoveryDelay recovery,
             RejectedSignals rejections,
             IntakeMeters meters,
             SignalsConfig config,
             Ticker ticker,
             Loops loops) {
         this.writer = writer;
+        this.recovery = recovery;
         this.rejections = rejections;
         this.config = config;
         this.errorLog = new RateLimitedLog(LOG, ticker::nanos);
@@ -128,6 +128,7 @@ class BufferFlusher {
         if (attempts.stream().allMatch(attempt -> attempt.completion().isDone())) {
             buffer.recordSuccess(source);
         } else {
+            recovery.recordFailedWrite();
             buffer.recordFailure(source)
                     .forEach(entry -> entry.request().ticket().complete(new IntakeResult.Unavailable()));
         }
@@ -141,7 +142,7 @@ class BufferFlusher {
                     default -> Optional.empty();
                 };
         var request = entry.request();
-        request.storedId().complete(storedId);
+
         request.ticket().complete(result);
         // The HTTP layer records only the rejections that it sends. A duplicate of itself is an earlier attempt.
         boolean sent = request.ticket().response.join().equals(result);
@@ -152,7 +153,7 @@ class BufferFlusher {
 
     private void drop(BufferEntry<Request> entry, Rejection rejection, IntakeResult response) {
         rejections.recordDropped(rejection, entry);
-        entry.request().storedId().complete(Optional.empty());
+
         entry.request().ticket().complete(response);
     }
 
@@ -179,7 +180,7 @@ class BufferFlusher {
 
         @Override
         public boolean isDone() {
-            return entry.request().storedId().isDone();
+            return !buffer.contains(entry);
         }
     }
 }

@@ -6,7 +6,12 @@ import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.webhook.intake.BodyKeyUses.Use;
-import io.incumbent.webhook.intake.SignalKey.OnBodyMismatch;
+import io.incumbent.webhook.intake.resend.ResendFilter;
+import io.incumbent.webhook.intake.row.NewSignal;
+import io.incumbent.webhook.intake.row.SignalColumns;
+import io.incumbent.webhook.intake.row.SignalKey;
+import io.incumbent.webhook.intake.row.SignalKey.OnBodyMismatch;
+import io.incumbent.webhook.intake.row.SignalRow;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,6 +54,9 @@ class IdempotentInsert {
 
         /** A signal with the same key and the same body is already stored under {@code id}. */
         record SameBody(UUID id) implements Stored {}
+
+        /** The request has no event ID, and {@link ResendFilter} has attributed it to the signal {@code id}. */
+        record Resent(UUID id) implements Stored {}
 
         /** A signal with the same key but a different body is already stored under {@code id}. */
         record DifferentBody(UUID id) implements Stored {}
@@ -180,7 +188,7 @@ class IdempotentInsert {
                 .with("headers", SignalColumns.headers(rows))
                 .with("json_flags", SignalColumns.jsonFlags(rows))
                 .with("ordering_keys", SignalColumns.orderingKeys(rows))
-                .with("ages_ms", SignalColumns.agesInMillis(rows))
+                .with("arrival_times", SignalColumns.arrivalTimes(rows))
                 .with("last_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)
                         .last()))
                 .with("key_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)

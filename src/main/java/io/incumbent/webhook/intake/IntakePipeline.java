@@ -3,9 +3,14 @@ package io.incumbent.webhook.intake;
 import io.incumbent.election.Leadership;
 import io.incumbent.platform.loop.BatchQueue;
 import io.incumbent.platform.loop.Loops;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.AdmissionLimit.Ticket;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
+import io.incumbent.webhook.intake.resend.Confirmations;
+import io.incumbent.webhook.intake.resend.RequestTable;
+import io.incumbent.webhook.intake.row.SignalRow;
 import io.incumbent.webhook.signal.SignalIds;
 import jakarta.inject.Singleton;
 import java.time.Duration;
@@ -52,6 +57,8 @@ public class IntakePipeline implements Intake {
     private final IntakeMeters meters;
     private final BufferedIntake buffered;
     private final BufferFlusher flusher;
+    private final Confirmations confirmations;
+    private final Ticker ticker;
     private final boolean standbyAsksForRetry;
     private final AdmissionLimit admission;
     private final BatchQueue<PendingSignal> writeQueue;
@@ -67,7 +74,9 @@ public class IntakePipeline implements Intake {
             SignalWriter writer,
             BufferedIntake buffered,
             BufferFlusher flusher,
+            Confirmations confirmations,
             SignalsConfig config,
+            Ticker ticker,
             Loops loops) {
         this.parser = parser;
         this.leadership = leadership;
@@ -75,6 +84,8 @@ public class IntakePipeline implements Intake {
         this.meters = meters;
         this.buffered = buffered;
         this.flusher = flusher;
+        this.confirmations = confirmations;
+        this.ticker = ticker;
         this.standbyAsksForRetry = config.standbyPolicy() == StandbyPolicy.RETRY;
         this.admission =
                 new AdmissionLimit(config.maxWaiting(), Runtime.getRuntime().maxMemory() / BODY_HEAP_DIVISOR, meters);
@@ -169,10 +180,18 @@ public class IntakePipeline implements Intake {
                 return;
             }
             var signal = parser.parse(request);
+            boolean mayBeResend = signal.key().resends().isPresent();
+            if (mayBeResend) {
+                var key = RequestTable.RequestKey.of(signal);
+                var _ = request.successSent().thenRun(() -> confirmations.add(key));
+            }
             if (buffered.covers(request.head())) {
-                buffered.add(ids.next(), signal, ticket);
+                buffered.add(ids.next(), signal, arrivalNanos(ticket), ticket);
             } else if (signal.standbyMayStore() || storesAllSignals()) {
-                writeQueue.add(new PendingSignal(new SignalRow(ids.next(), signal), ticket));
+                var row = mayBeResend
+                        ? new SignalRow(ids.next(), signal, new SignalRow.Arrival(arrivalNanos(ticket), false))
+                        : new SignalRow(ids.next(), signal);
+                writeQueue.add(new PendingSignal(row, ticket));
             } else {
                 ticket.complete(new IntakeResult.Rejected(RejectReason.NOT_LEADER));
             }
@@ -183,13 +202,19 @@ public class IntakePipeline implements Intake {
         }
     }
 
+    private long arrivalNanos(Ticket ticket) {
+        return ticker.nanos() - ticket.elapsedNanos();
+    }
+
     /** Blocks until every request in progress has a response. */
     public void drain() {
         admission.whenAllResponded().join();
     }
 
-    /** Makes a final, time-limited attempt to store the signals in the outage buffer, and drops the rest. */
+    /** Makes a final, time-limited attempt to store the buffered signals and the confirmations, and drops the rest. */
     public void stop() throws InterruptedException {
+        var deadline = Deadline.after(FINAL_FLUSH_TIMEOUT, ticker.nanos());
         flusher.stop(FINAL_FLUSH_TIMEOUT);
+        confirmations.stop(deadline);
     }
 }

@@ -6,15 +6,21 @@ import io.incumbent.webhook.signal.SignalBody;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A webhook request as it was received, before any validation.
  *
  * @param body the complete request body
+ * @param successSent completed by the HTTP layer once it has written a success response to an open connection
  */
-public record IntakeRequest(Head head, SignalBody body) {
+public record IntakeRequest(Head head, SignalBody body, CompletableFuture<@Nullable Void> successSent) {
+    public IntakeRequest(Head head, SignalBody body) {
+        this(head, body, new CompletableFuture<>());
+    }
 
     /**
      * The part of a request that is available before its body has arrived.

@@ -1,5 +1,7 @@
 package io.incumbent.webhook.intake;
 
+import io.incumbent.webhook.intake.row.SignalRow;
+
 /** A signal that is waiting to be stored, with the recipient of the result. */
 record PendingSignal(SignalRow row, Completion completion) {
 

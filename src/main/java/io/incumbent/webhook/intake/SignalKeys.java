@@ -5,6 +5,10 @@ import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.json.JsonValue;
 import io.incumbent.webhook.intake.request.RequestValues;
+import io.incumbent.webhook.intake.row.KeyText;
+import io.incumbent.webhook.intake.row.SignalKey;
+import io.incumbent.webhook.intake.source.EventId;
+import io.incumbent.webhook.intake.source.RetryBehavior;
 import io.incumbent.webhook.intake.source.Source;
 import java.time.Duration;
 import java.util.Collections;
@@ -26,6 +30,9 @@ record SignalKeys(Duration bodyWindow, Optional<JsonPointer> keyPointer, Optiona
     private static final int MAX_REPORTED_VALUES = 3;
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
+    /** Set by the load balancer. {@code X-Request-ID} would not do, because senders reuse it to correlate requests. */
+    private static final String REQUEST_ID = "Incumbent-Request-Id";
+
     /**
      * Matches an RFC 8941 string, which the Idempotency-Key draft requires. The quantifier is possessive because a long
      * value would otherwise overflow the stack.
@@ -39,10 +46,9 @@ record SignalKeys(Duration bodyWindow, Optional<JsonPointer> keyPointer, Optiona
      * @throws InvalidRequestException if a key header is invalid
      */
     SignalKey idempotencyKey(IntakeRequest request, RequestValues values, byte[] digest, Optional<Source> source) {
-        return source.flatMap(settings -> eventKey(settings, values)).orElseGet(() -> {
-            var window = source.flatMap(settings -> settings.retryBehavior().bodyWindow());
-            return requestKey(request, values.body(), digest, window.orElse(bodyWindow));
-        });
+        return source.flatMap(settings -> eventKey(settings, values))
+                .or(() -> explicitKey(request, values.body(), source))
+                .orElseGet(() -> generatedKey(request, digest, source.map(Source::retryBehavior)));
     }
 
     private static Optional<SignalKey> eventKey(Source source, RequestValues values) {
@@ -53,16 +59,32 @@ record SignalKeys(Duration bodyWindow, Optional<JsonPointer> keyPointer, Optiona
                         : SignalKey.ofEventId(id));
     }
 
-    private SignalKey requestKey(IntakeRequest request, Optional<JsonValue> body, byte[] digest, Duration window) {
+    private Optional<SignalKey> explicitKey(IntakeRequest request, Optional<JsonValue> body, Optional<Source> source) {
         var id = findKeyHeader(request, StandardWebhooks.ID_HEADER);
         if (id.isPresent()) {
-            return SignalKey.explicit(validate(id.get(), StandardWebhooks.ID_HEADER));
+            return Optional.of(SignalKey.explicit(validate(id.get(), StandardWebhooks.ID_HEADER)));
         }
+        // For a provider that resends, the key in the body serves as the event ID.
+        boolean isEventId =
+                source.flatMap(settings -> settings.retryBehavior().resends()).isPresent();
         return findKeyHeader(request, IDEMPOTENCY_KEY)
                 .map(value -> validate(unquote(value), IDEMPOTENCY_KEY))
-                .or(() -> body.flatMap(value -> findInBody(keyPointer, value)))
-                .map(SignalKey::explicit)
-                .orElseGet(() -> SignalKey.ofBody(digest, window));
+                .or(() -> body.flatMap(value -> findInBody(keyPointer, value))
+                        .filter(key -> !isEventId || !EventId.hasPlaceholder(key)))
+                .map(SignalKey::explicit);
+    }
+
+    private SignalKey generatedKey(IntakeRequest request, byte[] digest, Optional<RetryBehavior> behavior) {
+        var window = behavior.flatMap(RetryBehavior::bodyWindow).orElse(bodyWindow);
+        if (window.isPositive()) {
+            return SignalKey.ofBody(digest, window);
+        }
+        return request.head().headers().apply(REQUEST_ID).stream()
+                .filter(id -> !id.isBlank())
+                .findFirst()
+                .map(id -> SignalKey.ofRequestId(id, digest))
+                .orElseGet(SignalKey::unique)
+                .withResends(behavior.flatMap(RetryBehavior::resends));
     }
 
     /** Returns the ordering key in the body, if there is one. */

@@ -12,6 +12,8 @@ import io.incumbent.webhook.intake.json.JsonValue;
 import io.incumbent.webhook.intake.json.StrictJsonReader;
 import io.incumbent.webhook.intake.request.FormData;
 import io.incumbent.webhook.intake.request.RequestValues;
+import io.incumbent.webhook.intake.row.NewSignal;
+import io.incumbent.webhook.intake.row.SignalKey;
 import io.incumbent.webhook.intake.signature.SignatureErrors;
 import io.incumbent.webhook.intake.source.BodySecret;
 import io.incumbent.webhook.intake.source.Handshake;

@@ -9,17 +9,12 @@ import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.connection.SqlStates;
 import io.incumbent.platform.database.connection.TransactionLimits;
-import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
-import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IdempotentInsert.Stored;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
-import io.incumbent.webhook.intake.SignalKey.OnBodyMismatch;
-import io.incumbent.webhook.intake.SignalsConfig.KeyConflict;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
+import io.incumbent.webhook.intake.row.SignalRow;
 import io.incumbent.webhook.signal.LocalWakeup;
-import io.incumbent.webhook.signal.TraceContext;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,14 +30,13 @@ import java.util.UUID;
 @Singleton
 class SignalWriter {
 
-    private static final Log LOG = Log.of(SignalWriter.class);
-
     private final Leadership leadership;
     private final ConnectionPool connections;
     private final IdempotentInsert insert;
+    private final BatchTransaction transaction;
     private final LocalWakeup wakeup;
     private final IntakeMeters meters;
-    private final BodyMismatches mismatches;
+    private final StoredResults results;
     private final Ticker ticker;
     private final SignalsConfig signalsConfig;
     private final FenceTimeout fenceTimeout;
@@ -51,18 +45,20 @@ class SignalWriter {
             Leadership leadership,
             ConnectionPool connections,
             IdempotentInsert insert,
+            BatchTransaction transaction,
             LocalWakeup wakeup,
             IntakeMeters meters,
-            BodyMismatches mismatches,
+            StoredResults results,
             Ticker ticker,
             SignalsConfig signalsConfig,
             FenceTimeout fenceTimeout) {
         this.leadership = leadership;
         this.connections = connections;
         this.insert = insert;
+        this.transaction = transaction;
         this.wakeup = wakeup;
         this.meters = meters;
-        this.mismatches = mismatches;
+        this.results = results;
         this.ticker = ticker;
         this.signalsConfig = signalsConfig;
         this.fenceTimeout = fenceTimeout;
@@ -149,8 +145,8 @@ class SignalWriter {
         List<Stored> stored = List.of();
         long startNanos = ticker.nanos();
         try {
-            switch (leadership.runFenced(
-                    (connection, currentTerm) -> insert.store(connection, rows(batch), Optional.of(currentTerm)))) {
+            switch (leadership.runFenced((connection, currentTerm) ->
+                    transaction.store(connection, rows(batch), Optional.of(currentTerm)))) {
                 case FencedResult.Committed(var outcomes, var currentTerm) -> {
                     stored = outcomes;
                     term = Optional.of(currentTerm);
@@ -193,7 +189,7 @@ class SignalWriter {
      */
     private List<Stored> storeUnfenced(Connection connection, List<SignalRow> rows) throws SQLException {
         new TransactionLimits(fenceTimeout.limit()).begin(connection);
-        var stored = insert.store(connection, rows, Optional.empty());
+        var stored = transaction.store(connection, rows, Optional.empty());
         connection.commit();
         return stored;
     }
@@ -233,8 +229,8 @@ class SignalWriter {
     }
 
     private void complete(PendingSignal pending, Stored stored, Optional<Term> term) {
-        log(pending.row().signal(), stored, term);
-        pending.completion().complete(resolve(pending.row().signal(), stored, term));
+
+        pending.completion().complete(results.resolve(pending.row().signal(), stored, term));
     }
 
     private void recordSuccess(boolean anyInserted) {
@@ -242,51 +238,6 @@ class SignalWriter {
         if (anyInserted) {
             wakeup.notifySignalsDue();
         }
-    }
-
-    /** Returns the result for the sender, and records a body mismatch if there was one. */
-    private IntakeResult resolve(NewSignal signal, Stored stored, Optional<Term> term) {
-        return switch (stored) {
-            case Stored.Inserted(var id) -> new IntakeResult.Accepted(id, term);
-            case Stored.InsertedVariant(var id, var earlierId) -> {
-                mismatches.record(BodyMismatches.Outcome.STORED, signal, earlierId);
-                yield new IntakeResult.Accepted(id, term);
-            }
-            case Stored.SameBody(var id) ->
-                new IntakeResult.Duplicate(id, signal.key().matchedBy());
-            case Stored.DifferentBody(var id)
-            when isConflict(signal.key()) -> {
-                mismatches.record(BodyMismatches.Outcome.REJECTED, signal, id);
-                yield new IntakeResult.Conflict(id);
-            }
-            case Stored.DifferentBody(var id) -> {
-                mismatches.record(BodyMismatches.Outcome.DROPPED, signal, id);
-                yield new IntakeResult.Duplicate(id, signal.key().matchedBy());
-            }
-        };
-    }
-
-    private boolean isConflict(SignalKey key) {
-        return key.onBodyMismatch() == OnBodyMismatch.CONFLICT && signalsConfig.keyConflict() == KeyConflict.REFUSE;
-    }
-
-    /** Logs at DEBUG level only, because there can be thousands of signals per second. */
-    private static void log(NewSignal signal, Stored stored, Optional<Term> term) {
-        if (!LOG.isDebugEnabled()) {
-            return;
-        }
-        var outcome =
-                switch (stored) {
-                    case Stored.Inserted _, Stored.InsertedVariant _ -> "accepted";
-                    case Stored.SameBody _ -> "is a duplicate";
-                    case Stored.DifferentBody _ -> "has a duplicate key but a different body";
-                };
-        LOG.debug(LogMessage.of("signal " + outcome)
-                .with("signal", stored.id())
-                .with("source", signal.source())
-                .withQuoted("key", LogText.sanitizeValue(signal.key().text()))
-                .with("term", term.map(Term::toString).orElse("none"))
-                .with("trace", signal.trace().map(TraceContext::traceId).orElse("none")));
     }
 
     private static void completeAll(List<PendingSignal> batch, IntakeResult result) {

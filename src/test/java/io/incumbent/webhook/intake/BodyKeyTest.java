@@ -10,6 +10,7 @@ import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.intake.IntakeResult.Accepted;
 import io.incumbent.webhook.intake.IntakeResult.Duplicate;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
+import io.incumbent.webhook.intake.row.SignalRow;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;

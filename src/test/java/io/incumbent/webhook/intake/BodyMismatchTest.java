@@ -9,6 +9,8 @@ import io.incumbent.webhook.intake.IntakeResult.Accepted;
 import io.incumbent.webhook.intake.IntakeResult.Conflict;
 import io.incumbent.webhook.intake.IntakeResult.Duplicate;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
+import io.incumbent.webhook.intake.row.NewSignal;
+import io.incumbent.webhook.intake.row.SignalKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

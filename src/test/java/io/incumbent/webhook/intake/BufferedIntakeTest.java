@@ -11,7 +11,6 @@ import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.intake.IntakeResult.Accepted;
-import io.incumbent.webhook.intake.IntakeResult.Duplicate;
 import io.incumbent.webhook.intake.IntakeResult.Overloaded;
 import io.incumbent.webhook.intake.IntakeResult.Unavailable;
 import io.incumbent.webhook.signal.SignalBody;
@@ -147,22 +146,6 @@ class BufferedIntakeTest {
                 """, "CREATE TRIGGER aging BEFORE INSERT ON signals FOR EACH ROW EXECUTE FUNCTION age_signal()");
 
         doesNotRepeatWriteWhoseCommitResponseWasLost("bodies");
-    }
-
-    @Test
-    void storesResentAlertOnce() {
-        sendDuringOutage("alerts", "open");
-        await().until(() -> fixture.pendingRequests() == 0);
-        fixture.advance(Duration.ofSeconds(4));
-        sendDuringOutage("alerts", "open");
-        endOutage();
-        send("alerts", "close").join();
-        awaitStored("open", "close");
-        fixture.advance(Duration.ofSeconds(4));
-
-        assertThat(send("alerts", "open").join()).isInstanceOf(Duplicate.class);
-        var _ = send("alerts", "open");
-        awaitStored("open", "close", "open");
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.incumbent.webhook.intake.IntakeResult.Accepted;
 import io.incumbent.webhook.intake.IntakeResult.Duplicate;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
 import io.incumbent.webhook.intake.IntakeResult.Rejected;
+import io.incumbent.webhook.intake.row.SignalRow;
 import io.incumbent.webhook.signal.SignalIds;
 import java.sql.SQLTransientException;
 import java.util.ArrayList;

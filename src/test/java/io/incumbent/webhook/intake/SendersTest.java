@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.webhook.intake.row.NewSignal;
+import io.incumbent.webhook.intake.row.SignalKey;
 import io.incumbent.webhook.intake.source.Provider;
 import io.incumbent.webhook.intake.source.ProviderTable;
 import io.incumbent.webhook.intake.source.Source;

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.incumbent.webhook.intake.row.SignalKey;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.security.KeyPairGenerator;

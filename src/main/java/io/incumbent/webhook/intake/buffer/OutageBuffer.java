@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -30,7 +29,8 @@ public final class OutageBuffer<T> {
     private final long capacityBytes;
     private final Ticker ticker;
     private final Map<UUID, BufferEntry<T>> entries = new LinkedHashMap<>();
-    private final Set<UUID> retained = new HashSet<>();
+    /** The ID of each retained entry, by {@link #identityOf}. */
+    private final Map<String, UUID> retained = new HashMap<>();
 
     /** The time of the next attempt for each source whose last write failed. */
     private final Map<String, Deadline> retryTimes = new HashMap<>();
@@ -45,7 +45,8 @@ public final class OutageBuffer<T> {
 
     /** Appends an entry, or returns false if the buffer is full or closed. An empty buffer accepts any size. */
     public synchronized boolean offer(BufferEntry<T> entry) {
-        if (closed || (!retained.isEmpty() && retainedBytes + entry.bytes() > capacityBytes)) {
+        boolean full = !retained.isEmpty() && retainedBytes + entry.bytes() > capacityBytes;
+        if (closed || (full && !retained.containsKey(identityOf(entry)))) {
             return false;
         }
         entries.put(entry.id(), entry);
@@ -53,16 +54,32 @@ public final class OutageBuffer<T> {
         return true;
     }
 
-    /** Marks an entry as retained, unless it has been removed. */
+    /** Marks an entry as retained, unless it has been removed. A copy of a retained entry is removed instead. */
     public synchronized void retain(BufferEntry<T> entry) {
-        if (entries.containsKey(entry.id()) && retained.add(entry.id())) {
-            retainedBytes += entry.bytes();
+        if (!contains(entry)) {
+            return;
         }
+        var original = retained.putIfAbsent(identityOf(entry), entry.id());
+        if (original == null) {
+            retainedBytes += entry.bytes();
+        } else if (!original.equals(entry.id())) {
+            remove(entry);
+        }
+    }
+
+    private String identityOf(BufferEntry<T> entry) {
+        return entry.digest()
+                .map(digest -> entry.source() + " " + digest + " " + entry.key())
+                .orElseGet(entry.id()::toString);
+    }
+
+    public synchronized boolean contains(BufferEntry<T> entry) {
+        return entries.containsKey(entry.id());
     }
 
     /** Removes an entry, and returns false if it has already been removed. */
     public synchronized boolean remove(BufferEntry<T> entry) {
-        if (retained.remove(entry.id())) {
+        if (retained.remove(identityOf(entry), entry.id())) {
             retainedBytes -= entry.bytes();
         }
         notifyAll();
@@ -124,7 +141,7 @@ public final class OutageBuffer<T> {
     public synchronized List<BufferEntry<T>> recordFailure(String source) {
         retryTimes.put(source, Deadline.after(RETRY_INTERVAL, ticker.nanos()));
         return entries.values().stream()
-                .filter(entry -> entry.source().equals(source) && !retained.contains(entry.id()))
+                .filter(entry -> entry.source().equals(source) && !entry.id().equals(retained.get(identityOf(entry))))
                 .toList();
     }
 

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
  *
  * @param alternatives the alternative ways to build the ID, each a list of locations. The first alternative whose
  *     locations are all present is used.
+ * @param userDefined whether the user chose the locations, whose values can then come from a message template
  */
-public record EventId(List<List<Location>> alternatives) {
+public record EventId(List<List<Location>> alternatives, boolean userDefined) {
 
     /**
      * Parses a list of alternatives separated by {@code |}, each of which is a space-separated list of locations.
@@ -24,24 +25,34 @@ public record EventId(List<List<Location>> alternatives) {
      * @param key the configuration key to report in an error
      * @throws ConfigurationException if a location is invalid
      */
-    static EventId parse(String key, String text) {
-        return new EventId(Stream.of(text.split("\\|", -1))
-                .map(alternative -> Stream.of(alternative.strip().split(" +", -1))
-                        .map(location -> Location.parse(key, location))
-                        .toList())
-                .toList());
+    static EventId parse(String key, String text, boolean userDefined) {
+        return new EventId(
+                Stream.of(text.split("\\|", -1))
+                        .map(alternative -> Stream.of(alternative.strip().split(" +", -1))
+                                .map(location -> Location.parse(key, location))
+                                .toList())
+                        .toList(),
+                userDefined);
     }
 
     /** Returns the event ID of a request, or empty if it has none. */
     public Optional<String> find(RequestValues request) {
         for (var locations : alternatives) {
             var values = new ArrayList<String>();
-            locations.forEach(location -> valueAt(location, request).ifPresent(values::add));
+            locations.forEach(location -> valueAt(location, request)
+                    .filter(value -> !userDefined || !hasPlaceholder(value))
+                    .ifPresent(values::add));
             if (values.size() == locations.size()) {
                 return Optional.of(String.join(" ", values));
             }
         }
         return Optional.empty();
+    }
+
+    /** Detects an unexpanded placeholder such as <code>{{timenow}}</code>, which gives different events the same ID. */
+    public static boolean hasPlaceholder(String id) {
+        int start = id.indexOf("{{");
+        return start >= 0 && id.indexOf("}}", start) >= 0;
     }
 
     /** A batch is identified by the IDs of all of its events, so it has no ID if any event lacks one. */

@@ -16,5 +16,29 @@ public record RetryBehavior(
         boolean retries, boolean bodyMayDiffer, Optional<Duration> bodyWindow, Optional<Resends> resends) {
 
     /** After a server error, the provider resends the request up to {@code count} times at a fixed interval. */
-    public record Resends(int count, Duration interval) {}
+    public record Resends(int count, Duration interval) {
+        /** How long the provider waits for a response. The interval counts from the response. */
+        private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
+
+        /** Allows for an instance that read the previous request late. */
+        private static final Duration EARLY_TOLERANCE = Duration.ofSeconds(1);
+
+        /** Allows for delays at the provider and in the network. */
+        private static final Duration LATE_TOLERANCE = Duration.ofSeconds(2);
+
+        /** Returns the shortest time between two requests for one event. */
+        public Duration minGap() {
+            return interval.minus(EARLY_TOLERANCE);
+        }
+
+        /** Returns the longest time between two consecutive requests for one event, if the provider is on time. */
+        public Duration maxGap() {
+            return interval.plus(RESPONSE_TIMEOUT);
+        }
+
+        /** Returns the longest time between the first and the last request for one event. */
+        public Duration maxSpan() {
+            return maxGap().multipliedBy(count).plus(LATE_TOLERANCE);
+        }
+    }
 }

@@ -3,6 +3,8 @@ package io.incumbent.webhook.intake.buffer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -31,8 +33,27 @@ class OutageBufferTest {
         assertThat(buffer.offer(entry(101))).isTrue();
     }
 
+    @Test
+    void copiesOfRetainedEntryTakeNoSpace() throws InterruptedException {
+        var original = keyedEntry("digest");
+        for (var entry : List.of(original, keyedEntry("digest"))) {
+            assertThat(buffer.offer(entry)).isTrue();
+            buffer.retain(entry);
+        }
+
+        assertThat(buffer.offer(keyedEntry("another digest"))).isFalse();
+        assertThat(buffer.nextBatch(10)).containsExactly(original);
+        buffer.remove(original);
+        assertThat(buffer.isEmpty()).isTrue();
+        assertThat(buffer.retainedBytes()).isZero();
+    }
+
+    private static BufferEntry<String> keyedEntry(String digest) {
+        return new BufferEntry<>(UUID.randomUUID(), "source", "key", Optional.of(digest), 60, () -> Duration.ZERO, "");
+    }
+
     private static BufferEntry<String> entry(int bytes) {
         var id = UUID.randomUUID();
-        return new BufferEntry<>(id, "source", id.toString(), bytes, () -> Duration.ZERO, "");
+        return new BufferEntry<>(id, "source", id.toString(), Optional.empty(), bytes, () -> Duration.ZERO, "");
     }
 }

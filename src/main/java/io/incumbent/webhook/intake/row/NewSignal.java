@@ -1,4 +1,4 @@
-package io.incumbent.webhook.intake;
+package io.incumbent.webhook.intake.row;
 
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.StoredHeaders;
@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param standbyMayStore whether an instance other than the leader may store the signal
  */
 @SuppressWarnings("ArrayRecordComponent") // Signals are never compared with each other.
-record NewSignal(
+public record NewSignal(
         String source,
         SignalKey key,
         byte[] bodyDigest,
@@ -29,13 +29,13 @@ record NewSignal(
         boolean standbyMayStore,
         SignalBody body) {
 
-    NewSignal withKey(SignalKey newKey) {
+    public NewSignal withKey(SignalKey newKey) {
         return new NewSignal(
                 source, newKey, bodyDigest, orderingKey, contentType, trace, headers, json, standbyMayStore, body);
     }
 
     /** Returns a signal with the given ordering key, unless this one already has an ordering key. */
-    NewSignal withDefaultOrderingKey(String defaultKey) {
+    public NewSignal withDefaultOrderingKey(String defaultKey) {
         var ordering = Optional.of(orderingKey.orElse(defaultKey));
         return new NewSignal(
                 source, key, bodyDigest, ordering, contentType, trace, headers, json, standbyMayStore, body);

@@ -1,4 +1,4 @@
-package io.incumbent.webhook.intake;
+package io.incumbent.webhook.intake.row;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,16 +13,16 @@ import java.util.function.Consumer;
  * Converts any value that a sender supplies to text that can be used as an idempotency key or ordering key. PostgreSQL
  * cannot store NUL or unpaired surrogates in a text column, and it limits the size of an index entry.
  */
-final class KeyText {
+public final class KeyText {
 
-    static final int MAX_LENGTH = 255;
+    public static final int MAX_LENGTH = 255;
 
     private static final int CHUNK_LENGTH = 8192;
 
     private KeyText() {}
 
     /** Returns the value itself if it is short and printable, and otherwise its SHA-256 hash. */
-    static String of(CharSequence value) {
+    public static String of(CharSequence value) {
         return of(chunks -> {
             for (int start = 0; start < value.length(); ) {
                 int end = Math.min(value.length(), start + CHUNK_LENGTH);
@@ -34,7 +34,7 @@ final class KeyText {
     }
 
     /** Uses the text of a string, and the canonical form of any other value. */
-    static String of(JsonValue value) {
+    public static String of(JsonValue value) {
         return value instanceof JsonValue.JsonString(var text) ? of(text) : of(value::writeTo);
     }
 

@@ -1,8 +1,9 @@
-package io.incumbent.webhook.intake;
+package io.incumbent.webhook.intake.row;
 
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.incumbent.webhook.signal.TraceContext;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 
@@ -10,64 +11,64 @@ import java.util.UUID;
  * Converts a batch of signals to one array per column. The arrays are bound as the arguments of {@code unnest}, so a
  * single prepared statement serves batches of any size.
  */
-final class SignalColumns {
+public final class SignalColumns {
 
     private SignalColumns() {}
 
-    static Object ids(List<SignalRow> rows) {
+    public static Object ids(List<SignalRow> rows) {
         return Sql.column(rows, UUID[]::new, SignalRow::id);
     }
 
-    static Object sources(List<SignalRow> rows) {
+    public static Object sources(List<SignalRow> rows) {
         return textColumn(rows, NewSignal::source);
     }
 
-    static Object keys(List<SignalRow> rows) {
+    public static Object keys(List<SignalRow> rows) {
         return textColumn(rows, signal -> signal.key().text());
     }
 
-    static Object bodyDigests(List<SignalRow> rows) {
+    public static Object bodyDigests(List<SignalRow> rows) {
         return Sql.column(rows, byte[][]::new, row -> row.signal().bodyDigest());
     }
 
-    static Object bodies(List<SignalRow> rows) {
+    public static Object bodies(List<SignalRow> rows) {
         return Sql.column(rows, byte[][]::new, row -> row.signal().body().bytes());
     }
 
-    static Object contentTypes(List<SignalRow> rows) {
+    public static Object contentTypes(List<SignalRow> rows) {
         // A text column cannot store NUL.
         return textColumn(rows, signal -> signal.contentType()
                 .filter(type -> type.indexOf(0) < 0)
                 .orElse(null));
     }
 
-    static Object traceparents(List<SignalRow> rows) {
+    public static Object traceparents(List<SignalRow> rows) {
         return textColumn(
                 rows, signal -> signal.trace().map(TraceContext::traceparent).orElse(null));
     }
 
-    static Object tracestates(List<SignalRow> rows) {
+    public static Object tracestates(List<SignalRow> rows) {
         return textColumn(
                 rows, signal -> signal.trace().flatMap(TraceContext::tracestate).orElse(null));
     }
 
-    static Object headers(List<SignalRow> rows) {
+    public static Object headers(List<SignalRow> rows) {
         return textColumn(
                 rows, signal -> signal.headers().map(StoredHeaders::text).orElse(null));
     }
 
     /** Encodes {@code true} as null, so that an empty array is sent in the common case that every body is JSON. */
-    static Object jsonFlags(List<SignalRow> rows) {
+    public static Object jsonFlags(List<SignalRow> rows) {
         return Sql.column(rows, Boolean[]::new, row -> row.signal().json() ? null : false);
     }
 
-    static Object orderingKeys(List<SignalRow> rows) {
+    public static Object orderingKeys(List<SignalRow> rows) {
         return textColumn(rows, signal -> signal.orderingKey().orElse(null));
     }
 
-    static Object agesInMillis(List<SignalRow> rows) {
-        return Sql.column(rows, Long[]::new, row -> row.age()
-                .map(age -> age.get().toMillis())
+    public static Object arrivalTimes(List<SignalRow> rows) {
+        return Sql.column(rows, String[]::new, row -> row.arrivedAt()
+                .map(Instant::toString)
                 .orElse(null));
     }
 

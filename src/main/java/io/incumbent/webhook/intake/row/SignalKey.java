@@ -1,6 +1,10 @@
-package io.incumbent.webhook.intake;
+package io.incumbent.webhook.intake.row;
 
-import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.incumbent.platform.auth.Sha256;
+import io.incumbent.webhook.intake.source.RetryBehavior.Resends;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -12,13 +16,15 @@ import java.util.UUID;
  * @param onBodyMismatch what happens if a signal with this key and a different body is already stored
  * @param window how long the key is valid if it was derived from the body. It is empty for other keys, which are valid
  *     for as long as the signal is retained.
+ * @param resends the provider's schedule if a resend would get another key, and has to be recognized by its timing
  */
-record SignalKey(String text, OnBodyMismatch onBodyMismatch, Optional<Duration> window) {
+public record SignalKey(
+        String text, OnBodyMismatch onBodyMismatch, Optional<Duration> window, Optional<Resends> resends) {
 
     private static final String GENERATED_PREFIX = "request:";
 
     /** How to handle a request that has the key of a stored signal but a different body. */
-    enum OnBodyMismatch {
+    public enum OnBodyMismatch {
         /** Apply {@code incumbent.signals.key-conflict}, which rejects the request by default. */
         CONFLICT,
         /** Store the request as a separate signal. */
@@ -27,13 +33,17 @@ record SignalKey(String text, OnBodyMismatch onBodyMismatch, Optional<Duration> 
         DROP
     }
 
+    private SignalKey(String text, OnBodyMismatch onBodyMismatch, Optional<Duration> window) {
+        this(text, onBodyMismatch, window, Optional.empty());
+    }
+
     /** Returns a key that the client chose, and therefore must not reuse for a different body. */
-    static SignalKey explicit(String text) {
+    public static SignalKey explicit(String text) {
         return new SignalKey(text, OnBodyMismatch.CONFLICT, Optional.empty());
     }
 
     /** Returns the key for a provider's event ID. A request is a duplicate only if its body is also the same. */
-    static SignalKey ofEventId(String id) {
+    public static SignalKey ofEventId(String id) {
         return new SignalKey(KeyText.of(id), OnBodyMismatch.STORE, Optional.empty());
     }
 
@@ -41,19 +51,23 @@ record SignalKey(String text, OnBodyMismatch onBodyMismatch, Optional<Duration> 
      * Returns the key for the event ID of a provider that documents both that the ID is unique and that the body can
      * change between retries. A request is a duplicate regardless of its body.
      */
-    static SignalKey ofEventIdWithVaryingBody(String id) {
+    public static SignalKey ofEventIdWithVaryingBody(String id) {
         return new SignalKey(KeyText.of(id), OnBodyMismatch.DROP, Optional.empty());
     }
 
-    /** Returns the key for a request that has none. If the window is zero, the key never matches another request. */
-    static SignalKey ofBody(byte[] bodyDigest, Duration window) {
-        return window.isPositive()
-                ? new SignalKey(format(bodyDigest), OnBodyMismatch.CONFLICT, Optional.of(window))
-                : unique();
+    /** Returns a key that matches identical bodies within the window. */
+    public static SignalKey ofBody(byte[] bodyDigest, Duration window) {
+        return new SignalKey(format(bodyDigest), OnBodyMismatch.CONFLICT, Optional.of(window));
+    }
+
+    /** Returns a key that matches only the copies that a load balancer has made of one request. */
+    public static SignalKey ofRequestId(String requestId, byte[] bodyDigest) {
+        var hash = ByteBuffer.wrap(Sha256.of((requestId + " " + format(bodyDigest)).getBytes(UTF_8)));
+        return explicit(GENERATED_PREFIX + new UUID(hash.getLong(), hash.getLong()));
     }
 
     /** Returns a key that matches no other request. */
-    static SignalKey unique() {
+    public static SignalKey unique() {
         return explicit(GENERATED_PREFIX + UUID.randomUUID());
     }
 
@@ -61,7 +75,7 @@ record SignalKey(String text, OnBodyMismatch onBodyMismatch, Optional<Duration> 
      * Returns the key for a body whose event ID is already stored with a different body. It depends only on the ID and
      * the body, so every instance computes the same key for a retry.
      */
-    SignalKey qualifiedBy(byte[] bodyDigest) {
+    public SignalKey qualifiedBy(byte[] bodyDigest) {
         return new SignalKey(KeyText.of(text + " " + format(bodyDigest)), onBodyMismatch, window);
     }
 
@@ -69,16 +83,11 @@ record SignalKey(String text, OnBodyMismatch onBodyMismatch, Optional<Duration> 
         return "sha256:" + HexFormat.of().formatHex(digest);
     }
 
-    /** Returns whether this key was created by {@link #unique}. */
-    boolean isGenerated() {
-        return text.startsWith(GENERATED_PREFIX);
+    public SignalKey withResends(Optional<Resends> schedule) {
+        return new SignalKey(text, onBodyMismatch, window, schedule);
     }
 
-    boolean isDerivedFromBody() {
+    public boolean isDerivedFromBody() {
         return window.isPresent();
-    }
-
-    MatchedBy matchedBy() {
-        return isDerivedFromBody() ? MatchedBy.BODY : MatchedBy.KEY;
     }
 }

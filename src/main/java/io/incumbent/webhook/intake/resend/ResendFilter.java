@@ -1,0 +1,139 @@
+package io.incumbent.webhook.intake.resend;
+
+import io.incumbent.webhook.intake.resend.RequestTable.Body;
+import io.incumbent.webhook.intake.resend.RequestTable.RecordedRequest;
+import io.incumbent.webhook.intake.resend.RequestTable.RequestKey;
+import io.incumbent.webhook.intake.row.SignalArrival;
+import io.incumbent.webhook.intake.row.SignalRow;
+import io.incumbent.webhook.intake.source.RetryBehavior.Resends;
+import jakarta.inject.Singleton;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which requests become signals if their provider resends webhooks and sends no event ID. Every such request is
+ * recorded, and becomes a signal only if the identical requests around it amount to more events than there are signals.
+ * Identical signals are interchangeable, so the n-th signal stands for the n-th event, whichever request stored it.
+ */
+@Singleton
+public class ResendFilter {
+    /** Far more identical requests than a provider sends. Beyond this number, each one is stored as a new signal. */
+    private static final int MAX_RELATED_REQUESTS = 4096;
+
+    /**
+     * The decisions for a batch.
+     *
+     * @param duplicates maps the ID of each row that must not be inserted to the ID of its signal
+     * @param earlierArrivals the signals whose event arrived before their current time of arrival
+     */
+    public record Result(Map<UUID, UUID> duplicates, List<SignalArrival> earlierArrivals) {}
+
+    private final RequestTable table;
+    private final Confirmations confirmations;
+
+    public ResendFilter(RequestTable table, Confirmations confirmations) {
+        this.table = table;
+        this.confirmations = confirmations;
+    }
+
+    /** Records the requests. The caller must insert all rows but the duplicates in the same transaction. */
+    public Result apply(Connection connection, List<SignalRow> batch) throws SQLException {
+        var result = new Result(new HashMap<>(), new ArrayList<>());
+        var rows = batch.stream()
+                .filter(row -> row.signal().key().resends().isPresent())
+                .toList();
+        if (rows.isEmpty()) {
+            return result;
+        }
+        table.recordAndLock(connection, rows);
+        var confirmedHere = confirmations.pending();
+        var span = rows.stream()
+                .map(row -> scheduleOf(row).maxSpan())
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        var requestsByBody = table.findRelated(connection, rows, span, MAX_RELATED_REQUESTS);
+        for (var identical :
+                rows.stream().collect(Collectors.groupingBy(Body::of)).values()) {
+            var schedule = scheduleOf(identical.getFirst());
+            var related = requestsByBody.getOrDefault(Body.of(identical.getFirst()), List.of());
+            if (related.size() < MAX_RELATED_REQUESTS) {
+                var requests = related.stream()
+                        .map(request -> new ResendMatcher.Request(
+                                request.arrivedAt().toEpochMilli(),
+                                request.confirmed() || confirmedHere.contains(request.key())))
+                        .toList();
+                decide(identical, related, new ResendMatcher(schedule).match(requests), result);
+            }
+        }
+        table.assignSignals(
+                connection,
+                rows.stream()
+                        .filter(row -> !result.duplicates().containsKey(row.id()))
+                        .toList());
+        return result;
+    }
+
+    /** @param events the event of each related request */
+    private static void decide(
+            List<SignalRow> rows, List<RecordedRequest> related, List<Integer> events, Result result) {
+        var firstRequests = new ArrayList<RecordedRequest>();
+        var eventByRequest = new HashMap<RequestKey, Integer>();
+        var signalByRequest = new HashMap<RequestKey, SignalArrival>();
+        for (int i = 0; i < related.size(); i++) {
+            var request = related.get(i);
+            if (events.get(i) == firstRequests.size()) {
+                firstRequests.add(request);
+            }
+            eventByRequest.put(request.key(), events.get(i));
+            request.signal().ifPresent(signal -> signalByRequest.put(request.key(), signal));
+        }
+
+        // Store the missing signals, if possible for the requests that began an event.
+        var firstKeys = firstRequests.stream().map(RecordedRequest::key).collect(Collectors.toSet());
+        var duplicates = new ArrayList<SignalRow>();
+        for (var row : rows.stream()
+                .sorted(Comparator.comparing(row -> !firstKeys.contains(keyOf(row))))
+                .toList()) {
+            if (signalByRequest.size() < firstRequests.size() && !signalByRequest.containsKey(keyOf(row))) {
+                signalByRequest.put(
+                        keyOf(row), new SignalArrival(row.id(), row.arrivedAt().orElseThrow()));
+            } else {
+                duplicates.add(row);
+            }
+        }
+
+        var signals = signalByRequest.values().stream()
+                .sorted(Comparator.comparing(SignalArrival::time))
+                .toList();
+        for (int event = 0; event < Math.min(signals.size(), firstRequests.size()); event++) {
+            var began = firstRequests.get(event).arrivedAt();
+            if (began.isBefore(signals.get(event).time())) {
+                result.earlierArrivals()
+                        .add(new SignalArrival(signals.get(event).id(), began));
+            }
+        }
+        for (var row : duplicates) {
+            // A request has no event only if the database's clock was set back during this transaction.
+            Optional.ofNullable(signalByRequest.get(keyOf(row)))
+                    .or(() ->
+                            Optional.ofNullable(eventByRequest.get(keyOf(row))).map(signals::get))
+                    .ifPresent(signal -> result.duplicates().put(row.id(), signal.id()));
+        }
+    }
+
+    private static Resends scheduleOf(SignalRow row) {
+        return row.signal().key().resends().orElseThrow();
+    }
+
+    private static RequestKey keyOf(SignalRow row) {
+        return RequestKey.of(row.signal());
+    }
+}

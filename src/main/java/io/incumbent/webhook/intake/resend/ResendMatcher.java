@@ -1,0 +1,133 @@
+package io.incumbent.webhook.intake.resend;
+
+import io.incumbent.webhook.intake.source.RetryBehavior.Resends;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Groups identical requests into events. An event is a first request followed by its resends: each unconfirmed response
+ * accounts for one more request, until the provider gives up. The result depends only on the times of arrival and the
+ * responses, so the order in which the requests were stored does not matter.
+ *
+ * <p>If the resends of several events interleave, assigning each request to the first event that fits can leave a later
+ * resend without an event, which would duplicate it. This class therefore searches for the grouping with the fewest
+ * events. It prefers a grouping in which every resend is on time. A resend can be missing because it is still in
+ * another instance's buffer, or because it failed without being stored.
+ */
+final class ResendMatcher {
+    /** The most groupings that the beam search keeps after each request. */
+    private static final int MAX_BEAM_WIDTH = 256;
+
+    /** Narrows the beam if there are many requests, because the search runs within a transaction. */
+    private static final int SEARCH_BUDGET = 200_000;
+
+    /** The most events that are tried for one request, starting with the one that has waited longest. */
+    private static final int MAX_CHOICES = 4;
+
+    private static final Comparator<Grouping> BEST_FIRST =
+            Comparator.comparingInt(Grouping::events).thenComparingLong(Grouping::deviation);
+
+    /** @param confirmed whether a success response is known to have been sent */
+    record Request(long arrivalMillis, boolean confirmed) {}
+
+    /** An event for which another resend is expected. */
+    private record OpenEvent(int number, long firstMillis, long lastMillis, int resends) {}
+
+    /** A linked list of each request's event, latest first. Groupings share their common part. */
+    private record Assignment(int event, @Nullable Assignment previous) {}
+
+    /** @param deviation the sum of the squared differences between each gap and the provider's interval */
+    private record Grouping(
+            int events,
+            long deviation,
+            List<OpenEvent> open,
+            @Nullable Assignment assignments) {}
+
+    private final int maxResends;
+    private final long intervalMillis;
+    private final long minGapMillis;
+    private final long maxGapMillis;
+    private final long maxSpanMillis;
+
+    ResendMatcher(Resends schedule) {
+        this.maxResends = schedule.count();
+        this.intervalMillis = schedule.interval().toMillis();
+        this.minGapMillis = schedule.minGap().toMillis();
+        this.maxGapMillis = schedule.maxGap().toMillis();
+        this.maxSpanMillis = schedule.maxSpan().toMillis();
+    }
+
+    /**
+     * Returns the event of each request. Events are numbered from 0, in the order of their first requests.
+     *
+     * @param requests in order of arrival
+     */
+    List<Integer> match(List<Request> requests) {
+        var best = search(requests, false).or(() -> search(requests, true)).orElseThrow();
+        var events = new ArrayList<Integer>();
+        for (var assignment = best.assignments(); assignment != null; assignment = assignment.previous()) {
+            events.add(assignment.event());
+        }
+        return events.reversed();
+    }
+
+    private Optional<Grouping> search(List<Request> requests, boolean allowMissing) {
+        int size = Math.max(1, requests.size());
+        int width = Math.clamp(SEARCH_BUDGET / size / size, 1, MAX_BEAM_WIDTH);
+        var beam = List.of(new Grouping(0, 0, List.of(), null));
+        for (var request : requests) {
+            var candidates = new ArrayList<Grouping>();
+            for (var grouping : beam) {
+                if (allowMissing || !isResendMissing(grouping, request.arrivalMillis())) {
+                    candidates.addAll(extend(grouping, request, width == 1 ? 1 : MAX_CHOICES));
+                }
+            }
+            // Groupings that expect the same resends continue in the same way, so only the best of them is needed.
+            var seen = new HashSet<List<OpenEvent>>();
+            beam = candidates.stream()
+                    .sorted(BEST_FIRST)
+                    .filter(candidate -> width == 1 || seen.add(candidate.open()))
+                    .limit(width)
+                    .toList();
+        }
+        return beam.stream().findFirst();
+    }
+
+    private boolean isResendMissing(Grouping grouping, long nowMillis) {
+        return grouping.open().stream().anyMatch(event -> nowMillis - event.lastMillis() > maxGapMillis);
+    }
+
+    private boolean hasEnded(OpenEvent event, long nowMillis) {
+        return nowMillis - event.firstMillis() > maxSpanMillis;
+    }
+
+    /** Returns the groupings in which the request is a resend, and the one in which it is a new event. */
+    private List<Grouping> extend(Grouping grouping, Request request, int maxChoices) {
+        long now = request.arrivalMillis();
+        var open = new ArrayList<>(grouping.open());
+        open.removeIf(event -> hasEnded(event, now));
+        var extended = new ArrayList<Grouping>();
+        for (int i = 0;
+                i < Math.min(open.size(), maxChoices) && now - open.get(i).lastMillis() >= minGapMillis;
+                i++) {
+            var remaining = new ArrayList<>(open);
+            var event = remaining.remove(i);
+            if (!request.confirmed() && event.resends() + 1 < maxResends) {
+                remaining.add(new OpenEvent(event.number(), event.firstMillis(), now, event.resends() + 1));
+            }
+            long error = now - event.lastMillis() - intervalMillis;
+            var assignments = new Assignment(event.number(), grouping.assignments());
+            extended.add(new Grouping(grouping.events(), grouping.deviation() + error * error, remaining, assignments));
+        }
+        if (!request.confirmed()) {
+            open.add(new OpenEvent(grouping.events(), now, now, 0));
+        }
+        var assignments = new Assignment(grouping.events(), grouping.assignments());
+        extended.add(new Grouping(grouping.events() + 1, grouping.deviation(), open, assignments));
+        return extended;
+    }
+}

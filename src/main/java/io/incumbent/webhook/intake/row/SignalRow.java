@@ -1,0 +1,44 @@
+package io.incumbent.webhook.intake.row;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.LongFunction;
+
+/**
+ * A signal that is about to be inserted.
+ *
+ * @param id the ID that the signal is stored under, unless it turns out to be a duplicate
+ * @param arrival how the webhook arrived. If it is empty, the signal counts as received when it is inserted.
+ * @param arrivedAt the time of arrival on the database's clock, which is known only within the transaction
+ */
+public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Optional<Instant> arrivedAt) {
+    /**
+     * The arrival of a webhook at this instance.
+     *
+     * @param nanos the time on the monotonic clock
+     * @param buffered whether the webhook passes through the outage buffer
+     */
+    public record Arrival(long nanos, boolean buffered) {}
+
+    public SignalRow(UUID id, NewSignal signal) {
+        this(id, signal, Optional.empty(), Optional.empty());
+    }
+
+    public SignalRow(UUID id, NewSignal signal, Arrival arrival) {
+        this(id, signal, Optional.of(arrival), Optional.empty());
+    }
+
+    public SignalRow withKey(SignalKey key) {
+        return new SignalRow(id, signal.withKey(key), arrival, arrivedAt);
+    }
+
+    public SignalRow onClock(LongFunction<Instant> databaseTime) {
+        return new SignalRow(id, signal, arrival, arrival.map(known -> databaseTime.apply(known.nanos())));
+    }
+
+    /** Returns whether the row can be stored in one round trip. A body key and a time of arrival need a query first. */
+    public boolean allowsPlainInsert() {
+        return !signal.key().isDerivedFromBody() && arrival.isEmpty();
+    }
+}
