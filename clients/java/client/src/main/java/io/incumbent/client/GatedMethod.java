@@ -6,6 +6,7 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /** Applies the attributes of {@code @LeaderOnly} to the calls of one method. This class is for framework modules. */
 public final class GatedMethod {
@@ -34,11 +35,7 @@ public final class GatedMethod {
         this.statistics = gate.statistics().ofMethod(type.getName() + "." + method.getName());
         var triggers = MethodTriggers.of(type, method);
         boolean scheduled = options.runOnElection() || triggers.isScheduled();
-        // Skipping any other method would lose an argument or a result.
-        boolean couldBeJob = method.getParameterCount() == 0 && method.getReturnType() == void.class;
-        this.guard = !options.concurrent() && (scheduled || couldBeJob)
-                ? Optional.of(new OverlapGuard(scheduled))
-                : Optional.empty();
+        this.guard = scheduled && !options.concurrent() ? Optional.of(new OverlapGuard()) : Optional.empty();
         if (triggers.isMessageListener()) {
             Log.log(
                     Level.ERROR,
@@ -54,15 +51,27 @@ public final class GatedMethod {
     }
 
     /**
+     * Makes the call whenever this process becomes active, unless the method's schedule is switched off at that time.
+     *
+     * @param name identifies the call, and replaces an earlier one of that name
+     */
+    public void callOnElection(String name, BooleanSupplier switchedOff, Task<?, ?> call) {
+        gate.callOnElection(name, () -> {
+            if (switchedOff.getAsBoolean()) {
+                Log.log(Level.INFO, "Skipped " + name + " after the election, because its schedule is switched off");
+                return Optional.empty();
+            }
+            return Optional.ofNullable(call.run());
+        });
+    }
+
+    /**
      * Runs or skips a call.
      *
      * @param bean identifies the bean, because the same method of two beans is two jobs
      * @return the value to return from the method, where empty stands for null
      */
     public <E extends Throwable> Optional<Object> call(Object bean, Task<Optional<Object>, E> body) throws E {
-        if (ThreadBinding.TERM.get().isEmpty()) { // Otherwise, this is a step of another job.
-            guard.ifPresent(OverlapGuard::inspectCaller);
-        }
         return gate.admit(statistics, () -> guard.isPresent() ? runUnlessRunning(bean, body) : run(body))
                 .or(() -> LeaderOnlyMethods.skippedResult(method));
     }
@@ -93,8 +102,8 @@ public final class GatedMethod {
         if (!hasReturned.getAndSet(true) && fence.uses() == earlierUses) {
             Log.log(
                     Level.WARNING,
-                    statistics.name() + " has fenced = true, but its first run had no transaction. Writes in"
-                            + " autocommit mode or on other threads are not fenced. If the method makes such writes,"
+                    statistics.name() + " has fenced = true, but its first run had no read-write transaction. Writes"
+                            + " in autocommit mode or on other threads are not fenced. If the method makes such writes,"
                             + " use @Transactional or Term.fenced.");
         }
         return result;

@@ -27,13 +27,18 @@ final class MethodStatistics {
         return name;
     }
 
-    /** Counts a call. The first skip of each kind is logged at the INFO level, and later ones at DEBUG. */
+    /** Counts a call. After the first skip of each kind, skips are logged only at the DEBUG level. */
     void add(Outcome outcome) {
-        var level = counter(outcome).incrementAndGet() == 1 ? Level.INFO : Level.DEBUG;
+        boolean first = counter(outcome).incrementAndGet() == 1;
         switch (outcome) {
             case RUN -> {}
-            case SKIPPED_INACTIVE -> Log.log(level, "Skipped " + name + ", because this process is not active");
-            case SKIPPED_OVERLAP -> Log.log(level, "Skipped " + name + ", because it is already running");
+            case SKIPPED_INACTIVE ->
+                Log.log(first ? Level.INFO : Level.DEBUG, "Skipped " + name + ", because this process is not active");
+            case SKIPPED_OVERLAP ->
+                Log.log(
+                        first ? Level.WARNING : Level.DEBUG,
+                        "Skipped " + name + ", because it is already running. If its calls may overlap, set"
+                                + " concurrent = true.");
         }
     }
 

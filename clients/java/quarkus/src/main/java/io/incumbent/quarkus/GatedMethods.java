@@ -26,12 +26,18 @@ class GatedMethods {
 
     private final BeanManager beans;
     private final ApplicationCalls calls;
+    private final Instance<JobSchedules> schedules;
     private final LeaderGate gate;
     private final Map<Key, GatedMethod> methods = new ConcurrentHashMap<>();
 
-    GatedMethods(BeanManager beans, ApplicationCalls calls, Instance<Transactions> transactions) {
+    GatedMethods(
+            BeanManager beans,
+            ApplicationCalls calls,
+            Instance<Transactions> transactions,
+            Instance<JobSchedules> schedules) {
         this.beans = beans;
         this.calls = calls;
+        this.schedules = schedules;
         this.gate = new LeaderGate(transactions.stream().findFirst(), calls::publish);
     }
 
@@ -63,8 +69,12 @@ class GatedMethods {
         }
         var annotation = method.getAnnotation(LeaderOnly.class);
         if (annotation != null) {
-            if (get(type, method, annotation).options().runOnElection()) {
-                gate.callOnElection(type.getName() + "." + method.getName(), () -> calls.invoke(bean, method));
+            var gated = get(type, method, annotation);
+            if (gated.options().runOnElection()) {
+                gated.callOnElection(
+                        type.getName() + "." + method.getName(),
+                        () -> schedules.stream().anyMatch(it -> it.isSwitchedOff(method)),
+                        () -> calls.invoke(bean, method));
             }
         } else if (onClass != null && LeaderOnlyMethods.isTriggered(type, method)) {
             get(type, method, onClass);

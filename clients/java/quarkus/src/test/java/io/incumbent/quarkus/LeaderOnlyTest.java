@@ -8,6 +8,7 @@ import io.incumbent.client.Session;
 import io.incumbent.client.Term;
 import io.incumbent.client.TermStarted;
 import io.incumbent.client.TermStopping;
+import io.incumbent.client.testing.ClientLog;
 import io.incumbent.client.testing.RealInstance;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.scheduler.Scheduled;
@@ -24,6 +25,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -62,6 +65,25 @@ class LeaderOnlyTest {
     }
 
     @Singleton
+    static class Purge {
+        private final AtomicBoolean ran = new AtomicBoolean();
+        private final AtomicLong latestTerm = new AtomicLong();
+
+        @LeaderOnly(runOnElection = true)
+        @Scheduled(cron = "${purge.cron:off}")
+        void switchedOff() {
+            ran.set(true);
+        }
+
+        @LeaderOnly(runOnElection = true)
+        @Scheduled(every = "${purge.every:off}")
+        @Scheduled(every = "24h", delayed = "24h")
+        void switchedOn() {
+            latestTerm.set(Term.current().number());
+        }
+    }
+
+    @Singleton
     static class Observers {
         void start(@Observes TermStarted event) {
             EVENTS.add("started " + event.term().number());
@@ -83,6 +105,21 @@ class LeaderOnlyTest {
 
     @Inject
     SmallRyeHealthReporter health;
+
+    @Inject
+    Purge purge;
+
+    @Test
+    void jobThatIsSwitchedOffDoesNotRunOnElection() {
+        try (var log = new ClientLog()) {
+            long previous = RealInstance.replaceTerm(session).number();
+            await().atMost(TIMEOUT).until(() -> purge.latestTerm.get() > previous);
+            await().atMost(TIMEOUT)
+                    .until(() -> purge.ran.get()
+                            || !log.matching("switchedOff after the election").isEmpty());
+            assertThat(purge.ran).isFalse();
+        }
+    }
 
     @Test
     void scheduledMethodSkipsTicksWhileItRunsButIsReentrant() {

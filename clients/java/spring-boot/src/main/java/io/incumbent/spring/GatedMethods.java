@@ -57,8 +57,12 @@ final class GatedMethods {
                     method -> annotationOf(method).isPresent();
             for (var method : MethodIntrospector.selectMethods(type.get(), isAnnotated)) {
                 SelfCalls.warnAbout(type.get(), method);
-                if (get(type.get(), method).options().runOnElection()) {
-                    gate.callOnElection(name + "." + method.getName(), () -> call(beans.getBean(name), method));
+                var gated = get(type.get(), method);
+                if (gated.options().runOnElection()) {
+                    gated.callOnElection(
+                            name + "." + method.getName(),
+                            () -> JobSchedules.isSwitchedOff(beans, method),
+                            () -> call(beans.getBean(name), method));
                 }
             }
         }

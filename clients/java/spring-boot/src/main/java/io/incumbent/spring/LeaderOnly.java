@@ -26,12 +26,15 @@ public @interface LeaderOnly {
      */
     boolean fenced() default false;
 
-    /** Whether to also call the method whenever this replica becomes active. The method cannot have parameters. */
+    /**
+     * Whether to also call the method whenever this replica becomes active, unless it has a schedule that is switched
+     * off. The method cannot have parameters.
+     */
     boolean runOnElection() default false;
 
     /**
-     * Whether a scheduled or {@link #runOnElection} method may overlap itself. By default, a call is skipped while
-     * another thread is running the method. Other methods may always overlap.
+     * Whether a {@code @Scheduled} or {@link #runOnElection} method may overlap itself. By default, a call is skipped
+     * while another thread is running the method. Other methods may always overlap.
      */
     boolean concurrent() default false;
 }

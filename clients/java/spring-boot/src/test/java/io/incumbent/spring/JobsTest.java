@@ -1,5 +1,6 @@
 package io.incumbent.spring;
 
+import static io.incumbent.client.testing.RealInstance.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,10 +14,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,9 +29,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.Order;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
-import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.support.PeriodicTrigger;
 
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -38,6 +37,7 @@ class JobsTest {
 
     private static final Duration TIMEOUT = RealInstance.TIMEOUT;
     private static final List<String> EVENTS = new CopyOnWriteArrayList<>();
+    private static final AtomicBoolean PURGED = new AtomicBoolean();
 
     /** The work of the scheduled methods, which only the test's own thread has. */
     private static final ThreadLocal<Runnable> WORK = ThreadLocal.withInitial(() -> () -> {});
@@ -57,9 +57,17 @@ class JobsTest {
             return Optional.of("ran");
         }
 
+        @LeaderOnly(runOnElection = true)
+        @Scheduled(cron = "${purge.cron:-}")
+        void purge() {
+            PURGED.set(true);
+        }
+
         @LeaderOnly
-        void scheduledInCode() {
+        @Scheduled(cron = Scheduled.CRON_DISABLED)
+        Optional<String> rare() {
             WORK.get().run();
+            return Optional.of("ran");
         }
 
         @LeaderOnly
@@ -71,6 +79,8 @@ class JobsTest {
     /** Nothing else creates this lazy bean. */
     static class CatchUp {
         @LeaderOnly(runOnElection = true)
+        @Scheduled(cron = Scheduled.CRON_DISABLED)
+        @Scheduled(initialDelayString = "P1D")
         void run() {
             EVENTS.add("ran " + Term.current().number());
         }
@@ -131,18 +141,14 @@ class JobsTest {
     }
 
     @Test
-    void methodThatIsScheduledInCodeDoesNotOverlap() {
-        var skips = meters.get("incumbent.method.skips")
-                .tags("method", Jobs.class.getName() + ".scheduledInCode", "reason", "overlap")
-                .functionCounter();
-        WORK.set(() -> {
-            var task = context.getBean(TaskScheduler.class)
-                    .schedule(jobs::scheduledInCode, new PeriodicTrigger(Duration.ofMillis(20)));
-            await().atMost(TIMEOUT).until(() -> skips.count() > 0);
-            Objects.requireNonNull(task).cancel(false);
-        });
-        jobs.scheduledInCode();
-        assertThat(skips.count()).isPositive();
+    void firstOverlapWarns() {
+        WORK.set(() -> assertThat(onOtherThread(jobs::rare)).isEmpty());
+        try (var log = new ClientLog()) {
+            jobs.rare();
+            jobs.rare();
+            assertThat(log.matching("WARNING Skipped " + Jobs.class.getName() + ".rare"))
+                    .hasSize(1);
+        }
     }
 
     @Test
@@ -156,7 +162,14 @@ class JobsTest {
     @Test
     void eachTermHasAStartEventThenAnElectionRunAndAStopEventForEveryListener() {
         await().atMost(TIMEOUT).until(() -> EVENTS.size() == 2);
-        long first = RealInstance.replaceTerm(session).number();
+        long first;
+        try (var log = new ClientLog()) {
+            first = RealInstance.replaceTerm(session).number();
+            await().atMost(TIMEOUT)
+                    .until(() -> PURGED.get()
+                            || !log.matching("purge after the election").isEmpty());
+            assertThat(PURGED).as("a job that is switched off has run").isFalse();
+        }
         long next = RealInstance.awaitTerm(session).number();
         await().atMost(TIMEOUT).until(() -> EVENTS.contains("ran " + next));
         assertThat(EVENTS)
