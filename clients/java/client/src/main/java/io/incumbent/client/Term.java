@@ -104,9 +104,11 @@ public final class Term {
      * back.
      *
      * <p>With the Spring Boot or Quarkus module, the transaction is the framework's own. If one is already in progress,
-     * the work joins it, and a stale term makes its later commit fail with a {@link FenceException}.
+     * the work joins it, so <b>returning does not mean that the work has committed</b>. The term is checked before this
+     * method returns, and again at the commit, which a stale term fails with a {@link FenceException}. An exception that
+     * the caller catches rolls back only the work, unless the work has changed or flushed JPA entities.
      *
-     * @throws StaleTermException if the term has ended, in which case the transaction was rolled back
+     * @throws StaleTermException if the term has ended, in which case the work was rolled back
      */
     public <T> T fenced(DataSource dataSource, SqlWork<T> work) throws SQLException {
         return fenced(dataSource, grant.schema(), work);

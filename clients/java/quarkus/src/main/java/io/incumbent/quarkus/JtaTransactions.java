@@ -3,19 +3,27 @@ package io.incumbent.quarkus;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.transaction.TransactionIntegration;
 import io.agroal.narayana.NarayanaTransactionIntegration;
+import io.agroal.pool.ConnectionHandler;
+import io.agroal.pool.ConnectionHandler.DirtyAttribute;
 import io.incumbent.client.Fence;
 import io.incumbent.client.FenceException;
 import io.incumbent.client.FencedWork;
 import io.incumbent.client.LeaderGate;
 import io.incumbent.client.SqlWork;
+import io.incumbent.client.StaleTermException;
 import io.incumbent.client.Transactions;
+import io.incumbent.client.UnmanagedDataSources;
+import io.incumbent.quarkus.OtherDataSources.Mode;
 import io.quarkus.arc.InjectableInstance;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.narayana.jta.QuarkusTransactionException;
+import io.quarkus.runtime.StartupEvent;
+import jakarta.annotation.Priority;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Any;
 import jakarta.inject.Singleton;
+import jakarta.interceptor.Interceptor;
 import jakarta.transaction.Status;
 import jakarta.transaction.TransactionScoped;
 import jakarta.transaction.TransactionSynchronizationRegistry;
@@ -39,11 +47,20 @@ class JtaTransactions implements Transactions {
 
     private final TransactionSynchronizationRegistry registry;
     private final InjectableInstance<AgroalDataSource> dataSources;
+    private final CurrentTransaction current;
+    private final UnmanagedDataSources unmanaged = new UnmanagedDataSources();
 
     JtaTransactions(
-            TransactionSynchronizationRegistry registry, @Any InjectableInstance<AgroalDataSource> dataSources) {
+            TransactionSynchronizationRegistry registry,
+            @Any InjectableInstance<AgroalDataSource> dataSources,
+            CurrentTransaction current) {
         this.registry = registry;
         this.dataSources = dataSources;
+        this.current = current;
+    }
+
+    void onStart(@Observes @Priority(Interceptor.Priority.LIBRARY_BEFORE) StartupEvent event) {
+        dataSources.listActive().forEach(dataSource -> PoolIntegration.install(dataSource, registry));
     }
 
     void onBegin(@Observes @Initialized(TransactionScoped.class) Object transaction) {
@@ -58,7 +75,7 @@ class JtaTransactions implements Transactions {
     }
 
     private void fenceSurrounding(Fence fence) {
-        if (registry.getTransactionStatus() == Status.STATUS_ACTIVE) {
+        if (current.isActive()) {
             fence.markUsed();
             register(new Check(fence, Optional.empty()));
         }
@@ -66,42 +83,70 @@ class JtaTransactions implements Transactions {
 
     @Override
     public <T> T runFenced(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
-        int status = registry.getTransactionStatus();
+        var pool = integrationOf(dataSource);
+        boolean joins = current.isActive()
+                && pool instanceof NarayanaTransactionIntegration
+                && OtherDataSources.current(registry)
+                        .filter(it -> it.includes(pool))
+                        .isEmpty();
         try {
-            if (!(integrationOf(dataSource) instanceof NarayanaTransactionIntegration)) {
-                return Transactions.plainJdbc().runFenced(dataSource, fence, work);
-            }
-            return switch (status) {
-                case Status.STATUS_ACTIVE -> join(dataSource, fence, work);
-                case Status.STATUS_NO_TRANSACTION, Status.STATUS_COMMITTED -> begin(dataSource, fence, work);
-                default ->
-                    throw new SQLException("The surrounding transaction has failed or timed out, so fenced"
-                            + " work cannot join it. Run the work in a new transaction.");
-            };
+            return joins ? join(dataSource, fence, work) : runSeparately(dataSource, fence, work);
         } catch (Throwable failure) {
-            // A checked exception would not roll the surrounding transaction back.
-            if (registry.getTransactionStatus() == Status.STATUS_ACTIVE) {
-                registry.setRollbackOnly();
+            current.onWorkFailed(failure);
+            if (!joins && failure instanceof StaleTermException && current.isActive()) {
+                registry.setRollbackOnly(); // Its commit does not check this fence.
             }
             throw failure;
         }
     }
 
+    private <T> T join(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
+        var call = new FencedWork(fence, dataSource);
+        return enlist(call, Mode.ENLIST, connection -> call.join(current, work, connection));
+    }
+
+    private <T> T runSeparately(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
+        if (!(integrationOf(dataSource) instanceof NarayanaTransactionIntegration)) {
+            if (!(dataSource instanceof AgroalDataSource)
+                    && !dataSources.listActive().isEmpty()) {
+                unmanaged.warnOnce(dataSource);
+            }
+            return Transactions.plainJdbc().runFenced(dataSource, fence, work);
+        }
+        return switch (registry.getTransactionStatus()) {
+            case Status.STATUS_NO_TRANSACTION, Status.STATUS_COMMITTED, Status.STATUS_ACTIVE ->
+                begin(new FencedWork(fence, dataSource), work);
+            default ->
+                throw new SQLException("The surrounding transaction has failed or timed out, so fenced"
+                        + " work cannot join it. Run the work in a new transaction.");
+        };
+    }
+
     /** The work gets the driver's connection, because Agroal's wrapper rejects savepoints in a JTA transaction. */
-    private <T> T begin(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
+    private <T> T begin(FencedWork call, SqlWork<T> work) throws SQLException {
+        SqlWork<T> onDriverConnection = wrapper -> {
+            // The pool must reset these attributes, although it does not see the work change them.
+            if (integrationOf(call.dataSource()).getTransactionAware() instanceof ConnectionHandler handler) {
+                handler.setDirtyAttribute(DirtyAttribute.TRANSACTION_ISOLATION);
+                handler.setDirtyAttribute(DirtyAttribute.READ_ONLY);
+            }
+            return call.run(work, wrapper.unwrap(Connection.class));
+        };
         try {
             return QuarkusTransaction.requiringNew()
                     .timeout(Math.toIntExact(NO_TIMEOUT.toSeconds()))
-                    .call(() -> join(dataSource, fence, wrapper -> work.run(wrapper.unwrap(Connection.class))));
+                    .call(() -> enlist(call, Mode.SEPARATE_TRANSACTION, onDriverConnection));
         } catch (QuarkusTransactionException e) {
             throw Transactions.unwrap(e);
         }
     }
 
-    private <T> T join(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
-        register(new Check(fence, Optional.of(dataSource)));
-        try (var connection = dataSource.getConnection()) {
-            return new FencedWork(fence, dataSource).run(work, connection);
+    /** @param afterWork applies to the rest of the transaction, including Hibernate's flush */
+    private <T> T enlist(FencedWork call, Mode afterWork, SqlWork<T> work) throws SQLException {
+        var others = OtherDataSources.attach(registry, integrationOf(call.dataSource()), afterWork);
+        register(new Check(call.fence(), Optional.of(call.dataSource())));
+        try (var connection = call.dataSource().getConnection()) {
+            return others.with(Mode.AUTOCOMMIT, () -> work.run(connection));
         }
     }
 
@@ -114,6 +159,7 @@ class JtaTransactions implements Transactions {
 
     private void run(Check check) {
         try {
+            OtherDataSources.commit(registry);
             for (var dataSource :
                     check.dataSource().map(List::of).orElseGet(() -> List.copyOf(dataSources.listActive()))) {
                 if (integrationOf(dataSource).getTransactionAware() != null) {
@@ -127,12 +173,16 @@ class JtaTransactions implements Transactions {
         }
     }
 
-    private static TransactionIntegration integrationOf(DataSource dataSource) throws SQLException {
+    private static TransactionIntegration integrationOf(DataSource dataSource) {
         if (dataSource instanceof AgroalDataSource agroal) {
             return agroal.getConfiguration().connectionPoolConfiguration().transactionIntegration();
         }
-        return dataSource.isWrapperFor(AgroalDataSource.class)
-                ? integrationOf(dataSource.unwrap(AgroalDataSource.class))
-                : TransactionIntegration.none();
+        try {
+            return dataSource.isWrapperFor(AgroalDataSource.class)
+                    ? integrationOf(dataSource.unwrap(AgroalDataSource.class))
+                    : TransactionIntegration.none();
+        } catch (SQLException | UnsupportedOperationException e) {
+            return TransactionIntegration.none(); // An application's wrapper may implement only getConnection.
+        }
     }
 }

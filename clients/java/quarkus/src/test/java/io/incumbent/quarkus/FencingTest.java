@@ -115,16 +115,6 @@ class FencingTest {
         assertThat(RealInstance.takeInvoices(dataSource)).isEmpty();
     }
 
-    @Test
-    void checkedExceptionInTheWorkRollsBackTheSurroundingTransaction() throws SQLException {
-        assertThatThrownBy(() -> billing.inTransaction(() -> fencedByTerm(() -> {
-                    write();
-                    throw new SQLException("out of order");
-                })))
-                .hasMessage("out of order");
-        assertThat(RealInstance.takeInvoices(dataSource)).isEmpty();
-    }
-
     private void assertFenced(Form form) throws Exception {
         assertThat(form.run(this::write)).isOne();
         assertThat(RealInstance.takeInvoices(dataSource)).containsExactlyInAnyOrder("jdbc", "jpa");

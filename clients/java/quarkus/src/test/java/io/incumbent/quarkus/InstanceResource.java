@@ -13,7 +13,12 @@ public class InstanceResource implements QuarkusTestResourceLifecycleManager {
     public Map<String, String> start() {
         var instance = RealInstance.shared();
         return Map.of(
-                "incumbent.application.socket", instance.socket(), "quarkus.datasource.jdbc.url", instance.jdbcUrl());
+                "incumbent.application.socket",
+                instance.socket(),
+                "quarkus.datasource.jdbc.url",
+                instance.jdbcUrl(),
+                "quarkus.datasource.second.jdbc.url",
+                instance.jdbcUrl());
     }
 
     @Override

@@ -52,6 +52,11 @@ public class IncumbentAutoConfiguration {
     static class Fencing {
 
         @Bean
+        static FailedWorkPostProcessor incumbentFailedWorkPostProcessor() {
+            return new FailedWorkPostProcessor();
+        }
+
+        @Bean
         SpringTransactions incumbentTransactions(ObjectProvider<PlatformTransactionManager> managers) {
             return new SpringTransactions(managers);
         }

@@ -2,23 +2,27 @@ package io.incumbent.spring;
 
 import io.incumbent.client.Fence;
 import io.incumbent.client.FenceException;
+import io.incumbent.client.StaleTermException;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** A transaction in progress, and the fences that its commit must pass. Only its own thread uses it. */
-final class OpenTransaction {
+final class OpenTransaction implements JoinableTransaction {
 
     private final TrackedManager manager;
     private final TransactionStatus status;
     private final Optional<ConnectionHolder> connection;
     private final Set<Fence> fences = new HashSet<>();
     private Optional<SQLException> rejection = Optional.empty();
+    private Optional<Throwable> workFailure = Optional.empty();
     private boolean completing;
 
     OpenTransaction(TrackedManager manager, TransactionStatus status) {
@@ -34,6 +38,13 @@ final class OpenTransaction {
                 : Optional.empty();
     }
 
+    /** Returns the transaction that JdbcTemplate would use on this thread, if its manager is tracked. */
+    static Optional<OpenTransaction> on(DataSource dataSource) {
+        return boundConnection(dataSource).flatMap(holder -> TrackedManager.openTransactions().stream()
+                .filter(it -> it.uses(holder))
+                .findFirst());
+    }
+
     TrackedManager manager() {
         return manager;
     }
@@ -42,7 +53,7 @@ final class OpenTransaction {
         return status;
     }
 
-    boolean uses(ConnectionHolder holder) {
+    private boolean uses(ConnectionHolder holder) {
         return connection.equals(Optional.of(holder));
     }
 
@@ -56,14 +67,40 @@ final class OpenTransaction {
         return connection.equals(manager.dataSource().flatMap(OpenTransaction::boundConnection));
     }
 
-    void add(Fence fence) {
-        fence.markUsed();
+    @Override
+    public void add(Fence fence) {
+        if (!status.isReadOnly()) {
+            fence.markUsed();
+        }
         fences.add(fence);
     }
 
-    /** Makes the commit fail. */
-    void reject(SQLException cause) {
-        rejection = Optional.of(cause);
+    @Override
+    public void preventCommit(Throwable failure) {
+        if (failure instanceof StaleTermException stale) {
+            rejection = Optional.of(stale);
+            return;
+        }
+        // Unlike a mark on the transaction's own status, a participant's mark makes the commit throw.
+        var participant = manager.delegate()
+                .getTransaction(new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY));
+        participant.setRollbackOnly();
+        manager.delegate().commit(participant);
+    }
+
+    void onWorkFailed(Throwable failure) {
+        workFailure = Optional.of(failure);
+    }
+
+    /** Called when the method that began this transaction throws. */
+    void rollBackIfWorkFailed() {
+        workFailure.ifPresent(failure -> {
+            if (failure instanceof StaleTermException) {
+                preventCommit(failure);
+            } else {
+                status.setRollbackOnly();
+            }
+        });
     }
 
     /** Spring rolls back if this throws anything other than a TransactionException. */

@@ -7,20 +7,18 @@ import io.incumbent.client.LeaderGate;
 import io.incumbent.client.SqlWork;
 import io.incumbent.client.StaleTermException;
 import io.incumbent.client.Transactions;
+import io.incumbent.client.UnmanagedDataSources;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.ConfigurableTransactionManager;
-import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
@@ -32,6 +30,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class SpringTransactions implements Transactions, SmartInitializingSingleton {
 
     private final ObjectProvider<PlatformTransactionManager> beans;
+    private final UnmanagedDataSources unmanaged = new UnmanagedDataSources();
     private volatile List<TrackedManager> managers = List.of();
 
     SpringTransactions(ObjectProvider<PlatformTransactionManager> beans) {
@@ -77,13 +76,37 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
 
     @Override
     public <T> T runFenced(DataSource dataSource, Fence fence, SqlWork<T> work) throws SQLException {
-        var target = managedEquivalent(dataSource);
-        var surrounding = transactionOn(target);
-        if (surrounding.filter(OpenTransaction::isJoinable).isPresent() && permitsFencedWrites()) {
-            return run(surrounding.get().manager(), TransactionDefinition.PROPAGATION_MANDATORY, fence, work);
+        var layers = DataSourceLayers.of(dataSource);
+        var managed = managers.stream().flatMap(it -> it.dataSource().stream()).toList();
+        var target = layers.transactional(managed).orElseGet(() -> {
+            if (!managed.isEmpty()) {
+                unmanaged.warnOnce(dataSource);
+            }
+            return layers.outermost();
+        });
+        return joinOrBegin(target, fence, layers.sharing(target, work));
+    }
+
+    private <T> T joinOrBegin(DataSource target, Fence fence, SqlWork<T> work) throws SQLException {
+        var surrounding = OpenTransaction.on(target);
+        if (surrounding.filter(OpenTransaction::isJoinable).isPresent() && permitsFencedWrites(target, fence)) {
+            try {
+                return join(surrounding.get(), target, fence, work);
+            } catch (Throwable failure) {
+                surrounding.get().onWorkFailed(failure);
+                throw failure;
+            }
         }
-        if (surrounding.isEmpty() && isInUntrackedTransaction(target) && permitsFencedWrites()) {
-            return joinUntracked(OpenTransaction.boundConnection(target).orElseThrow(), fence, work);
+        var untracked = UntrackedTransaction.on(target);
+        if (surrounding.isEmpty() && untracked.isPresent() && permitsFencedWrites(target, fence)) {
+            try {
+                T result = join(untracked.get(), target, fence, work);
+                untracked.get().checkIfCompleting();
+                return result;
+            } catch (StaleTermException e) {
+                untracked.get().preventCommit(e);
+                throw e;
+            }
         }
         var manager = surrounding
                 .map(OpenTransaction::manager)
@@ -92,61 +115,53 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
                         .findFirst())
                 .orElseGet(() -> TrackedManager.track(new DataSourceTransactionManager(target)));
         try {
-            return run(manager, TransactionDefinition.PROPAGATION_REQUIRES_NEW, fence, work);
+            return begin(manager, fence, work);
         } catch (StaleTermException e) {
             // A transaction that was not joined would commit, because the exception is checked.
             TrackedManager.openTransactions().stream()
                     .filter(OpenTransaction::isJoinable)
-                    .forEach(it -> it.reject(e));
+                    .forEach(it -> it.preventCommit(e));
             throw e;
         }
     }
 
-    /** Looks through the proxies that do not change which database a data source connects to. */
-    private DataSource managedEquivalent(DataSource dataSource) {
-        var given = Objects.requireNonNull(new DataSourceTransactionManager(dataSource).getDataSource());
-        var managed = managers.stream().flatMap(it -> it.dataSource().stream()).toList();
-        return managed.contains(given)
-                ? given
-                : managed.stream()
-                        .filter(it -> withoutLazyProxy(it).equals(withoutLazyProxy(given)))
-                        .findFirst()
-                        .orElse(given);
-    }
-
-    private static DataSource withoutLazyProxy(DataSource dataSource) {
-        return dataSource instanceof LazyConnectionDataSourceProxy proxy
-                ? Objects.requireNonNull(proxy.getTargetDataSource())
-                : dataSource;
-    }
-
-    private static boolean permitsFencedWrites() {
+    private static boolean permitsFencedWrites(DataSource dataSource, Fence fence) {
+        if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            return false;
+        }
         var isolation = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
-        return !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-                && (isolation == null || isolation <= TransactionDefinition.ISOLATION_READ_COMMITTED);
+        try {
+            // Spring does not know the default of the pool or the database.
+            return isolation == null
+                    ? fence.supportsIsolationOf(connectionOf(dataSource))
+                    : isolation <= TransactionDefinition.ISOLATION_READ_COMMITTED;
+        } catch (SQLException e) {
+            return true; // The transaction has failed, and joining it reports that.
+        }
     }
 
-    private static <T> T run(TrackedManager manager, int propagation, Fence fence, SqlWork<T> work)
+    private static <T> T join(JoinableTransaction transaction, DataSource dataSource, Fence fence, SqlWork<T> work)
             throws SQLException {
+        transaction.add(fence);
+        return new FencedWork(fence, dataSource).join(transaction, work, connectionOf(dataSource));
+    }
+
+    private static <T> T begin(TrackedManager manager, Fence fence, SqlWork<T> work) throws SQLException {
         TransactionStatus status;
         try {
-            status = manager.delegate().getTransaction(new DefaultTransactionDefinition(propagation));
+            status = manager.delegate()
+                    .getTransaction(new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW));
         } catch (TransactionException e) {
             throw Transactions.unwrap(e);
         }
         T result;
         try {
             var dataSource = manager.dataSource().orElseThrow();
-            transactionOn(dataSource)
+            OpenTransaction.on(dataSource)
                     .orElseThrow(() -> new SQLException(manager + " does not share its JDBC connection. Configure the"
                             + " JpaDialect of your JPA provider."))
                     .add(fence);
-            result = new FencedWork(fence, dataSource)
-                    .run(
-                            work,
-                            OpenTransaction.boundConnection(dataSource)
-                                    .orElseThrow()
-                                    .getConnection());
+            result = new FencedWork(fence, dataSource).run(work, connectionOf(dataSource));
         } catch (Throwable failure) {
             try {
                 manager.delegate().rollback(status);
@@ -163,38 +178,7 @@ final class SpringTransactions implements Transactions, SmartInitializingSinglet
         return result;
     }
 
-    /** Nothing announces this commit, so the fence is checked now. It then holds until the transaction ends. */
-    private static <T> T joinUntracked(ConnectionHolder holder, Fence fence, SqlWork<T> work) throws SQLException {
-        try {
-            T result = work.run(holder.getConnection());
-            fence.check(holder.getConnection());
-            return result;
-        } catch (Throwable failure) {
-            holder.setRollbackOnly();
-            throw failure;
-        }
-    }
-
-    /** Returns whether a manager that is not a bean has a transaction on the data source. */
-    private static boolean isInUntrackedTransaction(DataSource dataSource) {
-        if (!TransactionSynchronizationManager.isSynchronizationActive()
-                || OpenTransaction.boundConnection(dataSource).isEmpty()) {
-            return false;
-        }
-        // A connection can also be bound without a transaction, which only a manager can tell.
-        var probe = new DataSourceTransactionManager(dataSource);
-        try {
-            probe.commit(probe.getTransaction(
-                    new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY)));
-            return true;
-        } catch (IllegalTransactionStateException none) {
-            return false;
-        }
-    }
-
-    private static Optional<OpenTransaction> transactionOn(DataSource dataSource) {
-        return OpenTransaction.boundConnection(dataSource).flatMap(holder -> TrackedManager.openTransactions().stream()
-                .filter(it -> it.uses(holder))
-                .findFirst());
+    private static Connection connectionOf(DataSource dataSource) {
+        return OpenTransaction.boundConnection(dataSource).orElseThrow().getConnection();
     }
 }

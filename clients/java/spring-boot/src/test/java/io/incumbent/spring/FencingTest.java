@@ -57,6 +57,10 @@ class FencingTest {
         @LeaderOnly(fenced = true)
         void withoutTransaction() {}
 
+        @LeaderOnly(fenced = true)
+        @Transactional(readOnly = true)
+        void onlyReads() {}
+
         @Transactional(readOnly = true)
         <T> T readOnly(Task<T, SQLException> work) throws SQLException {
             return work.run();
@@ -126,17 +130,8 @@ class FencingTest {
 
     @Test
     void staleTermAlsoRollsBackTheWritesOutsideItsWork() {
-        assertThatThrownBy(() -> billing.transaction(() -> stale.fenced(dataSource, connection -> 0) + write()))
+        assertThatThrownBy(() -> billing.transaction(() -> write() + stale.fenced(dataSource, connection -> 0)))
                 .hasCauseInstanceOf(StaleTermException.class);
-    }
-
-    @Test
-    void checkedExceptionInTheWorkRollsBackTheSurroundingTransaction() {
-        assertThatThrownBy(() -> billing.transaction(() -> current.fenced(dataSource, connection -> {
-                    write();
-                    throw new SQLException("out of order");
-                })))
-                .hasMessageContaining("rollback-only");
     }
 
     @Test
@@ -186,10 +181,12 @@ class FencingTest {
     }
 
     @Test
-    void warnsIfAFencedMethodHasNoTransaction() {
+    void warnsIfAFencedMethodHasNoReadWriteTransaction() {
         try (var log = new ClientLog()) {
             billing.withoutTransaction();
             assertThat(log.matching("withoutTransaction has fenced = true")).hasSize(1);
+            billing.onlyReads();
+            assertThat(log.matching("onlyReads has fenced = true")).hasSize(1);
         }
     }
 

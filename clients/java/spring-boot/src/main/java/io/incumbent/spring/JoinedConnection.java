@@ -1,0 +1,44 @@
+package io.incumbent.spring;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.Savepoint;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+
+/** Lets work that has joined a transaction use its connection as if the transaction were its own. */
+record JoinedConnection(Connection target, Savepoint start) implements InvocationHandler {
+
+    static Connection wrap(Connection target, Savepoint start) {
+        return (Connection) Proxy.newProxyInstance(
+                JoinedConnection.class.getClassLoader(),
+                new Class<?>[] {ConnectionProxy.class},
+                new JoinedConnection(target, start));
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        var name = method.getName();
+        if (name.equals("rollback") && method.getParameterCount() == 0) {
+            target.rollback(start);
+            return null;
+        }
+        // The driver rejects these calls within a transaction, even though they would change nothing.
+        if ((name.equals("setTransactionIsolation") && arguments[0].equals(Connection.TRANSACTION_READ_COMMITTED))
+                || (name.equals("setReadOnly") && arguments[0].equals(false))) {
+            return null;
+        }
+        try {
+            return switch (name) {
+                case "getTargetConnection" -> target;
+                case "equals" -> proxy == arguments[0];
+                default -> method.invoke(target, arguments);
+            };
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+}

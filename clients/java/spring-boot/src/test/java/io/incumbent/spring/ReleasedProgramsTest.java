@@ -1,0 +1,193 @@
+package io.incumbent.spring;
+
+import static io.incumbent.client.testing.RealInstance.SUPERSEDE_TERM;
+import static io.incumbent.client.testing.RealInstance.takeInvoices;
+import static io.incumbent.client.testing.Sql.insert;
+import static io.incumbent.client.testing.Sql.query;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.incumbent.client.SqlWork;
+import io.incumbent.client.Term;
+import io.incumbent.client.testing.RealInstance;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Programs that use only the API of commit 2d37b251, and that also pass with its client. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ReleasedProgramsTest {
+
+    private static final ThreadLocal<Runnable> TENANT = new ThreadLocal<>();
+
+    static class Program {
+        @LeaderOnly
+        Optional<Term> term() {
+            return Optional.of(Term.current());
+        }
+
+        @Transactional
+        <T> T transaction(Callable<T> work) throws Exception {
+            return work.call();
+        }
+
+        @LeaderOnly
+        void runForTenant() {
+            TENANT.get().run();
+        }
+    }
+
+    private final ConfigurableApplicationContext context = TestApplication.start(Program.class);
+    private final Program program = context.getBean(Program.class);
+    private final DataSource dataSource = context.getBean(DataSource.class);
+    private final EntityManager entities =
+            SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
+
+    @BeforeEach
+    void resetTable() throws SQLException {
+        RealInstance.createInvoices(dataSource);
+        takeInvoices(dataSource);
+    }
+
+    @AfterAll
+    void close() {
+        context.close();
+    }
+
+    @Test
+    void staleTermThrowsBeforeThePayment() throws SQLException {
+        var paid = new AtomicBoolean();
+        assertThatThrownBy(() -> program.transaction(() -> {
+                    fenced(
+                            dataSource,
+                            connection -> insert(connection, "payment")
+                                    + query(connection, SUPERSEDE_TERM + " RETURNING term"));
+                    return paid.getAndSet(true);
+                }))
+                .hasStackTraceContaining("StaleTermException");
+        assertThat(paid).isFalse();
+        assertThat(takeInvoices(dataSource)).isEmpty();
+    }
+
+    @Test
+    void failedItemDoesNotDiscardTheOthers() throws Exception {
+        var failures = program.transaction(() -> {
+            var states = new ArrayList<String>();
+            for (var item : List.of("a", "a", "b")) {
+                try {
+                    program.transaction(() -> fenced(dataSource, connection -> insert(connection, item)));
+                } catch (SQLException e) {
+                    states.add(e.getSQLState());
+                }
+            }
+            return states;
+        });
+        assertThat(failures).containsExactly("23505");
+        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("a", "b");
+    }
+
+    @Test
+    void failedItemNeitherFlushesNorDiscardsTheCallersEntities() throws Exception {
+        insert(dataSource, "loaded");
+        insert(dataSource, "pending");
+        program.transaction(() -> {
+            entities.persist(new Invoice());
+            var pending = entities.find(Invoice.class, "pending");
+            pending.amount = -1; // A flush would violate a constraint.
+            pending.tags.add("urgent");
+            assertThatThrownBy(() -> fenced(dataSource, connection -> {
+                        insert(connection, "undone");
+                        assertThat(entities.find(Invoice.class, "loaded").tags).isEmpty();
+                        throw new IllegalStateException("bad item");
+                    }))
+                    .hasMessage("bad item")
+                    .hasNoSuppressedExceptions();
+            pending.amount = 1;
+            return 0;
+        });
+        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("loaded", "pending", "jpa");
+    }
+
+    @Test
+    void tasksThatShareAMethodAllRun() {
+        RealInstance.awaitTerm(program::term);
+        var running = new AtomicInteger();
+        var returned = new AtomicInteger();
+        Runnable awaitAll =
+                () -> await().atMost(RealInstance.TIMEOUT).until(() -> running.get() == 3 || returned.get() > 0);
+        for (int tenant = 0; tenant < 3; tenant++) {
+            Runnable task = () -> {
+                TENANT.set(() -> {
+                    running.incrementAndGet();
+                    awaitAll.run();
+                });
+                program.runForTenant();
+                returned.incrementAndGet();
+            };
+            var unused = context.getBean(TaskScheduler.class).schedule(task, Instant.now());
+        }
+        await().atMost(RealInstance.TIMEOUT).until(() -> returned.get() == 3);
+        assertThat(running).hasValue(3);
+    }
+
+    @Test
+    void workControlsOnlyItsOwnPartOfTheTransaction() throws Exception {
+        program.transaction(() -> {
+            fenced(dataSource, connection -> insert(connection, "first"));
+            return fenced(dataSource, connection -> {
+                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+                insert(connection, "undone");
+                connection.rollback();
+                return insert(connection, "second");
+            });
+        });
+        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("first", "second");
+    }
+
+    @Test
+    void workDoesNotInheritAnIsolationLevelThatSpringDoesNotKnow() throws Exception {
+        program.transaction(() -> {
+            new JdbcTemplate(dataSource).execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+            return fenced(dataSource, connection -> insert(connection, "item"));
+        });
+        assertThat(takeInvoices(dataSource)).containsExactly("item");
+    }
+
+    @Test
+    void itemsAreIndependentWithAManagerThatIsNotABean() throws SQLException {
+        new TransactionTemplate(new DataSourceTransactionManager(dataSource)).executeWithoutResult(status -> {
+            for (var item : List.of("a", "a", "b")) {
+                var unused = catchThrowable(() -> fenced(dataSource, connection -> insert(connection, item)));
+            }
+        });
+        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("a", "b");
+    }
+
+    private <T> T fenced(DataSource source, SqlWork<T> work) throws SQLException {
+        return RealInstance.awaitTerm(program::term).fenced(source, "public", work);
+    }
+}
