@@ -13,10 +13,10 @@ public final class Fence {
     private static final Set<String> NOT_INSTALLED = Set.of("3F000", "42883");
 
     /**
-     * Rolling back to the savepoint releases the fence's lock and restores the timeout settings, but it does not restore
-     * the timer of transaction_timeout, which exists in PostgreSQL 17 and later. If the caller has no timer, the fence's
-     * timer is therefore canceled. Otherwise, the setting is lowered, which does not affect a running timer and keeps the
-     * fence from replacing it. Assigning the current value first ensures that the timer is running.
+     * Rolling back to the savepoint releases the fence's lock and restores the timeout settings, but it does not
+     * restore the timer of transaction_timeout, which exists in PostgreSQL 17 and later. If the caller has no timer,
+     * the fence's timer is therefore canceled. Otherwise, the setting is lowered, which does not affect a running timer
+     * and keeps the fence from replacing it. Assigning the current value first ensures that the timer is running.
      */
     private static final String PROBE = """
             SAVEPOINT incumbent_probe;

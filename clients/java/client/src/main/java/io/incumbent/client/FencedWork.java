@@ -61,7 +61,7 @@ public record FencedWork(Fence fence, DataSource dataSource) {
         }
     }
 
-    /** A pool can reject savepoints in a JTA transaction. It can also reclaim the connection, so do not keep the result. */
+    /** A pool can reject savepoints in a JTA transaction. Do not keep the result, which the pool can reclaim. */
     private static Connection unwrapped(Connection connection) throws SQLException {
         return connection.unwrap(Connection.class);
     }

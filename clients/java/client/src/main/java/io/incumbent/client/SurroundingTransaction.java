@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 /** A framework's transaction that {@link FencedWork} joins. This interface is for framework modules. */
 public interface SurroundingTransaction {
 
-    /** Returns a test of whether the persistence contexts are still as they are now. A savepoint does not cover them. */
+    /** Returns a test of whether the JPA entities are still as they are now. A savepoint does not cover them. */
     BooleanSupplier snapshotEntities();
 
     /** Returns the connection to pass to the work that begins at the savepoint. */

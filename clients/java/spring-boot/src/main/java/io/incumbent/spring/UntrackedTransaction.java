@@ -69,8 +69,8 @@ final class UntrackedTransaction implements JoinableTransaction, TransactionSync
     }
 
     /**
-     * Fences the commit immediately if the work has run in a callback of a transaction, because Spring may then not call
-     * {@link #beforeCommit} anymore. Spring exposes that phase only through the stack.
+     * Fences the commit immediately if the work has run in a callback of a transaction, because Spring may then not
+     * call {@link #beforeCommit} anymore. Spring exposes that phase only through the stack.
      */
     void checkIfCompleting() throws SQLException {
         var dispatcher = TransactionSynchronizationUtils.class.getName();

@@ -107,7 +107,6 @@ class JoinedWorkTest {
         assertThat(takeInvoices(dataSource)).isEmpty();
     }
 
-    /** PostgreSQL does not expose its timers, so the transaction has to outlast the limit. */
     @Test
     void earlyCheckLeavesNoLockAndNoTimeLimit() throws Exception {
         var jdbc = new JdbcTemplate(dataSource);
@@ -116,11 +115,15 @@ class JoinedWorkTest {
             assertThat(jdbc.queryForList(
                             "SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()"))
                     .isEmpty();
-            return jdbc.queryForList("SELECT pg_sleep(2.1)");
+            assertThat(jdbc.queryForList(
+                            "SELECT name FROM pg_settings WHERE name LIKE '%timeout' AND setting <> reset_val"))
+                    .isEmpty();
+            return 0;
         });
         assertThat(takeInvoices(dataSource)).containsExactly("item");
     }
 
+    /** PostgreSQL does not expose its timers, so the transaction has to outlast the limit. */
     @Test
     void earlyCheckKeepsTheCallersTransactionTimeout() throws SQLException {
         var jdbc = new JdbcTemplate(dataSource);
