@@ -15,9 +15,8 @@ import java.util.stream.Stream;
  *
  * @param alternatives the alternative ways to build the ID, each a list of locations. The first alternative whose
  *     locations are all present is used.
- * @param userDefined whether the user chose the locations, whose values can then come from a message template
  */
-public record EventId(List<List<Location>> alternatives, boolean userDefined) {
+public record EventId(List<List<Location>> alternatives) {
 
     /**
      * Parses a list of alternatives separated by {@code |}, each of which is a space-separated list of locations.
@@ -25,14 +24,12 @@ public record EventId(List<List<Location>> alternatives, boolean userDefined) {
      * @param key the configuration key to report in an error
      * @throws ConfigurationException if a location is invalid
      */
-    static EventId parse(String key, String text, boolean userDefined) {
-        return new EventId(
-                Stream.of(text.split("\\|", -1))
-                        .map(alternative -> Stream.of(alternative.strip().split(" +", -1))
-                                .map(location -> Location.parse(key, location))
-                                .toList())
-                        .toList(),
-                userDefined);
+    static EventId parse(String key, String text) {
+        return new EventId(Stream.of(text.split("\\|", -1))
+                .map(alternative -> Stream.of(alternative.strip().split(" +", -1))
+                        .map(location -> Location.parse(key, location))
+                        .toList())
+                .toList());
     }
 
     /** Returns the event ID of a request, or empty if it has none. */
@@ -40,7 +37,7 @@ public record EventId(List<List<Location>> alternatives, boolean userDefined) {
         for (var locations : alternatives) {
             var values = new ArrayList<String>();
             locations.forEach(location -> valueAt(location, request)
-                    .filter(value -> !userDefined || !hasPlaceholder(value))
+                    .filter(value -> !hasPlaceholder(value))
                     .ifPresent(values::add));
             if (values.size() == locations.size()) {
                 return Optional.of(String.join(" ", values));

@@ -35,8 +35,7 @@ final class SourceParser {
     /** @throws ConfigurationException if a setting is missing, invalid or without effect */
     Source parse() {
         var authentication = provider.map(selected -> new AuthMethodParser(settings, selected).parse());
-        var eventId =
-                settings.text("id").map(text -> EventId.parse(settings.key("id"), text, settings.isConfigured("id")));
+        var eventId = settings.text("id").map(text -> EventId.parse(settings.key("id"), text));
         var source = new Source(
                 authentication,
                 eventId,

@@ -272,7 +272,7 @@ class DatabaseSetupTest {
                     url,
                     "GRANT INSERT, UPDATE, DELETE ON leadership_history, leadership_gap, leadership_orders,"
                             + " leadership_lease, instance_metadata, signals, deliveries, delivery_pauses, schedules"
-                            + ", work_failures, leadership_jobs TO reader");
+                            + ", work_failures, leadership_jobs, signal_requests TO reader");
 
             assertThat(run.awaitReady()).isTrue();
         }
