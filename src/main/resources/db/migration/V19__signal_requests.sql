@@ -7,11 +7,13 @@ CREATE TABLE signal_requests (
     arrived_at  timestamptz NOT NULL,
     confirmed   boolean     NOT NULL DEFAULT false,
     signal      uuid,
-    CONSTRAINT signal_requests_pk PRIMARY KEY (group_name, source, key)
+    CONSTRAINT signal_requests_pk PRIMARY KEY (key, source, group_name)
 );
 
-CREATE INDEX signal_requests_body ON signal_requests (group_name, source, body_digest, confirmed, arrived_at);
-CREATE INDEX signal_requests_age ON signal_requests (group_name, arrived_at);
+-- The table can grow a thousandfold after an outage, before its statistics are updated. The indexes share no column, so
+-- that each query can use only the right one. That is also why the last index is on an expression.
+CREATE INDEX signal_requests_body ON signal_requests (body_digest, confirmed, arrived_at);
+CREATE INDEX signal_requests_age ON signal_requests (timezone('UTC', arrived_at));
 
 COMMENT ON TABLE signal_requests IS 'The recent requests without an event ID from providers that resend on a fixed schedule.';
 COMMENT ON COLUMN signal_requests.group_name IS 'The election group.';

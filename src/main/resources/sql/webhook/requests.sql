@@ -9,12 +9,12 @@ SELECT pg_advisory_xact_lock(hashtextextended('incumbent requests ' || :group_na
    FOR KEY SHARE OF route;
 
 -- name: record
--- Also deletes more expired rows than it inserts. Rows outlive the longest outage buffer, which is one day.
+-- Also deletes more expired rows, of any group, than it inserts. Rows outlive the longest outage buffer, which is one day.
 WITH expired AS (
     DELETE FROM signal_requests WHERE ctid = ANY (ARRAY(
         SELECT ctid FROM signal_requests
-         WHERE group_name = :group_name AND arrived_at < now() - interval '25 hours' AND key <> ALL (:keys::text[])
-         ORDER BY arrived_at LIMIT 2 * cardinality(:keys::text[]) FOR UPDATE SKIP LOCKED)))
+         WHERE timezone('UTC', arrived_at) < timezone('UTC', now() - interval '25 hours') AND key <> ALL (:keys::text[])
+         ORDER BY timezone('UTC', arrived_at) LIMIT 2 * cardinality(:keys::text[]) FOR UPDATE SKIP LOCKED)))
 INSERT INTO signal_requests AS r (group_name, source, key, body_digest, arrived_at)
 SELECT :group_name, source, key, digest, min(arrived_at)
   FROM unnest(:sources::text[], :keys::text[], :digests::bytea[], :arrival_times::timestamptz[])

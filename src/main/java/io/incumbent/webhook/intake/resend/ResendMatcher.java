@@ -51,6 +51,7 @@ final class ResendMatcher {
     private final long intervalMillis;
     private final long minGapMillis;
     private final long maxGapMillis;
+    private final long lateGapMillis;
     private final long maxSpanMillis;
 
     ResendMatcher(Resends schedule) {
@@ -58,6 +59,7 @@ final class ResendMatcher {
         this.intervalMillis = schedule.interval().toMillis();
         this.minGapMillis = schedule.minGap().toMillis();
         this.maxGapMillis = schedule.maxGap().toMillis();
+        this.lateGapMillis = schedule.lateGap().toMillis();
         this.maxSpanMillis = schedule.maxSpan().toMillis();
     }
 
@@ -102,7 +104,7 @@ final class ResendMatcher {
     }
 
     private boolean hasEnded(OpenEvent event, long nowMillis) {
-        return nowMillis - event.firstMillis() > maxSpanMillis;
+        return nowMillis - event.firstMillis() > maxSpanMillis && nowMillis - event.lastMillis() > lateGapMillis;
     }
 
     /** Returns the groupings in which the request is a resend, and the one in which it is a new event. */

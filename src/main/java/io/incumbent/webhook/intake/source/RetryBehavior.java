@@ -36,7 +36,12 @@ public record RetryBehavior(
             return interval.plus(RESPONSE_TIMEOUT);
         }
 
-        /** Returns the longest time between the first and the last request for one event. */
+        /** Returns how long a request's resend is still expected if the provider is late. */
+        public Duration lateGap() {
+            return maxGap().plus(LATE_TOLERANCE);
+        }
+
+        /** Returns how long resends are expected after an event's first request, even if some are missing. */
         public Duration maxSpan() {
             return maxGap().multipliedBy(count).plus(LATE_TOLERANCE);
         }

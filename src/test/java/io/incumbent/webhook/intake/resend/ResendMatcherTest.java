@@ -24,6 +24,7 @@ class ResendMatcherTest {
     @CsvSource({
         "0 5 10 15, aaaa",
         "0 8 16 24, aaaa",
+        "0 10 20 30, aaaa",
         "0 5 10 15 20, aaaab",
         "0 5! 10, aab",
         "0! 5! 10!, abc",
