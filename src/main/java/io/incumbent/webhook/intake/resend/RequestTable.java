@@ -109,7 +109,7 @@ public class RequestTable {
                 .execute(connection);
     }
 
-    /** Marks the requests as confirmed, and returns those that have to be tried again. */
+    /** Marks the requests as confirmed. Returns the keys of locked rows, which the caller must retry. */
     List<RequestKey> confirm(Connection connection, List<RequestKey> keys) throws SQLException {
         return CONFIRM.with("group_name", group)
                 .with("sources", Sql.column(keys, String[]::new, RequestKey::source))
