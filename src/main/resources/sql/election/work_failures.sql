@@ -14,7 +14,7 @@ SELECT p.instance, 0, p.group_name, p.name, p.hostname, h.term, greatest(p.last_
        coalesce(p.work_stable_at < h.gained_at, true)
   FROM (SELECT * FROM leadership_history WHERE group_name = :group_name ORDER BY term DESC LIMIT 10) h
   JOIN instance_metadata p USING (instance)
- WHERE h.lost_reason IN ('expired', 'crashed') AND p.work = 'running'
+ WHERE h.lost_reason IN ('expired', 'crashed') AND p.work IN ('starting', 'running')
    AND p.last_heartbeat_at BETWEEN clock_timestamp() - interval '1 hour' AND h.lost_at
    AND EXISTS (SELECT FROM instance_metadata later
                 WHERE later.group_name = p.group_name AND later.name = p.name

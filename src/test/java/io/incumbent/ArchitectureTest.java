@@ -33,7 +33,7 @@ class ArchitectureTest {
 
     /** Packages that must not do I/O, start threads or write logs. */
     private static final Set<String> PURE_PACKAGES =
-            Set.of("platform.time", "election.protocol", "run.protocol", "run.lifecycle");
+            Set.of("platform.time", "election.protocol", "election.work", "run.protocol", "run.lifecycle");
 
     /**
      * Matches the imports that are allowed in {@link #PURE_PACKAGES}: annotations, and JDK packages without side
@@ -82,7 +82,8 @@ class ArchitectureTest {
 
     @Test
     void electionPackagesUseOnlyThoseListedBeforeThem() {
-        var order = Stream.of(("protocol store eligibility restart loop consent postgres replicas redis fence handover"
+        var order = Stream.of(("protocol store work eligibility restart loop consent postgres replicas redis fence"
+                                + " handover"
                                 + " session history status monitoring routing wiring")
                         .split(" ", -1))
                 .map("election."::concat)

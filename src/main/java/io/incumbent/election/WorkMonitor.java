@@ -3,13 +3,20 @@ package io.incumbent.election;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Tells the election what the work of this instance is doing. All methods are thread-safe, and none of them blocks. */
+/** The state of the work of this instance. All methods are thread-safe, and none of them blocks. */
 public interface WorkMonitor {
 
-    /** Returns the latest reported state, or empty if this instance has no such work. */
+    /** Returns the state, or empty if this instance has no such work. */
     Optional<WorkState> state();
 
-    void reportState(WorkState state);
+    /** Returns whether the proxy may send a request to the work. */
+    boolean acceptsRequests(Term term);
+
+    /** Returns whether signals may be delivered. */
+    boolean acceptsDeliveries();
+
+    /** @param term the term of the work, which matters only while it is starting or running */
+    void reportState(WorkState state, Term term);
 
     /**
      * Records a failure. Call this before reporting that the work has stopped.

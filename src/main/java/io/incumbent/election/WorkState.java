@@ -2,14 +2,23 @@ package io.incumbent.election;
 
 import java.util.Locale;
 
-/** What the work of an instance is doing. The work is a long-running program or an application session. */
+/** What the work of an instance is doing. */
 public enum WorkState {
+    /** The work has been started, but is not ready for requests. */
+    STARTING,
     RUNNING,
+    /** The work has not ended, but fails its health checks. */
+    FAILED,
     /** The work has been told to stop, or has announced that it is stopping. */
     STOPPING,
     /** A failback told the session to stop, and the session is still working after the stop timeout. */
     OVERDUE,
     STOPPED;
+
+    /** Returns whether the work has been started and is not about to end. */
+    public boolean isActive() {
+        return this != STOPPING && this != STOPPED;
+    }
 
     /** Returns the value that is stored in PostgreSQL. */
     public String key() {

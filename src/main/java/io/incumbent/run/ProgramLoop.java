@@ -235,7 +235,7 @@ public final class ProgramLoop {
             log.record(command);
         }
         if (!options.once()) {
-            records.work().reportState(state.work());
+            records.work().reportState(state.work(), state.term());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.incumbent.election.eligibility;
 
+import io.incumbent.election.work.WorkEvent;
 import io.incumbent.platform.logging.Log;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,11 +18,9 @@ public final class ApplicationHealth {
 
     private static final Log LOG = Log.of(ApplicationHealth.class);
 
-    private static final int FAILURE_THRESHOLD = 3;
-
     private final Eligibility eligibility;
     private final Optional<Callable<Optional<String>>> probe;
-    private int consecutiveFailures = FAILURE_THRESHOLD;
+
     private boolean firstCheckDone;
     private Instant failingSince = Instant.now();
     private volatile Status status = new Status(false, "not checked yet", failingSince);
@@ -43,6 +42,7 @@ public final class ApplicationHealth {
     public ApplicationHealth(Eligibility eligibility, Optional<Callable<Optional<String>>> probe) {
         this.eligibility = eligibility;
         this.probe = probe;
+        probe.ifPresent(_ -> eligibility.work().apply(new WorkEvent.ChecksEnabled()));
         eligibility.reportQuietly(
                 Eligibility.Source.APPLICATION, unhealthyReason().map(Ineligibility.Unhealthy::new));
     }
@@ -70,12 +70,12 @@ public final class ApplicationHealth {
 
     private synchronized void recordResult(Optional<String> problem) {
         var previous = status;
-        boolean wasFailing = consecutiveFailures > 0;
-        consecutiveFailures = problem.isEmpty() ? 0 : Math.min(consecutiveFailures + 1, FAILURE_THRESHOLD);
-        boolean failing = consecutiveFailures > 0;
-        boolean healthy = consecutiveFailures < FAILURE_THRESHOLD;
+        var work = eligibility.work();
+        boolean wasFailing = work.current().failedChecks() > 0;
+        work.apply(new WorkEvent.Checked(problem.isEmpty()));
+        boolean healthy = work.current().isHealthy();
         var now = Instant.now();
-        if (failing && !wasFailing) {
+        if (problem.isPresent() && !wasFailing) {
             failingSince = now;
         }
         var healthySince = previous.healthy() ? previous.since() : now;

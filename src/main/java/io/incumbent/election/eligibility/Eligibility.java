@@ -4,6 +4,7 @@ import io.incumbent.election.eligibility.Ineligibility.ByOperator;
 import io.incumbent.election.eligibility.Ineligibility.ForElection;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.work.WorkEvent;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -72,7 +73,7 @@ public final class Eligibility {
     /** Applies the stored failures, and the time that has passed since the previous poll. */
     public void onPoll(Poll poll, long sentAt, Duration renewInterval) {
         backoff.onPoll(poll, sentAt);
-        work.refresh();
+        work.apply(new WorkEvent.Tick());
         refreshBackoff(renewInterval);
     }
 

@@ -1,13 +1,15 @@
 package io.incumbent.election.eligibility;
 
 import io.incumbent.election.RecentFailures;
-import io.incumbent.election.WorkFailure;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.work.FailedRun;
+import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -25,9 +27,9 @@ public final class FailureBackoff {
     public static final int MAX_FAILURES = 20;
 
     /** A failure that no poll has shown to be stored. */
-    public record Unsaved(long number, WorkFailure failure, boolean quick, Duration age) {}
+    public record Unsaved(FailedRun run, Duration age) {}
 
-    private record Entry(long number, WorkFailure failure, boolean quick, long at) {}
+    private record Entry(FailedRun run, long at) {}
 
     private final Ticker ticker;
     private final List<Entry> unsaved = new ArrayList<>();
@@ -35,26 +37,30 @@ public final class FailureBackoff {
 
     private RecentFailures saved = RecentFailures.NONE;
     private long polledAt;
-    private long lastNumber;
-    private boolean wasUnhealthy;
+    private OptionalLong unhealthyHandoverAt = OptionalLong.empty();
 
     FailureBackoff(Ticker ticker) {
         this.ticker = ticker;
     }
 
-    synchronized void add(WorkFailure failure, boolean quick) {
+    synchronized void add(FailedRun run) {
         if (unsaved.size() == MAX_FAILURES) {
             unsaved.removeFirst();
         }
-        unsaved.add(new Entry(++lastNumber, failure, quick, ticker.nanos()));
-        wasUnhealthy = failure.cause() == WorkFailure.Cause.UNHEALTHY;
+        unsaved.add(new Entry(run, ticker.nanos()));
+        unhealthyHandoverAt = OptionalLong.empty();
+    }
+
+    /** Records that this instance has handed over because its application was unhealthy. */
+    public synchronized void onUnhealthyHandover() {
+        unhealthyHandoverAt = OptionalLong.of(ticker.nanos());
     }
 
     void onPoll(Poll poll, long sentAt) {
         synchronized (this) {
             saved = poll.failures();
             polledAt = sentAt;
-            unsaved.removeIf(entry -> entry.number() <= poll.lastSavedFailure());
+            unsaved.removeIf(entry -> entry.run().number() <= poll.lastSavedFailure());
         }
         loaded.complete(true);
     }
@@ -63,14 +69,14 @@ public final class FailureBackoff {
     public synchronized List<Unsaved> unsaved() {
         long now = ticker.nanos();
         return unsaved.stream()
-                .map(it -> new Unsaved(it.number(), it.failure(), it.quick(), Duration.ofNanos(now - it.at())))
+                .map(it -> new Unsaved(it.run(), Duration.ofNanos(now - it.at())))
                 .toList();
     }
 
     public synchronized RecentFailures failures() {
         var failures = saved.after(Duration.ofNanos(ticker.nanos() - polledAt));
         for (var entry : unsaved()) {
-            failures = failures.plus(entry.age(), entry.quick());
+            failures = failures.plus(entry.age(), entry.run().quick());
         }
         return failures.after(Duration.ZERO);
     }
@@ -81,8 +87,10 @@ public final class FailureBackoff {
 
     /** A backoff delays failbacks. After failed health checks, it also rules out every other handover. */
     synchronized Optional<Ineligibility> ineligibility(Duration renewInterval) {
-        return wasUnhealthy && failures().isBackingOff(renewInterval)
-                ? Optional.of(new Ineligibility.Backoff())
-                : Optional.empty();
+        if (unhealthyHandoverAt.isEmpty()) {
+            return Optional.empty();
+        }
+        var end = Deadline.after(failures().backoff(renewInterval), unhealthyHandoverAt.getAsLong());
+        return end.hasPassed(ticker.nanos()) ? Optional.empty() : Optional.of(new Ineligibility.Backoff());
     }
 }

@@ -5,60 +5,57 @@ import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.WorkState;
+import io.incumbent.election.work.WorkEvent;
+import io.incumbent.election.work.WorkMachine;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** Tracks the runs of this instance's work, and passes their failures to the {@link FailureBackoff}. */
+/** Feeds events to the {@link WorkMachine}, passes its failures to the {@link FailureBackoff}, and logs recoveries. */
 public final class WorkTracker implements WorkMonitor {
 
     private static final Log LOG = Log.of(WorkTracker.class);
-
-    /** A term that the leader should hand over, because its work has failed at the given time. */
-    public record FailedTerm(Term term, long failedAt) {}
 
     private final Ticker ticker;
     private final FailureBackoff backoff;
     private final BooleanSupplier shuttingDown;
     private final Runnable onChange;
 
-    private volatile Optional<WorkState> state = Optional.empty();
-    private volatile Optional<FailedTerm> failedTerm = Optional.empty();
+    private volatile WorkMachine machine;
+    private volatile boolean hasWork;
     private volatile Term overranTerm = Term.NONE;
-    private volatile boolean stable;
 
-    /** When the current run becomes stable, or empty if the work is stopped. */
-    private Optional<Deadline> stableAt = Optional.empty();
-
-    private Term termOfLatestFailure = Term.NONE;
-    private boolean failedInEarlierTerm;
-    private int quickFailures;
-
-    /** @param onChange makes the next instance heartbeat due */
+    /** @param onChange wakes the election loop, and makes the next instance heartbeat due */
     WorkTracker(Ticker ticker, FailureBackoff backoff, BooleanSupplier shuttingDown, Runnable onChange) {
         this.ticker = ticker;
         this.backoff = backoff;
         this.shuttingDown = shuttingDown;
         this.onChange = onChange;
+        this.machine = WorkMachine.initial(ticker.nanos());
+    }
+
+    /** Returns the state after the latest event. */
+    public WorkMachine current() {
+        return machine;
     }
 
     @Override
     public Optional<WorkState> state() {
-        return state;
+        return hasWork ? Optional.of(machine.run().state()) : Optional.empty();
     }
 
-    /** Returns whether the current run has lasted for {@link WorkFailure#STABLE_RUN_TIME}. */
-    public boolean isStable() {
-        return stable;
+    /** An application that Incumbent knows nothing about is active for the whole term. */
+    @Override
+    public boolean acceptsRequests(Term term) {
+        return !hasWork || machine.acceptsRequests(term);
     }
 
-    /** Returns the term to hand over. Once the work has restarted, it keeps the term until it fails again. */
-    public Optional<FailedTerm> failedTerm() {
-        return failedTerm;
+    @Override
+    public boolean acceptsDeliveries() {
+        return machine.acceptsDeliveries();
     }
 
     /** Returns the term of the latest run if that run did not stop in time, and otherwise {@link Term#NONE}. */
@@ -67,50 +64,17 @@ public final class WorkTracker implements WorkMonitor {
     }
 
     @Override
-    public void reportState(WorkState next) {
-        if (setState(next)) {
-            onChange.run();
-        }
-    }
-
-    /** Returns whether the state has changed. The first heartbeat publishes the initial state anyway. */
-    private synchronized boolean setState(WorkState next) {
-        boolean changed = state.orElse(WorkState.STOPPED) != next;
-        state = Optional.of(next);
-        if (changed && next == WorkState.RUNNING) {
-            stableAt = Optional.of(Deadline.after(WorkFailure.STABLE_RUN_TIME, ticker.nanos()));
-            failedTerm = Optional.empty();
+    public void reportState(WorkState state, Term term) {
+        hasWork = true;
+        if (state.isActive()) {
             overranTerm = Term.NONE;
-        } else if (next == WorkState.STOPPED) {
-            stableAt = Optional.empty();
-            stable = false;
         }
-        return changed;
+        apply(new WorkEvent.Reported(state, term));
     }
 
     @Override
     public void reportFailure(WorkFailure failure, boolean restarts) {
-        // A process manager that stops this instance may signal the work directly.
-        if (!shuttingDown.getAsBoolean()) {
-            addFailure(failure, restarts);
-            onChange.run();
-        }
-    }
-
-    private synchronized void addFailure(WorkFailure failure, boolean restarts) {
-        long now = ticker.nanos();
-        boolean hasFailed = backoff.failures().count() > 0;
-        if (!hasFailed || !failure.term().equals(termOfLatestFailure)) {
-            failedInEarlierTerm = hasFailed;
-            quickFailures = 0;
-        }
-        boolean quick = stableAt.filter(at -> !at.hasPassed(now)).isPresent();
-        termOfLatestFailure = failure.term();
-        quickFailures = quick ? quickFailures + 1 : 0;
-        backoff.add(failure, quick);
-        if (restarts && (failedInEarlierTerm || quickFailures >= WorkFailure.QUICK_FAILURE_LIMIT)) {
-            failedTerm = Optional.of(new FailedTerm(failure.term(), now));
-        }
+        apply(new WorkEvent.Failed(failure, restarts));
     }
 
     @Override
@@ -123,21 +87,29 @@ public final class WorkTracker implements WorkMonitor {
         return backoff.failuresOnceLoaded();
     }
 
-    /** Publishes that the current run has become stable, if it has. */
-    void refresh() {
-        if (markStable()) {
+    public void apply(WorkEvent event) {
+        WorkMachine before;
+        WorkMachine.Step step;
+        synchronized (this) {
+            before = machine;
+            var context = new WorkMachine.Context(ticker.nanos(), hasRecentFailures(), shuttingDown.getAsBoolean());
+            step = before.step(event, context);
+            step.failure().ifPresent(backoff::add);
+            machine = step.next();
+        }
+        var after = step.next();
+        boolean becameStable = after.isStable() && !before.isStable();
+        if (step.failure().isPresent() || after.run().state() != before.run().state() || becameStable) {
             onChange.run();
-            if (backoff.failures().count() > 0) {
-                // Under "incumbent run", only warnings and errors are logged by default.
-                LOG.warn("the work has recovered, and has run for " + DurationText.of(WorkFailure.STABLE_RUN_TIME)
-                        + " without failing");
-            }
+        }
+        if (becameStable && hasRecentFailures()) {
+            // Under "incumbent run", only warnings and errors are logged by default.
+            LOG.warn("the work has recovered, and has run for " + DurationText.of(WorkFailure.STABLE_RUN_TIME)
+                    + " without failing");
         }
     }
 
-    private synchronized boolean markStable() {
-        boolean wasStable = stable;
-        stable = stableAt.filter(at -> at.hasPassed(ticker.nanos())).isPresent();
-        return stable && !wasStable;
+    private boolean hasRecentFailures() {
+        return backoff.failures().count() > 0;
     }
 }

@@ -1,8 +1,8 @@
 package io.incumbent.election.handover;
 
+import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
-import io.incumbent.election.Term;
-import io.incumbent.election.eligibility.WorkTracker;
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.loop.PollListener;
 import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.Event;
@@ -11,33 +11,34 @@ import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Threads;
+import io.incumbent.election.work.FailedTerm;
+import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Hands over a term in which the program keeps failing. The leader has the most recent failure, so every eligible
- * standby ranks above it. Without a standby, the program restarts in place.
+ * Hands over a term in which the work is unhealthy or keeps failing. The leader has the most recent failure, so every
+ * eligible standby ranks above it. Without a standby, the leader keeps its term.
  */
 public final class FailingLeader implements TransitionListener, PollListener {
 
     private static final Log LOG = Log.of(FailingLeader.class);
 
-    private final WorkTracker work;
+    private final Eligibility eligibility;
     private final Timing timing;
     private final Threads threads;
     private final Handover handover;
-    private final AtomicBoolean inProgress = new AtomicBoolean();
+    private volatile boolean inProgress;
 
     private volatile boolean hasStandby;
-    private Optional<WorkTracker.FailedTerm> attempted = Optional.empty();
+    private Optional<FailedTerm> attempted = Optional.empty();
     private Deadline retryAt = new Deadline(0);
 
-    public FailingLeader(WorkTracker work, Timing timing, Threads threads, Handover handover) {
-        this.work = work;
+    public FailingLeader(Eligibility eligibility, Timing timing, Threads threads, Handover handover) {
+        this.eligibility = eligibility;
         this.timing = timing;
         this.threads = threads;
         this.handover = handover;
@@ -48,31 +49,49 @@ public final class FailingLeader implements TransitionListener, PollListener {
         hasStandby = !poll.peers().standbys().isEmpty();
     }
 
-    /** Tries once after each failure, and again if a standby appears while the program waits for its restart. */
+    /** Tries once after each failure, and again while a standby is available. */
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
-        var failed = work.failedTerm()
-                .filter(it ->
-                        step.role().verifiedRecord(now).map(LeaderRecord::term).equals(Optional.of(it.term())));
-        if (failed.isPresent()
-                && (!failed.equals(attempted) || (hasStandby && retryAt.hasPassed(now)))
-                && inProgress.compareAndSet(false, true)) {
+        var failed = eligibility.work().current().failedTerm();
+        var term = step.role().verifiedRecord(now).map(LeaderRecord::term);
+        if (failed.isEmpty() || !term.equals(failed.map(FailedTerm::term)) || inProgress) {
+            return;
+        }
+        boolean first = !failed.equals(attempted);
+        if (first || (hasStandby && retryAt.hasPassed(now))) {
+            inProgress = true;
             attempted = failed;
             retryAt = Deadline.after(timing.renewInterval(), now);
             // The handover must not run on the election thread.
-            threads.schedule(Duration.ZERO, () -> handOver(failed.get().term()));
+            threads.schedule(Duration.ZERO, () -> handOver(failed.get(), first));
         }
     }
 
-    private void handOver(Term term) {
-        handover.stepDown(StepDownRequest.failing(term), reply -> {
-            inProgress.set(false);
-            reply.failure()
-                    .ifPresentOrElse(
-                            reason -> LOG.info("keeping leadership although the program keeps failing: " + reason),
-                            () -> LOG.warn(LogMessage.of(
-                                            "gave up leadership because the program keeps failing on this instance")
-                                    .with("term", term)));
+    private void handOver(FailedTerm failed, boolean first) {
+        boolean unhealthy = failed.reason() == EndReason.UNHEALTHY;
+        var problem = unhealthy ? "the application is unhealthy" : "the program keeps failing";
+        handover.stepDown(StepDownRequest.failing(failed.term(), failed.reason()), reply -> {
+            inProgress = false;
+            if (reply.failure().isEmpty()) {
+                LOG.warn(LogMessage.of("gave up leadership because " + problem + " on this instance")
+                        .with("term", failed.term()));
+                if (unhealthy) {
+                    startBackoff();
+                }
+            } else if (first) {
+                LOG.warn("keeping leadership although " + problem + ": "
+                        + reply.failure().get());
+            }
         });
+    }
+
+    private void startBackoff() {
+        eligibility.backoff().onUnhealthyHandover();
+        eligibility.refreshBackoff(timing.renewInterval());
+        var duration = eligibility.backoff().failures().backoff(timing.renewInterval());
+        if (duration.isPositive()) {
+            LOG.warn("leadership will not be handed back to this instance for " + DurationText.of(duration)
+                    + ", because its application was unhealthy. To end the backoff, uncordon the instance.");
+        }
     }
 }

@@ -179,7 +179,7 @@ public final class Handover implements TransitionListener, NotificationListener,
     }
 
     /** Performs a handover, after waiting for any handover in progress to finish. */
-    Reply stepDownAndWait(StepDownRequest request) throws InterruptedException {
+    private Reply stepDownAndWait(StepDownRequest request) throws InterruptedException {
         return driver.submitAndWait(id -> new HandoverEvent.Requested(id, request));
     }
 

@@ -45,14 +45,9 @@ record StepDownRequest(
                 reason, Optional.of(term), Optional.empty(), Duration.ZERO, Optional.of(Duration.ZERO), true);
     }
 
-    /** Returns the request for a leader whose application is unhealthy. */
-    static StepDownRequest unhealthy(Term term) {
-        return voluntary(EndReason.UNHEALTHY, term, Optional.empty());
-    }
-
-    /** Returns the request for a leader whose program keeps failing. */
-    static StepDownRequest failing(Term term) {
-        return voluntary(EndReason.FAILED, term, Optional.empty());
+    /** Returns the request for a leader whose work is unhealthy or keeps failing. */
+    static StepDownRequest failing(Term term, EndReason reason) {
+        return voluntary(reason, term, Optional.empty());
     }
 
     /** Returns the request to hand over to an instance of higher priority. */

@@ -8,6 +8,6 @@
  *
  * <p>{@link io.incumbent.election.handover.GroupPoller} reads operator commands and the state of the other instances.
  * {@link io.incumbent.election.handover.CommandHandler}, {@link io.incumbent.election.handover.Failback} and
- * {@link io.incumbent.election.handover.UnhealthyLeader} start the handovers that a leader can abandon.
+ * {@link io.incumbent.election.handover.FailingLeader} start the handovers that a leader can abandon.
  */
 package io.incumbent.election.handover;

@@ -23,15 +23,15 @@ record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
     void save(Connection connection) throws SQLException {
         for (var unsaved : backoff.unsaved()) {
             SAVE.with("instance", identity.instance())
-                    .with("number", unsaved.number())
+                    .with("number", unsaved.run().number())
                     .with("group_name", identity.group())
                     .with("name", identity.name())
                     .with("hostname", identity.hostname())
-                    .with("term", unsaved.failure().term().number())
+                    .with("term", unsaved.run().failure().term().number())
                     .with("age_ms", unsaved.age())
-                    .with("cause", unsaved.failure().cause().key())
-                    .with("exit_code", unsaved.failure().exitCode().orElse(0))
-                    .with("quick", unsaved.quick())
+                    .with("cause", unsaved.run().failure().cause().key())
+                    .with("exit_code", unsaved.run().failure().exitCode().orElse(0))
+                    .with("quick", unsaved.run().quick())
                     .then(deleteOld())
                     .execute(connection);
         }

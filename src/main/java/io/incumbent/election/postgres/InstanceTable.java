@@ -64,7 +64,7 @@ public record InstanceTable(
         var work = advertisement.eligibility().work();
         return withRow(UPSERT)
                 .with("work", work.state().map(WorkState::key).orElse(""))
-                .with("work_is_stable", work.isStable())
+                .with("work_is_stable", work.current().isStable())
                 .with("redis_replicas", advertisement.rideThrough().redisReplicas())
                 .with("is_heartbeat", isHeartbeat)
                 .with("released_bid", releasedBid)

@@ -27,7 +27,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Connects the {@link SessionMachine} to the election. It feeds the machine events, one at a time and together with
@@ -80,7 +79,7 @@ public final class Sessions implements TermWork, TransitionListener {
         this.eligibility = eligibility;
         this.sessionExecutor =
                 new SessionExecutor(settings.schema(), threads, eligibility, directory, endTerm, this::drop);
-        eligibility.work().reportState(WorkState.STOPPED);
+        eligibility.work().reportState(WorkState.STOPPED, Term.NONE);
         eligibility.reportQuietly(Eligibility.Source.SESSION, Optional.of(new Ineligibility.Detached()));
     }
 
@@ -139,11 +138,9 @@ public final class Sessions implements TermWork, TransitionListener {
         return stopped.isDone() ? Optional.empty() : Optional.of(stopped);
     }
 
-    /** Makes each session confirm its start, and returns a test for whether one is working under a given term. */
-    public Predicate<Term> confirmStarts() {
-        var confirmation = new StartConfirmation();
-        starts = Optional.of(confirmation);
-        return term -> confirmation.isWorkingUnder(term, ticker.nanos());
+    /** Makes each session confirm its start. Until it has, its work is only starting. */
+    public void confirmStarts() {
+        starts = Optional.of(new StartConfirmation());
     }
 
     /** Returns whether this instance holds a term under which no session can work anymore. */
@@ -214,7 +211,7 @@ public final class Sessions implements TermWork, TransitionListener {
         machine.wakeAt(state, held).ifPresent(this::setTimer);
         step.commands().forEach(sessionExecutor::execute);
         starts.flatMap(it -> it.onStep(event, state, ticker.nanos())).ifPresent(sessionExecutor::execute);
-        eligibility.work().reportState(state.work());
+        reportWork();
         if (state.work() == WorkState.OVERDUE) {
             overdue.complete(true);
         }
@@ -223,6 +220,18 @@ public final class Sessions implements TermWork, TransitionListener {
             awaitingStop.clear();
             waiting.forEach(Runnable::run);
         }
+    }
+
+    private void reportWork() {
+        var work = state.work();
+        if (work == WorkState.RUNNING && starts.isPresent()) {
+            var startedAt = starts.get().effectiveAt();
+            if (startedAt.isEmpty() || !startedAt.get().hasPassed(ticker.nanos())) {
+                work = WorkState.STARTING;
+                startedAt.ifPresent(this::setTimer);
+            }
+        }
+        eligibility.work().reportState(work, state.grant() instanceof Grant.Active active ? active.term() : Term.NONE);
     }
 
     /** Schedules a tick, unless an earlier one is already scheduled. */

@@ -1,6 +1,5 @@
 package io.incumbent.election.session;
 
-import io.incumbent.election.Term;
 import io.incumbent.election.WorkState;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
@@ -8,16 +7,14 @@ import java.util.Optional;
 
 /**
  * Tells when a session has started its work. Sending {@link Response.Run} does not show that, because the client may
- * not have read it yet. Only {@link #isWorkingUnder} may be called from other threads.
+ * not have read it yet.
  */
 final class StartConfirmation {
 
     /** A client reports that it is working once it has scheduled the work, whose thread may not have run yet. */
     private static final Duration START_ALLOWANCE = Duration.ofMillis(100);
 
-    private record Start(Term term, Deadline effectiveAt) {}
-
-    private volatile Optional<Start> confirmed = Optional.empty();
+    private Optional<Deadline> confirmed = Optional.empty();
 
     /** Observes a step, and returns the command that makes a new session confirm its start without delay. */
     Optional<SessionCommand> onStep(SessionEvent event, SessionState state, long now) {
@@ -30,15 +27,13 @@ final class StartConfirmation {
                 confirmed = Optional.empty();
                 return Optional.of(new SessionCommand.Send(id, new Response.Wake()));
             }
-            confirmed = confirmed.or(() -> Optional.of(new Start(active.term(), Deadline.after(START_ALLOWANCE, now))));
+            confirmed = confirmed.or(() -> Optional.of(Deadline.after(START_ALLOWANCE, now)));
         }
         return Optional.empty();
     }
 
-    boolean isWorkingUnder(Term term, long now) {
-        return confirmed
-                .filter(start ->
-                        start.term().equals(term) && start.effectiveAt().hasPassed(now))
-                .isPresent();
+    /** Returns when the work counts as started, or empty if the session has not confirmed its start. */
+    Optional<Deadline> effectiveAt() {
+        return confirmed;
     }
 }

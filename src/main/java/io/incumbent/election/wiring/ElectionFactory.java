@@ -13,7 +13,6 @@ import io.incumbent.election.handover.Handover;
 import io.incumbent.election.handover.HandoverWindow;
 import io.incumbent.election.handover.MemberRefresh;
 import io.incumbent.election.handover.RankRefresh;
-import io.incumbent.election.handover.UnhealthyLeader;
 import io.incumbent.election.history.GapReport;
 import io.incumbent.election.loop.BidPrecedence;
 import io.incumbent.election.loop.BlockingTask;
@@ -30,6 +29,7 @@ import io.incumbent.election.loop.Registrar;
 import io.incumbent.election.loop.SplitBrainCheck;
 import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.loop.TermConfirmation;
+import io.incumbent.election.loop.UnmanagedApplication;
 import io.incumbent.election.monitoring.LeaderChangeLog;
 import io.incumbent.election.monitoring.LeaderlessMonitor;
 import io.incumbent.election.monitoring.LeadershipLog;
@@ -98,8 +98,8 @@ public final class ElectionFactory {
                         it, ticker, threads, currentRole, eligibility, directory, handover::onSessionEnded));
         var handoverWindow = new HandoverWindow();
         var precedence = new BidPrecedence(timing, advertisement, inbox);
-        var failingLeader = new FailingLeader(eligibility.work(), timing, threads, handover);
-        var unhealthyLeader = new UnhealthyLeader(currentRole, eligibility, timing.renewInterval(), handover);
+        var failingLeader = new FailingLeader(eligibility, timing, threads, handover);
+
         var operators = new CommandHandler(eligibility, inbox, stores, handover);
         PollListener failures = (poll, _, sentAt) -> eligibility.onPoll(poll, sentAt, timing.renewInterval());
         var pollListeners = new ArrayList<>(List.of(failures, precedence, failingLeader));
@@ -124,6 +124,9 @@ public final class ElectionFactory {
         // The notifier precedes the logs, so that slow console output cannot delay the reaction to a lost leadership.
         var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence));
         sessions.ifPresent(listeners::add);
+        if (sessions.isEmpty() && environment.host().healthCheck().isPresent()) {
+            listeners.addFirst(new UnmanagedApplication(eligibility.work()));
+        }
         guard.ifPresent(listeners::add);
         consent.ifPresent(it -> listeners.addAll(List.of(it, departure)));
         timing.databaseOutageLimit()
@@ -152,7 +155,6 @@ public final class ElectionFactory {
                 new BlockingTask(timing.renewInterval(), ticker, threads, gaps)));
         if (environment.host().healthCheck().isPresent()) {
             tasks.add(new BlockingTask(timing.renewInterval(), ticker, threads, application::check));
-            tasks.add(new BlockingTask(timing.renewInterval(), ticker, threads, unhealthyLeader));
         }
 
         CommandExecutor.Drain drain = (timeout, done) -> backend.fencedWork()

@@ -1,6 +1,5 @@
 package io.incumbent.election.wiring;
 
-import io.incumbent.election.Term;
 import io.incumbent.election.TermWork;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.session.SessionSocket;
@@ -9,7 +8,6 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 /** The application's part in a term. It does nothing unless {@code incumbent.application.socket} is set. */
 @Singleton
@@ -41,9 +39,9 @@ public final class SessionService implements TermWork {
         return sessions.isPresent() ? sessions.get().drainWithoutLimit() : Optional.empty();
     }
 
-    /** See {@link Sessions#confirmStarts}. Without a socket, the test always passes. */
-    public Predicate<Term> confirmStarts() {
-        return sessions.map(Sessions::confirmStarts).orElse(_ -> true);
+    /** See {@link Sessions#confirmStarts}. */
+    public void confirmStarts() {
+        sessions.ifPresent(Sessions::confirmStarts);
     }
 
     /** See {@link Sessions#isOver}. */

@@ -92,6 +92,11 @@ public record ProgramState(Phase phase, Goal goal) {
         return phase instanceof Active ? WorkState.STOPPING : WorkState.STOPPED;
     }
 
+    /** Returns the term of the running program, or {@link Term#NONE} if it is not running. */
+    public Term term() {
+        return phase instanceof Running running ? running.term() : Term.NONE;
+    }
+
     /** Returns whether the program is waiting for leadership, which is the time to prepare its supervisor. */
     public boolean isWaiting() {
         return phase instanceof Idle || phase instanceof JobPhase.Waiting;

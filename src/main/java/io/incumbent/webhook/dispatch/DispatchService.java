@@ -2,7 +2,6 @@ package io.incumbent.webhook.dispatch;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.WorkMonitor;
-import io.incumbent.election.WorkState;
 import io.incumbent.platform.auth.StandardWebhooks;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -120,9 +119,7 @@ public class DispatchService {
         this.maintenance = maintenance;
         // Registration requires a working database, so isRegistered also implies that the database is ready.
         this.eligibility = new DispatchEligibility(
-                leadership,
-                config.workers(),
-                () -> identity.isRegistered() && work.state().orElse(null) != WorkState.STOPPING);
+                leadership, config.workers(), () -> identity.isRegistered() && work.acceptsDeliveries());
         this.outageLogs = new OutageLogs(
                 error -> errorMessage.explain(error).withoutRetry().toLogMessage());
         this.config = config;

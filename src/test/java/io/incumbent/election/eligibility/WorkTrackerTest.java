@@ -27,11 +27,11 @@ class WorkTrackerTest {
 
     /** Runs the program until it fails, and returns whether the leader would then hand over. */
     private boolean fail(long term, Duration runTime) {
-        work.reportState(WorkState.RUNNING);
+        work.reportState(WorkState.RUNNING, new Term(term));
         now += runTime.toNanos();
         work.reportFailure(WorkFailure.exited(new Term(term), 1), true);
-        work.reportState(WorkState.STOPPED);
-        return work.failedTerm().isPresent();
+        work.reportState(WorkState.STOPPED, Term.NONE);
+        return work.current().failedTerm().isPresent();
     }
 
     private void poll(RecentFailures saved, long lastSavedFailure) {

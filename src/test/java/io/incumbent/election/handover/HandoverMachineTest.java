@@ -287,7 +287,8 @@ class HandoverMachineTest {
     @Test
     void queuedRequestsStartAfterCurrentOne() {
         nominate();
-        assertThat(request(2, StepDownRequest.unhealthy(TERM))).isEmpty();
+        assertThat(request(2, StepDownRequest.failing(TERM, EndReason.UNHEALTHY)))
+                .isEmpty();
         assertThat(request(3, SHUTDOWN)).containsExactly(new MarkShuttingDown());
         accepted("a");
         assertThat(become(STANDBY)).containsSubsequence(new ResumeWork(), success(1), success(2), new DrainWork());

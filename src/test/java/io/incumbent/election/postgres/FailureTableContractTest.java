@@ -55,7 +55,7 @@ class FailureTableContractTest implements WorkFailuresContract {
     @Test
     void restartedInstanceInheritsACrashDuringTheWork() {
         var crashed = register(new InstanceIdentity(LeadershipStoreFixture.GROUP, "crashed", "host", "1"));
-        crashed.work().reportState(WorkState.RUNNING);
+        crashed.work().reportState(WorkState.RUNNING, new Term(1));
         crashed.writeHeartbeat();
         database.execute("""
                 INSERT INTO leadership_history

@@ -48,7 +48,7 @@ public interface WorkFailuresContract {
     default void recordsEachFailureOnce() {
         var instance = start("web");
         instance.failIn(1);
-        instance.work().reportState(WorkState.RUNNING);
+        instance.work().reportState(WorkState.RUNNING, new Term(2));
         instance.failIn(2);
         advanceTime(Duration.ofMinutes(10));
         instance.writeHeartbeat();

@@ -67,7 +67,7 @@ final class FakeWorkTables {
 
     void writeState(String instance, WorkTracker work) {
         work.state().ifPresent(state -> states.put(instance, state));
-        if (work.isStable()) {
+        if (work.current().isStable()) {
             stableAt = Optional.of(clock.nanos());
         }
     }
@@ -77,13 +77,14 @@ final class FakeWorkTables {
             return;
         }
         for (var unsaved : backoff.unsaved()) {
-            if (savedBy(identity.instance()).noneMatch(row -> row.number() == unsaved.number())) {
+            if (savedBy(identity.instance())
+                    .noneMatch(row -> row.number() == unsaved.run().number())) {
                 failures.add(new FailureRow(
                         identity.instance(),
-                        unsaved.number(),
+                        unsaved.run().number(),
                         identity.name(),
-                        unsaved.failure(),
-                        unsaved.quick(),
+                        unsaved.run().failure(),
+                        unsaved.run().quick(),
                         clock.nanos() - unsaved.age().toNanos(),
                         realTime.nanos()));
                 failures.sort(Comparator.comparingLong(FailureRow::term).thenComparingLong(FailureRow::number));

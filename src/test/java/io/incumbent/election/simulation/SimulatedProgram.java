@@ -95,7 +95,7 @@ final class SimulatedProgram {
         var step = lifecycle.step(state, event, instance.now());
         state = step.state();
         step.commands().forEach(this::execute);
-        monitor.reportState(state.work());
+        monitor.reportState(state.work(), state.term());
     }
 
     private void execute(ProgramCommand command) {

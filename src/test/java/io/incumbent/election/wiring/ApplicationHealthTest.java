@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.LeadershipState.WaitingFor;
-import io.incumbent.election.handover.UnhealthyLeader;
+import io.incumbent.election.handover.FailingLeader;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.logging.LogCapture;
@@ -70,7 +70,7 @@ class ApplicationHealthTest {
                 .filter(leader -> leader.instance().equals(second.name()))
                 .isPresent());
 
-        try (var log = new LogCapture(UnhealthyLeader.class)) {
+        try (var log = new LogCapture(FailingLeader.class)) {
             setHealthy(secondApplication, false);
             log.awaitLine("WARN");
             assertThat(testBed.leaders()).containsExactly(second);

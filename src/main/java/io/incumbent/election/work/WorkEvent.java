@@ -1,0 +1,23 @@
+package io.incumbent.election.work;
+
+import io.incumbent.election.Term;
+import io.incumbent.election.WorkFailure;
+import io.incumbent.election.WorkState;
+
+/** An input to the {@link WorkMachine}. */
+public sealed interface WorkEvent {
+
+    record Tick() implements WorkEvent {}
+
+    /** The component that starts and stops the work reports what it is doing. */
+    record Reported(WorkState state, Term term) implements WorkEvent {}
+
+    /** @param restarts whether the work will restart in the same term, unless the leader hands over first */
+    record Failed(WorkFailure failure, boolean restarts) implements WorkEvent {}
+
+    /** A health check has finished. */
+    record Checked(boolean passed) implements WorkEvent {}
+
+    /** The work has a health check, which it has not passed yet. */
+    record ChecksEnabled() implements WorkEvent {}
+}
