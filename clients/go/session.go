@@ -94,7 +94,12 @@ func (s *session) converse() error {
 		return unexpected(response)
 	}
 	s.period, s.group = milliseconds(fields[1]), fields[2]
-	s.acceptsFailures = slices.Contains(strings.Split(response, " ")[4:], "failures")
+	features := strings.Split(response, " ")[4:]
+	s.acceptsFailures = slices.Contains(features, "failures")
+	idleRequest := "IDLE"
+	if slices.Contains(features, "strict") {
+		idleRequest = "IDLE strict"
+	}
 	for {
 		sentAt := time.Now()
 		switch {
@@ -105,7 +110,7 @@ func (s *session) converse() error {
 		case s.failed:
 			err = s.reportFailure()
 		default:
-			err = s.requestTerm(sentAt)
+			err = s.requestTerm(idleRequest, sentAt)
 		}
 		if err == nil {
 			s.established = true
@@ -126,12 +131,12 @@ func (s *session) reportFailure() error {
 	return err
 }
 
-func (s *session) requestTerm(sentAt time.Time) error {
+func (s *session) requestTerm(request string, sentAt time.Time) error {
 	s.mustAnnounce = false
-	response, err := s.exchange("IDLE")
+	response, err := s.exchange(request)
 	if errors.Is(err, errDetach) {
 		// The response may grant a term, and closing without announcing its stop would count as a failure.
-		response, err = s.awaitResponse("IDLE", time.Now().Add(detachTimeout))
+		response, err = s.awaitResponse(request, time.Now().Add(detachTimeout))
 	}
 	if err != nil || firstField(response) == "WAIT" {
 		return err

@@ -84,7 +84,9 @@ class ProtocolClient:
         if attached is None:
             raise _unexpected(response)
         period, group = int(attached[1]) / 1000, attached[2]
-        connection.accepts_failures = "failures" in response.split(" ")[4:]
+        features = response.split(" ")[4:]
+        connection.accepts_failures = "failures" in features
+        connection.accepts_strict = "strict" in features
         while True:
             # Read these in the opposite order of release(), so that a crash is never sent as STOPPING or IDLE.
             active = self._attachment.term is not None and self._attachment.term.active()
@@ -116,7 +118,7 @@ class ProtocolClient:
 
     def _request_term(self, connection: Connection, sent_at: float, period: float, group: str) -> Term | None:
         self._attachment.term = connection.running_term = None
-        response = self._exchange(connection, "IDLE", period)
+        response = self._exchange(connection, "IDLE strict" if connection.accepts_strict else "IDLE", period)
         if response.partition(" ")[0] == "WAIT":
             return None
         grant = _GRANT.fullmatch(response)
@@ -148,7 +150,7 @@ class ProtocolClient:
         connection.send(request)
         give_up_at = read_clock() + timeout
         # The response to IDLE may grant a term, and closing without announcing its stop would count as a failure.
-        may_detach_at = read_clock() + (_DETACH_TIMEOUT if request == "IDLE" else 0)
+        may_detach_at = read_clock() + (_DETACH_TIMEOUT if request.startswith("IDLE") else 0)
         while (response := connection.receive(give_up_at - read_clock())) is None:
             if read_clock() >= may_detach_at:
                 self._check_closing()

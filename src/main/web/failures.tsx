@@ -7,6 +7,7 @@ const CAUSES: Record<string, string> = {
   crashed: "Instance crashed",
   unresponsive: "Stopped responding",
   unhealthy: "Failed health checks",
+  not_ready: "Not ready in time",
 };
 
 const describeCause = ({cause, exitCode}: WorkFailure) =>

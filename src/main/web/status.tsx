@@ -9,7 +9,9 @@ export type Summary = Pick<GroupStatus, "state" | "title" | "reason"> &
   Partial<Pick<GroupStatus, "action" | "runbook" | "problems">>;
 
 const WORK_STYLES: Record<string, {label: string; tone: string}> = {
+  starting: {label: "Starting", tone: "warn"},
   running: {label: "Running", tone: "good"},
+  failed: {label: "Unhealthy", tone: "bad"},
   stopping: {label: "Stopping", tone: "warn"},
   overdue: {label: "Stopping (overdue)", tone: "warn"},
   stopped: {label: "Not running", tone: "bad"},

@@ -1980,17 +1980,18 @@ components:
         failed: {type: boolean, examples: [false], description: Whether the last run failed or could not start.}
         overdue: {type: boolean, examples: [false], description: Whether `overdueAt` has passed.}
     Work:
-      description: The long-running program of `incumbent run`, or the work of an application session.
+      description: The long-running program of `incumbent run`, or an application with a session or a health check.
       type: object
       required: [state, failing, failures]
       properties:
         state: {type: [string, "null"], examples: [running],
-          description: "The state of the leader's work. One of `running`, `stopping`, `overdue` (a failback has waited
+          description: "The state of the leader's work. One of `starting`, `running`, `failed` (it fails its health
+            checks), `stopping`, `overdue` (a failback has waited
             longer than the stop timeout) or `stopped`. More values may be added. Null if there is no leader, or if the
             leader has no such work or runs an earlier release."}
         failing: {type: boolean,
-          description: "Whether the work has had three or more quick failures in a row, the latest within the last hour,
-            and has not run for a minute since."}
+          description: "Whether the work has failed or exited early three times in a row, or has failed its health
+            checks, and has not recovered."}
         failures: {type: array, items: {$ref: "#/components/schemas/WorkFailure"},
           description: "The group's five most recent failures in the last 24 hours, newest first."}
     WorkFailure:
@@ -2005,7 +2006,8 @@ components:
           description: When the work failed (database clock).}
         cause: {type: string, examples: [exited],
           description: "One of `exited` (the program exited with an error), `reported` (the session reported a failure),
-            `crashed` (the instance died while the work was running),
+            `crashed` (the instance died while the work was running), `not_ready` (the program exceeded its start
+            timeout), `exited_early` (the program keeps exiting with code 0 right after it starts),
             `disconnected` (the session ended), `unresponsive` (the session missed its deadline) or `unhealthy` (the
             application failed its health checks). More values may be added."}
         exitCode: {type: [integer, "null"], format: int32, examples: [3],
@@ -2124,18 +2126,29 @@ components:
       required: [healthy, detail, since]
       properties:
         healthy: {type: boolean,
-          description: "Whether the application is healthy. After three consecutive failed health checks, this is false
-            and the instance cannot be elected."}
+          description: "Whether the application is healthy. This is false after three consecutive failed health
+            checks, by default."}
         detail: {type: string, examples: ["HTTP 503"],
           description: "The result of the last health check, which is either `healthy` or a description of the
             failure."}
         since: {type: string, $ref: "#/components/schemas/Instant",
           description: When the application became healthy or started failing (clock of the responding instance).}
+    InstanceWork:
+      description: The work of the responding instance.
+      type: object
+      required: [state, failureCount, failing]
+      properties:
+        state: {type: string, examples: [running],
+          description: "The state of the work, with the same values as in `GET /status`."}
+        failureCount: {type: integer, format: int64, examples: [0],
+          description: How often the work has failed or exited early since this instance started.}
+        failing: {type: boolean, examples: [false],
+          description: "Whether the group's work is failing, as in `GET /status`. It is updated every 5 seconds."}
     Leadership:
       description: The leadership status as seen by this instance at the time of the request.
       type: object
       required: [group, instance, role, term, trustedForMillis, leader, revision, waitingFor, stores, application, paused, pause, asOf,
-                worstCaseFailoverMillis, signalsGivenUp, databaseFingerprint]
+                worstCaseFailoverMillis, signalsGivenUp, databaseFingerprint, work]
       properties:
         group: {type: string, examples: [default], description: The name of the election group.}
         instance: {type: string, examples: [web-0-1c9e04ab],
@@ -2161,7 +2174,9 @@ components:
           description: The results of this instance's latest requests to Redis and PostgreSQL.}
         application: {anyOf: [{$ref: "#/components/schemas/Application"}, {type: "null"}],
           description: "The health of the application at `incumbent.application.health-url`. Null if no health check is
-            configured."}
+            configured, or if the program of `incumbent run` is starting or not running."}
+        work: {anyOf: [{$ref: "#/components/schemas/InstanceWork"}, {type: "null"}],
+          description: "The work of this instance. Null if it has no program, session or health check."}
         paused: {type: boolean, examples: [false],
           description: Whether automatic failover is paused (maintenance mode).}
         pause: {anyOf: [{$ref: "#/components/schemas/Pause"}, {type: "null"}],

@@ -36,7 +36,10 @@ SELECT statement_timestamp() AS now, l.term AS latest_term, l.elected_at, l.rene
        -- This matters only after a failure, and a frequent job has thousands of instances.
        CASE WHEN f.instance IS NOT NULL
             THEN (SELECT max(work_stable_at) FROM instance_metadata WHERE group_name = :group_name) END AS stable_at,
-       f.term, f.instance, f.hostname, f.failed_at, f.cause, f.exit_code, f.quick
+       f.term, f.instance, f.hostname, f.failed_at, f.cause, f.exit_code, f.quick,
+       -- These are read through JSON, because the CLI and an observer also run this before migration 20.
+       (1000 * extract(epoch FROM (to_jsonb(f) ->> 'ready_for')::interval))::bigint AS ready_ms,
+       (1000 * extract(epoch FROM (to_jsonb(f) ->> 'ready_afterward')::interval))::bigint AS ready_afterward_ms
   FROM (SELECT) route
   LEFT JOIN leadership l ON l.group_name = :group_name
   LEFT JOIN instance_metadata i ON i.instance = l.instance

@@ -1,17 +1,25 @@
 -- The statements of FailureTable. Failures are read through the view instance_failures.
 
 -- name: save
-INSERT INTO work_failures (instance, number, group_name, name, hostname, term, failed_at, cause, exit_code, quick)
+INSERT INTO work_failures
+    (instance, number, group_name, name, hostname, term, failed_at, cause, exit_code, quick, ready_for)
 VALUES (:instance, :number, :group_name, :name, :hostname, :term, clock_timestamp() - :age_ms * interval '1 ms',
-        :cause, nullif(:exit_code, 0), :quick)
+        :cause, nullif(:exit_code, -1), :quick, nullif(:ready_ms, -1) * interval '1 ms')
 ON CONFLICT DO NOTHING;
+
+-- name: save_progress
+-- Applies only to the failures before the run, so a late or repeated write cannot hide a later failure.
+UPDATE work_failures SET ready_afterward = :ready_ms * interval '1 ms'
+ WHERE group_name = :group_name AND (term, number) <= (:term, :failures_before)
+   AND ready_afterward < :ready_ms * interval '1 ms';
 
 -- name: save_crashes
 -- Records a failure for each recent leader that died while its work was running, as when a container runs out of
 -- memory. An expired term alone could also mean a partition, so a later instance of the same name must exist.
-INSERT INTO work_failures (instance, number, group_name, name, hostname, term, failed_at, cause, quick)
+INSERT INTO work_failures (instance, number, group_name, name, hostname, term, failed_at, cause, quick, ready_for)
 SELECT p.instance, 0, p.group_name, p.name, p.hostname, h.term, greatest(p.last_heartbeat_at, h.gained_at), 'crashed',
-       coalesce(p.work_stable_at < h.gained_at, true)
+       coalesce(p.work_stable_at < h.gained_at, true),
+       CASE WHEN p.work = 'running' THEN greatest(p.last_heartbeat_at - h.gained_at, '0') ELSE '0' END
   FROM (SELECT * FROM leadership_history WHERE group_name = :group_name ORDER BY term DESC LIMIT 10) h
   JOIN instance_metadata p USING (instance)
  WHERE h.lost_reason IN ('expired', 'crashed') AND p.work IN ('starting', 'running')

@@ -114,7 +114,7 @@ WITH expected (tab, columns, privileges) AS (VALUES
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
     ('work_failures',
      ARRAY['cause', 'exit_code', 'failed_at', 'group_name', 'hostname', 'instance', 'name', 'number', 'quick',
-           'term'],
+           'ready_afterward', 'ready_for', 'term'],
      ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE'])),
 expected_column (tab, name) AS (SELECT tab, unnest(columns) FROM expected),
 expected_index (name) AS (SELECT unnest(

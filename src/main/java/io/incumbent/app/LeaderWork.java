@@ -31,6 +31,9 @@ record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<Program
     }
 
     private void drainTrafficAndProgram() throws InterruptedException {
+        if (program.isPresent() && program.get().isUnhealthy()) {
+            program.get().drain(); // A hung program would make each of the following waits last until its timeout.
+        }
         dispatch.pause(sessions::isOver); // No replica works while the term of an ended session is held.
         proxy.drain();
         if (program.isPresent()) {

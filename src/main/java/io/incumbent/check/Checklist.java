@@ -2,7 +2,7 @@ package io.incumbent.check;
 
 import io.incumbent.api.access.AccessConfig;
 import io.incumbent.election.eligibility.ApplicationConfig;
-import io.incumbent.election.eligibility.ApplicationProbe;
+import io.incumbent.election.eligibility.HealthSettings;
 import io.incumbent.election.protocol.Timing;
 import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
@@ -30,9 +30,9 @@ public class Checklist {
         this.ports = ports;
         checks.addAll(stores.checks());
         checks.addAll(targets.checks());
-        checks.add(application
-                .healthUrl()
-                .map(url -> EndpointChecks.application(new ApplicationProbe(vertx, url, timing.renewInterval())))
+        checks.add(new HealthSettings(application, timing.renewInterval())
+                .urlProbe(vertx)
+                .map(EndpointChecks::application)
                 .orElseGet(() -> SingleCheck.skipped("application", "No health URL is configured.")));
         application.socket().map(SocketCheck::new).ifPresent(checks::add);
         checks.addAll(EndpointChecks.access(access));

@@ -53,7 +53,8 @@ final class EndpointChecks {
                         name,
                         "The application at " + probe + " is unhealthy: " + problem + ".",
                         "Start the application, or correct incumbent.application.health-url. The instance is not"
-                                + " elected until the URL responds with a 2xx status."))
+                                + " elected until the URL responds with a 2xx status. Under 'incumbent run', expect"
+                                + " this failure wherever the program is not running."))
                 .orElse(Result.ok(name, "The application at " + probe + " is healthy.")));
     }
 

@@ -6,11 +6,14 @@ import static io.incumbent.cli.Options.flag;
 import static io.incumbent.cli.Options.option;
 import static io.incumbent.cli.Options.positionals;
 
+import io.incumbent.run.DaemonOptions;
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
+import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Model.ArgSpec;
 
@@ -18,6 +21,8 @@ import picocli.CommandLine.Model.ArgSpec;
 final class RunOptions {
 
     private static final String RESTART = "--restart";
+    private static final String EXIT_ZERO = "--exit-zero";
+    private static final String HEALTH_CMD = "--health-cmd";
     private static final String STOP_TIMEOUT = "--stop-timeout";
     private static final String KILL_MODE = "--kill-mode";
     private static final String HTTP = "--http";
@@ -38,9 +43,19 @@ final class RunOptions {
         return List.of(
                 positionals("COMMAND", "The program and its arguments."),
                 flag(RESTART, """
-                        Restart the program on this instance when it exits, or hand over to a standby if it keeps \
-                        failing. A job is restarted only after a failure. By default, Incumbent steps down and exits \
-                        with the program's exit code."""),
+                        Restart the program on this instance when it exits or is unhealthy, or hand over to a \
+                        standby if it keeps failing. A job is restarted only after a failure. By default, Incumbent \
+                        steps down and exits with the program's exit code."""),
+                choice(
+                                EXIT_ZERO,
+                                "MEANING",
+                                "What it means when the program exits with code 0 without being told to stop",
+                                List.of("failure", "expected"))
+                        .build(),
+                option(HEALTH_CMD, "COMMAND", String.class, text -> text)
+                        .description("A shell command that exits with code 0 if the running program is healthy. It"
+                                + " takes precedence over incumbent.application.health-url.")
+                        .build(),
                 option(STOP_TIMEOUT, "DURATION", Duration.class, OptionValues::duration)
                         .description("How long the program has to exit after SIGTERM before it is killed."
                                 + " Default: 10s.")
@@ -77,12 +92,29 @@ final class RunOptions {
         boolean mixed = invocation.option(KILL_MODE, String.class).equals(Optional.of("mixed"));
         return new ProgramOptions(
                 List.copyOf(invocation.arguments()),
-                invocation.option(STOP_TIMEOUT, Duration.class).orElse(ProgramOptions.DEFAULT_STOP_TIMEOUT),
+                invocation.option(STOP_TIMEOUT, Duration.class),
                 mixed ? KillMode.MIXED : KillMode.CONTROL_GROUP,
                 invocation.has(RESTART),
                 invocation.has(HTTP),
                 readJob(invocation),
-                invocation.has(PASS_SETTINGS));
+                invocation.has(PASS_SETTINGS),
+                readDaemon(invocation));
+    }
+
+    private static DaemonOptions readDaemon(Invocation invocation) {
+        for (var option : List.of(EXIT_ZERO, HEALTH_CMD)) {
+            if (invocation.has(ONCE) && invocation.has(option)) {
+                throw invocation.usageError(option + " applies only to a long-running program. Remove it or --once.");
+            }
+        }
+        var healthCommand = invocation.option(HEALTH_CMD, String.class);
+        if (healthCommand.filter(String::isBlank).isPresent()) {
+            throw invocation.usageError("--health-cmd is empty. Example: --health-cmd 'redis-cli ping'");
+        }
+        var exitZero = invocation
+                .option(EXIT_ZERO, String.class)
+                .map(meaning -> ExitZero.valueOf(meaning.toUpperCase(Locale.ROOT)));
+        return new DaemonOptions(exitZero.orElse(ExitZero.UNSPECIFIED), healthCommand);
     }
 
     private static Optional<JobOptions> readJob(Invocation invocation) {

@@ -7,6 +7,6 @@ import java.time.Duration;
  *
  * @param trustPeriod how long a leader may act after it has requested a successful lease renewal
  * @param worstCaseFailover the longest time without a leader after a crash
- * @param checksApplicationHealth whether eligibility depends on the health check of an application
+ * @param checksApplicationHealth whether a health URL is configured
  */
 public record ElectionProperties(Duration trustPeriod, Duration worstCaseFailover, boolean checksApplicationHealth) {}

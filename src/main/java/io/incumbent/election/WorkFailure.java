@@ -10,8 +10,14 @@ public record WorkFailure(Term term, Cause cause, OptionalInt exitCode) {
     /** Work that has run for this long is stable. A failure before then is a <em>quick</em> failure. */
     public static final Duration STABLE_RUN_TIME = Duration.ofMinutes(1);
 
-    /** The number of quick failures in a row at which the work counts as failing persistently. */
-    public static final int QUICK_FAILURE_LIMIT = 3;
+    /** Failures are <em>in a row</em> until the work has been ready for this long, as in the kubelet. */
+    public static final Duration RESET_TIME = Duration.ofMinutes(10);
+
+    /** The number of failures in a row at which the work counts as failing persistently. */
+    public static final int FAILURE_LIMIT = 3;
+
+    /** An exit with code 0 within this time of the start is an <em>early</em> exit. */
+    public static final Duration EARLY_EXIT_TIME = Duration.ofSeconds(10);
 
     /** Failures are forgotten after this long without another one. */
     public static final Duration MEMORY = Duration.ofHours(1);
@@ -19,18 +25,24 @@ public record WorkFailure(Term term, Cause cause, OptionalInt exitCode) {
     public enum Cause {
         /** The program exited with an error. */
         EXITED,
+        /** The program exited early with code 0. This affects only the status, and only if it keeps happening. */
+        EXITED_EARLY,
         /** The session reported a failure. */
         REPORTED,
         /** The session ended without having announced a stop. */
         DISCONNECTED,
+        /** Like {@link #DISCONNECTED}, for a client that may be unable to announce a stop. */
+        CLOSED,
         /** The session missed its deadline without having announced a stop. */
         UNRESPONSIVE,
-        /** The leader stepped down because the application failed its health checks. */
-        UNHEALTHY;
+        /** The work failed its health checks. */
+        UNHEALTHY,
+        /** The program did not pass its health check within the start timeout. */
+        NOT_READY;
 
         /** Returns the value that is stored in PostgreSQL. */
         public String key() {
-            return name().toLowerCase(Locale.ROOT);
+            return (this == CLOSED ? DISCONNECTED : this).name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -40,5 +52,11 @@ public record WorkFailure(Term term, Cause cause, OptionalInt exitCode) {
 
     public static WorkFailure exited(Term term, int exitCode) {
         return new WorkFailure(term, Cause.EXITED, OptionalInt.of(exitCode));
+    }
+
+    /** Returns how long the work must be ready to have recovered from a run that was ready for the given time. */
+    public static Duration recoveryTime(Duration failedRun) {
+        return Duration.ofMillis(
+                Math.clamp(2 * failedRun.toMillis(), STABLE_RUN_TIME.toMillis(), RESET_TIME.toMillis()));
     }
 }

@@ -19,11 +19,18 @@ public interface WorkMonitor {
     void reportState(WorkState state, Term term);
 
     /**
-     * Records a failure. Call this before reporting that the work has stopped.
+     * Records a failure. Call this before reporting that the work has stopped. An exit that is reported as
+     * {@link WorkFailure.Cause#EXITED_EARLY} is ignored unless it was in fact early.
      *
      * @param restarts whether the work will restart in the same term, unless the leader hands over first
      */
     void reportFailure(WorkFailure failure, boolean restarts);
+
+    /** Returns whether the running program is unhealthy, and no standby has taken over. */
+    boolean needsRestart();
+
+    /** Returns how many failures and early exits this process has recorded. */
+    long failureCount();
 
     /** Records that the work did not stop within its time limit. */
     void reportOverrun(Term term);

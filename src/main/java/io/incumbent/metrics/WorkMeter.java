@@ -1,5 +1,6 @@
 package io.incumbent.metrics;
 
+import io.incumbent.election.WorkFailure;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.status.WorkHealth;
 import io.incumbent.platform.time.Deadline;
@@ -14,7 +15,7 @@ import java.util.Optional;
  * because a leader whose program fails may exit before it is scraped.
  */
 @Singleton
-class WorkMeter {
+public class WorkMeter {
 
     private final Ticker ticker;
     private volatile Optional<Sample> latest = Optional.empty();
@@ -29,6 +30,11 @@ class WorkMeter {
     void update(WorkSnapshot work) {
         var expiry = Deadline.after(SampleMeters.MAX_SAMPLE_AGE, ticker.nanos());
         latest = Optional.of(new Sample((double) new WorkHealth(work).consecutiveFailures(), expiry));
+    }
+
+    /** Returns whether the group's work is failing, according to a current sample. */
+    public boolean isFailing() {
+        return value() >= WorkFailure.FAILURE_LIMIT;
     }
 
     private double value() {

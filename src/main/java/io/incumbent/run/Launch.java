@@ -46,12 +46,16 @@ record Launch(
         var path =
                 environment.stream().filter(entry -> entry.startsWith("PATH=")).findFirst();
         var file = ProgramFile.find(command.getFirst(), path.map(entry -> entry.substring("PATH=".length())));
-        environment.removeIf(entry -> variables.containsKey(entry.split("=", 2)[0])
-                || (!passSettings && SETTING_VARIABLE.matcher(entry).lookingAt()));
+        environment.removeIf(
+                entry -> variables.containsKey(entry.split("=", 2)[0]) || (!passSettings && isSetting(entry)));
         variables.forEach((name, value) -> environment.add(name + "=" + value));
         var files = InheritedFiles.all();
         var inherited = InheritedState.capture();
         return new Launch(file, command, environment, files, inherited.openFileLimit(), inherited.signals());
+    }
+
+    static boolean isSetting(String variable) {
+        return SETTING_VARIABLE.matcher(variable).lookingAt();
     }
 
     void write(DataOutputStream out) throws IOException {

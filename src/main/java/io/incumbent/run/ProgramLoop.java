@@ -2,6 +2,7 @@ package io.incumbent.run;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
+import io.incumbent.election.WorkState;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.Loop;
@@ -116,6 +117,11 @@ public final class ProgramLoop {
         requestAndAwaitExit(Goal.DRAIN);
     }
 
+    /** Returns whether the program is still running, but fails its health check. */
+    public boolean isUnhealthy() {
+        return records.work().state().equals(Optional.of(WorkState.FAILED));
+    }
+
     public Duration stopTimeout() {
         return options.stopTimeout();
     }
@@ -178,6 +184,9 @@ public final class ProgramLoop {
         }
         for (var task = inbox.poll(); task != null; task = inbox.poll()) {
             task.run();
+        }
+        if (records.work().needsRestart()) {
+            apply(new ProgramEvent.Unhealthy());
         }
         apply(observe());
         if (state.isWaiting()) {
@@ -290,11 +299,13 @@ public final class ProgramLoop {
     private void startProgram(Trust trust) {
         try {
             var snapshot = leadership.state();
-            var launch = options.launch(Map.of(
+            var variables = Map.of(
                     "INCUMBENT_TERM", trust.term().toString(),
                     "INCUMBENT_GROUP", snapshot.group(),
-                    "INCUMBENT_INSTANCE", snapshot.instance()));
+                    "INCUMBENT_INSTANCE", snapshot.instance());
+            var launch = options.launch(variables);
             var program = prepareProcess();
+            records.healthCommand().setTarget(program, variables);
             var _ = program.onExit().thenRun(loop::wake);
             if (!options.inheritsInput()) {
                 discardedInput.watch();

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The arguments of {@code incumbent run}.
  *
  * @param command the program and its arguments
- * @param stopTimeout how long the program has to exit after SIGTERM
+ * @param explicitStopTimeout the value of {@code --stop-timeout}, if it is set
  * @param killMode which processes receive SIGTERM
  * @param restart whether to restart the program on this instance when it exits on its own
  * @param http whether this instance serves HTTP
@@ -24,19 +24,32 @@ import java.util.stream.Stream;
  */
 public record ProgramOptions(
         List<String> command,
-        Duration stopTimeout,
+        Optional<Duration> explicitStopTimeout,
         KillMode killMode,
         boolean restart,
         boolean http,
         Optional<JobOptions> job,
-        boolean passSettings) {
+        boolean passSettings,
+        DaemonOptions daemon) {
 
     public static final Duration DEFAULT_STOP_TIMEOUT = Duration.ofSeconds(10);
 
     /** Returns the default options for a command. */
     public static ProgramOptions of(List<String> command) {
         return new ProgramOptions(
-                command, DEFAULT_STOP_TIMEOUT, KillMode.CONTROL_GROUP, false, false, Optional.empty(), false);
+                command,
+                Optional.empty(),
+                KillMode.CONTROL_GROUP,
+                false,
+                false,
+                Optional.empty(),
+                false,
+                DaemonOptions.DEFAULT);
+    }
+
+    /** Returns how long the program has to exit after SIGTERM. */
+    public Duration stopTimeout() {
+        return explicitStopTimeout.orElse(DEFAULT_STOP_TIMEOUT);
     }
 
     public boolean once() {
@@ -50,13 +63,14 @@ public record ProgramOptions(
     /** Replaces the decoded command with its bytes, which are the last elements of {@link #rawArguments}. */
     public ProgramOptions withRawCommand(List<String> rawArguments) {
         var rawCommand = rawArguments.subList(rawArguments.size() - command.size(), rawArguments.size());
-        return new ProgramOptions(rawCommand, stopTimeout, killMode, restart, http, job, passSettings);
+        return new ProgramOptions(rawCommand, explicitStopTimeout, killMode, restart, http, job, passSettings, daemon);
     }
 
     /** Encodes the options as strings, which is the only form in which Quarkus passes arguments to beans. */
     public List<String> encode() {
         var encodedJob = job.map(JobOptions::encode).orElse("");
-        var options = Stream.of(stopTimeout, killMode, restart, http, encodedJob, passSettings)
+        var stopTimeout = explicitStopTimeout.map(Duration::toString).orElse("");
+        var options = Stream.of(stopTimeout, killMode, restart, http, encodedJob, passSettings, daemon.encode())
                 .map(Object::toString);
         return Stream.concat(options, command.stream()).toList();
     }
@@ -64,13 +78,14 @@ public record ProgramOptions(
     /** Reverses {@link #encode}. */
     static ProgramOptions decode(List<String> values) {
         return new ProgramOptions(
-                values.subList(6, values.size()),
-                Duration.parse(values.get(0)),
+                values.subList(7, values.size()),
+                Optional.of(values.get(0)).filter(text -> !text.isEmpty()).map(Duration::parse),
                 KillMode.valueOf(values.get(1)),
                 Boolean.parseBoolean(values.get(2)),
                 Boolean.parseBoolean(values.get(3)),
                 Optional.of(values.get(4)).filter(text -> !text.isEmpty()).map(JobOptions::decode),
-                Boolean.parseBoolean(values.get(5)));
+                Boolean.parseBoolean(values.get(5)),
+                DaemonOptions.decode(values.get(6)));
     }
 
     /**

@@ -153,6 +153,10 @@ final class ProgramProcess {
         return pipes.jobExitCode().isPresent();
     }
 
+    long supervisorPid() {
+        return supervisor.pid();
+    }
+
     boolean isAlive() {
         return supervisor.isAlive();
     }

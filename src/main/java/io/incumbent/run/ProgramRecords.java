@@ -5,11 +5,11 @@ import io.incumbent.run.lifecycle.JobEnding;
 import java.util.Optional;
 
 /**
- * Where the runs of the program are recorded.
+ * Where the runs of the program are reported.
  *
  * @param runLog the runs of a job, or empty if the program is a daemon
  */
-record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog) {
+record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog, HealthCommandRunner healthCommand) {
 
     /** Returns the run log, which only the lifecycle of a job uses. */
     RunLog runs() {

@@ -7,10 +7,12 @@ import io.incumbent.election.LeadershipEvents;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.ProgramExitListener;
 import io.incumbent.election.WorkMonitor;
+import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.schema.DatabaseSetup;
+import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.OutageLog;
 import io.incumbent.platform.loop.Loop.Work;
@@ -22,6 +24,7 @@ import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
+import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Sets up {@code incumbent run} and logs each change of leader. */
@@ -48,13 +51,11 @@ public class ProgramService {
             DatabaseSetup database,
             HistoryCleanup cleanup,
             Notices notices,
+            HealthCommandRunner healthCommand,
+            Config config,
             @ConfigProperty(name = "incumbent.application.socket") Optional<String> socket,
             @ConfigProperty(name = "incumbent.history.retention") Duration retention) {
-        if (runMode == RunMode.RUN && election.checksApplicationHealth()) {
-            throw new ConfigurationException(
-                    "incumbent.application.health-url cannot be used with incumbent run, because"
-                            + " the program runs only on the leader. Remove the setting.");
-        }
+
         if (runMode == RunMode.RUN && socket.isPresent()) {
             throw new ConfigurationException("incumbent.application.socket cannot be used with incumbent run, which"
                     + " starts and stops the program itself. Remove the setting.");
@@ -65,6 +66,15 @@ public class ProgramService {
         }
         OutageLog.logRecoveriesAsWarnings();
         var options = ProgramOptions.decode(RunMode.parameters(arguments));
+        if (options.once() && election.checksApplicationHealth()) {
+            throw new ConfigurationException("incumbent.application.health-url cannot be used with --once. Remove the"
+                    + " setting, and use --timeout to stop a job that hangs.");
+        }
+        var stopTimeout = config.getConfigValue("incumbent.application.stop-timeout");
+        if (ConfigKeys.isSetByUser(stopTimeout) && options.explicitStopTimeout().isEmpty()) {
+            LOG.warn("%s does not apply to incumbent run, which kills the program %s after SIGTERM. Use --stop-timeout."
+                    .formatted(stopTimeout.getName(), DurationText.of(options.stopTimeout())));
+        }
         var history = new ExitHistory(leadership, identity.group());
         options.job().flatMap(job -> job.checkRetention(retention)).ifPresent(error -> {
             throw new ConfigurationException(error);
@@ -75,13 +85,17 @@ public class ProgramService {
         var runs = options.job()
                 .map(job -> new RunLog(leadership, connections, identity, job, options.command(), ProcessAge::get));
         var policy = new ProgramPolicy(
-                options.restart(), options.stopTimeout(), election.trustPeriod(), election.worstCaseFailover());
+                options.restart(),
+                options.daemon().exitZero(),
+                options.stopTimeout(),
+                election.trustPeriod(),
+                election.worstCaseFailover());
         this.loop = Optional.of(new ProgramLoop(
                 options,
                 policy,
                 leadership,
                 notifier,
-                new ProgramRecords(work, runs),
+                new ProgramRecords(work, runs, healthCommand),
                 ticker,
                 loops.create("program", Work.CALLS_STORES),
                 new ApplicationExit(leadership, history, exitListener, cleanup, notices),

@@ -2,6 +2,7 @@ package io.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.run.DaemonOptions;
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.protocol.KillMode;
@@ -45,12 +46,13 @@ class ReleasedCommandLinesTest {
         assertThat(TestCli.programOptions(line.split(" ")))
                 .isEqualTo(new ProgramOptions(
                         List.of(command.split(" ")),
-                        stopTimeout,
+                        Optional.of(stopTimeout).filter(it -> !it.equals(Duration.ofSeconds(10))),
                         KillMode.CONTROL_GROUP,
                         flags.contains("restart"),
                         flags.contains("http"),
                         flags.contains("once") ? Optional.of(defaultJob) : Optional.empty(),
-                        flags.contains("pass")));
+                        flags.contains("pass"),
+                        DaemonOptions.DEFAULT));
     }
 
     @ParameterizedTest

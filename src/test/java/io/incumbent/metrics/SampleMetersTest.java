@@ -47,7 +47,8 @@ class SampleMetersTest {
         var gauge = registry.get("incumbent.work.consecutive.failures").gauge();
         assertThat(gauge.value()).isNaN();
 
-        var failure = new WorkSnapshot.Failure(7, "a", "host", Instant.EPOCH, "exited", 3, true);
+        var failure = new WorkSnapshot.Failure(
+                7, "a", "host", Instant.EPOCH, "exited", 3, true, Optional.of(Duration.ZERO), Duration.ZERO);
         meter.update(new WorkSnapshot(Instant.EPOCH, Optional.empty(), Optional.empty(), List.of(failure, failure)));
         assertThat(gauge.value()).isEqualTo(2);
 

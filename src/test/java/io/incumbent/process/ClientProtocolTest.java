@@ -149,7 +149,7 @@ class ClientProtocolTest {
     @Test
     void reportsAFailureAfterTheWorkHasEndedAndRemainsACandidate() throws IOException {
         var application = start(100, 1);
-        try (var connection = accept()) {
+        try (var connection = new ScriptedSession(server, "orders failures strict")) {
             connection.send("RUN 7 600000");
 
             assertThat(connection.readAfterWork(7)).isEqualTo("FAILED 7");
@@ -157,7 +157,7 @@ class ClientProtocolTest {
             application.awaitLog("out of order");
 
             connection.send("WAIT\nWAKE");
-            assertThat(connection.read()).isEqualTo("IDLE");
+            assertThat(connection.read()).isEqualTo("IDLE strict");
         }
     }
 

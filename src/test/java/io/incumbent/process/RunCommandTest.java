@@ -225,7 +225,7 @@ class RunCommandTest {
                     .contains("/no/such/program");
 
             var healthCheckSettings = Map.of("INCUMBENT_APPLICATION_HEALTH_URL", "http://localhost:1");
-            assertThat(cluster.execute(healthCheckSettings, 1, "run", "--", "true"))
+            assertThat(cluster.execute(healthCheckSettings, 1, "run", "--once", "--", "true"))
                     .contains("health-url");
         }
     }

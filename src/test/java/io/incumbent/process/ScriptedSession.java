@@ -24,7 +24,7 @@ final class ScriptedSession implements AutoCloseable {
         requests = new BufferedReader(Channels.newReader(channel, StandardCharsets.US_ASCII));
         assertThat(read()).isEqualTo("ATTACH 1");
         send("ATTACHED 1 600000 " + groupAndFeatures);
-        assertThat(read()).isEqualTo("IDLE");
+        assertThat(read()).isEqualTo(groupAndFeatures.endsWith(" strict") ? "IDLE strict" : "IDLE");
     }
 
     void send(String lines) throws IOException {

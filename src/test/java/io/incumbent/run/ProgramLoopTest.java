@@ -16,6 +16,7 @@ import io.incumbent.election.store.Poll;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.lifecycle.JobEnding;
 import io.incumbent.run.lifecycle.ProgramPolicy;
 import io.incumbent.run.lifecycle.RecordedRun;
@@ -48,7 +49,11 @@ class ProgramLoopTest {
     private ProgramLoop createLoop(TestLeadership leadership, String... arguments) {
         var options = TestCli.programOptions(arguments);
         var policy = new ProgramPolicy(
-                options.restart(), options.stopTimeout(), Duration.ofSeconds(8), Duration.ofSeconds(10));
+                options.restart(),
+                ExitZero.UNSPECIFIED,
+                options.stopTimeout(),
+                Duration.ofSeconds(8),
+                Duration.ofSeconds(10));
         Ticker ticker = now::get;
         var exit = new ProgramExit() {
             @Override
@@ -81,7 +86,7 @@ class ProgramLoopTest {
                 policy,
                 leadership,
                 notifier,
-                new ProgramRecords(eligibility.work(), Optional.empty()),
+                new ProgramRecords(eligibility.work(), Optional.empty(), new HealthCommandRunner()),
                 ticker,
                 new Loops(ticker, new SimpleMeterRegistry()).create("program", Work.CALLS_STORES),
                 exit,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.cli.TestCli;
+import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.protocol.KillMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,22 +32,24 @@ class ProgramOptionsTest {
         assertThat(options("--restart --stop-timeout=1m --http -- sleep --http"))
                 .isEqualTo(new ProgramOptions(
                         List.of("sleep", "--http"),
-                        Duration.ofMinutes(1),
+                        Optional.of(Duration.ofMinutes(1)),
                         KillMode.CONTROL_GROUP,
                         true,
                         true,
                         Optional.empty(),
-                        false));
+                        false,
+                        DaemonOptions.DEFAULT));
         assertThat(options("--once --pass-settings sleep -- 1"))
                 .isEqualTo(new ProgramOptions(
                         List.of("sleep", "--", "1"),
-                        Duration.ofSeconds(10),
+                        Optional.empty(),
                         KillMode.CONTROL_GROUP,
                         false,
                         false,
                         Optional.of(new JobOptions(
                                 Duration.ofSeconds(30), Optional.empty(), Optional.empty(), Optional.empty(), false)),
-                        true));
+                        true,
+                        DaemonOptions.DEFAULT));
     }
 
     @Test
@@ -151,5 +154,13 @@ class ProgramOptionsTest {
         } catch (CommandLineException e) {
             return e.exitCode();
         }
+    }
+
+    @Test
+    void optionsOfALongRunningProgramSurviveEncoding() {
+        var options = TestCli.programOptions("--exit-zero=expected", "--health-cmd", "test -e 'a b'", "sleep");
+
+        assertThat(options.daemon()).isEqualTo(new DaemonOptions(ExitZero.EXPECTED, Optional.of("test -e 'a b'")));
+        assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
     }
 }

@@ -188,7 +188,8 @@ final class SupervisedProgram implements AutoCloseable {
                     .map(_ ->
                             new JobOptions(Duration.ZERO, Optional.empty(), Optional.empty(), Optional.empty(), stdin));
             var killMode = System.getenv("MIXED") == null ? KillMode.CONTROL_GROUP : KillMode.MIXED;
-            return new ProgramOptions(List.of(), stopTimeout, killMode, false, false, job, false);
+            return new ProgramOptions(
+                    List.of(), Optional.of(stopTimeout), killMode, false, false, job, false, DaemonOptions.DEFAULT);
         }
 
         private static long deadlineAfter(Duration time) {

@@ -159,7 +159,11 @@ public final class TestCoordinator implements AutoCloseable {
                         inbox,
                         advertisement,
                         stores,
-                        beans.host(instance, TestConfig.of(ApplicationConfig.class, settings), vertx.getDelegate()),
+                        beans.host(
+                                instance,
+                                TestConfig.of(ApplicationConfig.class, settings),
+                                Optional.empty(),
+                                vertx.getDelegate()),
                         meters,
                         transitions));
         splitBrains = election.splitBrains();

@@ -3,6 +3,7 @@ package io.incumbent.api.status;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkMonitor;
 import io.incumbent.platform.database.connection.PoolState;
 import io.incumbent.platform.database.schema.DatabaseStatus;
 import io.incumbent.platform.logging.OutageLog;
@@ -28,6 +29,14 @@ public final class StatusJson {
      */
     public static String encode(JsonObject fields) {
         return Json.encode(toJsonValue(fields));
+    }
+
+    /** Describes the work of this instance, if it has any. */
+    public static Optional<JsonObject> work(WorkMonitor work, boolean failingInGroup) {
+        return work.state().map(state -> new JsonObject()
+                .put("state", state.key())
+                .put("failureCount", work.failureCount())
+                .put("failing", failingInGroup));
     }
 
     private static @Nullable Object toJsonValue(@Nullable Object value) {

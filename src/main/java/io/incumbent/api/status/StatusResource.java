@@ -2,8 +2,10 @@ package io.incumbent.api.status;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipState;
+import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.routing.InstanceHealth;
 import io.incumbent.metrics.MetricsSnapshots;
+import io.incumbent.metrics.WorkMeter;
 import io.incumbent.platform.database.connection.PoolStates;
 import io.incumbent.platform.database.schema.DatabaseLocation;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
@@ -35,6 +37,8 @@ class StatusResource {
 
     private final Leadership leadership;
     private final InstanceHealth health;
+    private final WorkMonitor work;
+    private final WorkMeter workMeter;
     private final DeadSignals deadSignals;
     private final DatabaseReadiness database;
     private final PoolStates pools;
@@ -47,6 +51,8 @@ class StatusResource {
     StatusResource(
             Leadership leadership,
             InstanceHealth health,
+            WorkMonitor work,
+            WorkMeter workMeter,
             DeadSignals deadSignals,
             DatabaseReadiness database,
             PoolStates pools,
@@ -54,6 +60,8 @@ class StatusResource {
             Config config) {
         this.leadership = leadership;
         this.health = health;
+        this.work = work;
+        this.workMeter = workMeter;
         this.deadSignals = deadSignals;
         this.database = database;
         this.pools = pools;
@@ -104,6 +112,7 @@ class StatusResource {
                 .put("waitingFor", state.waitingFor())
                 .put("stores", state.stores())
                 .put("application", state.application())
+                .put("work", StatusJson.work(work, workMeter.isFailing()))
                 .put("paused", state.pause().isPresent())
                 .put("pause", state.pause())
                 .put("asOf", asOf)

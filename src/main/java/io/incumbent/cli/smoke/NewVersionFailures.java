@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Collects the failures of the new version's work, from the leadership history and from container restarts. */
+/** Collects the failures of the new version's work, from its instances, the history and container restarts. */
 final class NewVersionFailures {
 
     private static final Set<String> FAILURE_REASONS = Set.of("failed", "detached", "unhealthy", "exited", "crashed");
@@ -23,6 +23,9 @@ final class NewVersionFailures {
     private final Map<String, String> podUidByInstance = new HashMap<>();
 
     private final Map<Long, Integer> restartsByTerm = new HashMap<>();
+    private final Map<String, Long> failureCounts = new HashMap<>();
+    private long reportedDuringCheck;
+    private boolean anyFailed;
     private final Set<String> duringCheck = new LinkedHashSet<>();
     private final Set<String> recent = new LinkedHashSet<>();
     private OptionalLong lastTermEndedBeforeCheck = OptionalLong.empty();
@@ -31,6 +34,11 @@ final class NewVersionFailures {
     void observe(Replica replica) {
         var pod = replica.pod();
         podUidByInstance.put(replica.instance(), pod.uid());
+        anyFailed |= replica.failureCount() > 0 || pod.restarts() > 0;
+        var counted = failureCounts.put(replica.instance(), replica.failureCount());
+        if (counted != null) {
+            reportedDuringCheck += replica.failureCount() - counted;
+        }
         if (replica.isLeader()) {
             var before = restartsByTerm.put(replica.leaderTerm(), pod.restarts());
             if (before != null && before < pod.restarts()) {
@@ -65,6 +73,16 @@ final class NewVersionFailures {
 
     boolean isNewInstance(String instance) {
         return podUidByInstance.containsKey(instance);
+    }
+
+    /** Returns how many failures the instances have reported during the check, whether or not they ended a term. */
+    long reportedDuringCheck() {
+        return reportedDuringCheck;
+    }
+
+    /** Returns whether the work has failed on the new version, as opposed to only on the version that it replaces. */
+    boolean hasAny() {
+        return anyFailed;
     }
 
     List<String> duringCheck() {

@@ -3,6 +3,7 @@ package io.incumbent.cli.smoke;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.incumbent.cli.http.HttpConnector;
+import io.incumbent.election.WorkState;
 import io.incumbent.platform.logging.LogText;
 import java.io.IOException;
 import java.util.Optional;
@@ -51,7 +52,30 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
     }
 
     boolean isWorking() {
-        return isLeader() && healthProblem().isEmpty() && pod.unreadyContainer().isEmpty();
+        return isLeader()
+                && workState().equals(WorkState.RUNNING.key())
+                && healthProblem().isEmpty()
+                && pod.unreadyContainer().isEmpty();
+    }
+
+    /** An instance that reports no work has an application that is active for the whole term. */
+    private String workState() {
+        return status.at("/work/state").asText(WorkState.RUNNING.key());
+    }
+
+    /** Returns whether the leader's program is about to run, for example after it has recycled itself. */
+    boolean isBetweenRuns() {
+        return isLeader()
+                && (workState().equals(WorkState.STOPPED.key()) || workState().equals(WorkState.STARTING.key()));
+    }
+
+    long failureCount() {
+        return status.at("/work/failureCount").asLong();
+    }
+
+    /** Returns whether the status of the group says that its work is failing. */
+    boolean reportsFailingWork() {
+        return status.at("/work/failing").asBoolean();
     }
 
     /** A Ready pod counts even if it cannot take over, because an operator may have made its instance ineligible. */
@@ -68,10 +92,12 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
                 || (isLeader() && healthProblem().isPresent());
     }
 
-    /** Returns a value that changes if a container restarts or the application is unhealthy between two polls. */
+    /** Returns a value that changes if a container restarts or the work fails between two polls. */
     String incarnation() {
         return instance() + " " + pod.restarts() + " "
-                + status.at("/application/since").asText();
+                + (isLeader()
+                        ? Long.toString(failureCount())
+                        : status.at("/application/since").asText());
     }
 
     /** The detail shows the first failed check, whereas {@code healthy} stays true until several have failed. */
@@ -94,7 +120,7 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
         if (isLeader()) {
             return pod.unreadyContainer()
                     .map(name -> "container " + name + " is not ready")
-                    .orElse("it is the leader");
+                    .orElse("it is the leader, and its work is " + workState());
         }
         if (status.hasNonNull("waitingFor")) {
             return LogText.excerpt(status.at("/waitingFor/detail").asText());

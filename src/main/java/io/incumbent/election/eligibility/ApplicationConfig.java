@@ -7,15 +7,29 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Settings for the application that this instance is a sidecar for. */
+/** Settings for the application that this instance runs, or is a sidecar for. */
 @ConfigMapping(prefix = "incumbent.application")
 public interface ApplicationConfig {
 
     /**
      * The URL of your application's health check, such as {@code http://localhost:8081/health}. An instance is not
-     * elected while its application is unhealthy.
+     * elected while its application is unhealthy. Under {@code incumbent run}, only the running program is checked.
      */
     Optional<URI> healthUrl();
+
+    /** The time between health checks. Defaults to the renew interval. */
+    Optional<Duration> healthInterval();
+
+    /** How long a health check may take before it has failed. Defaults to the renew interval. */
+    Optional<Duration> healthTimeout();
+
+    /** How many health checks in a row must fail before the application is unhealthy. */
+    @WithDefault("3")
+    int healthFailureThreshold();
+
+    /** How long the program of {@code incumbent run} may take to pass its first health check. */
+    @WithDefault("5m")
+    Duration startTimeout();
 
     /**
      * The path of a Unix domain socket on which the instance accepts application sessions, such as
@@ -27,7 +41,7 @@ public interface ApplicationConfig {
     /**
      * How long an attached application may take to stop its work in a handover. After this time, the handover waits for
      * at most one more leadership validity period. A failback has no such limit. With the proxy, requests in progress
-     * first get the same time to finish.
+     * first get the same time to finish. {@code incumbent run} uses {@code --stop-timeout} instead.
      */
     @WithDefault("10s")
     Duration stopTimeout();

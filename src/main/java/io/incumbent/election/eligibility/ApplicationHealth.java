@@ -1,104 +1,131 @@
 package io.incumbent.election.eligibility;
 
+import io.incumbent.election.LeadershipState;
+import io.incumbent.election.WorkState;
 import io.incumbent.election.work.WorkEvent;
+import io.incumbent.election.work.WorkRun;
 import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogText;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /**
- * Tracks the health of the application that runs next to this instance. The application is unhealthy until its first
- * successful check, and again after several consecutive failures.
+ * Performs the health checks, passes their results to the {@link WorkTracker}, and describes them.
  *
- * <p>One failed check disqualifies this instance as a successor, but a leader steps down only after several. If all
- * applications fail at the same time, the standbys are therefore disqualified first, and the leader keeps leadership.
+ * <p>The health of an application that also runs on standbys affects eligibility. One failed check disqualifies this
+ * instance as a successor, but a leader steps down only after several. If all applications fail at the same time, the
+ * standbys are therefore disqualified first, and the leader keeps leadership.
  */
 public final class ApplicationHealth {
 
     private static final Log LOG = Log.of(ApplicationHealth.class);
 
+    /** After this time, the log says why a program is still starting, in case its check is misconfigured. */
+    private static final Duration SLOW_START = Duration.ofSeconds(10);
+
     private final Eligibility eligibility;
-    private final Optional<Callable<Optional<String>>> probe;
+    private final WorkTracker work;
+    private final HealthCheck check;
 
     private boolean firstCheckDone;
+    private long slowRun;
+
     private Instant failingSince = Instant.now();
-    private volatile Status status = new Status(false, "not checked yet", failingSince);
+    private volatile LeadershipState.Application status =
+            new LeadershipState.Application(false, "not checked yet", failingSince);
 
-    /**
-     * The current health of the application.
-     *
-     * @param detail the result of the most recent check
-     * @param since the wall-clock time at which the application became healthy or started to fail
-     */
-    public record Status(boolean healthy, String detail, Instant since) {}
-
-    /**
-     * Creates a tracker that uses the given probe.
-     *
-     * @param probe a blocking check that returns the problem, if any, and whose {@code toString()} returns the URL that
-     *     it checks; empty if no health check is configured
-     */
-    public ApplicationHealth(Eligibility eligibility, Optional<Callable<Optional<String>>> probe) {
+    public ApplicationHealth(Eligibility eligibility, HealthCheck check) {
         this.eligibility = eligibility;
-        this.probe = probe;
-        probe.ifPresent(_ -> eligibility.work().apply(new WorkEvent.ChecksEnabled()));
-        eligibility.reportQuietly(
-                Eligibility.Source.APPLICATION, unhealthyReason().map(Ineligibility.Unhealthy::new));
-    }
-
-    /** Returns the application's status, or empty if no health check is configured. */
-    public Optional<Status> status() {
-        return probe.map(_ -> status);
-    }
-
-    private Optional<String> unhealthyReason() {
-        var current = status;
-        if (current.healthy()) {
-            return Optional.empty();
-        }
-        return probe.map(target -> "the application at " + target + " has been unhealthy since "
-                + current.since().truncatedTo(ChronoUnit.SECONDS) + ": " + current.detail());
-    }
-
-    /** Performs one health check, and blocks until it has finished. */
-    public void check() throws Exception {
-        if (probe.isPresent()) {
-            recordResult(probe.get().call());
+        this.work = eligibility.work();
+        this.check = check;
+        work.apply(new WorkEvent.ChecksEnabled(check.policy()));
+        if (!check.policy().checksProgram()) {
+            eligibility.reportQuietly(Eligibility.Source.APPLICATION, Optional.of(unhealthy()));
         }
     }
 
-    private synchronized void recordResult(Optional<String> problem) {
-        var previous = status;
-        var work = eligibility.work();
-        boolean wasFailing = work.current().failedChecks() > 0;
-        work.apply(new WorkEvent.Checked(problem.isEmpty()));
+    /** Returns the health. A program has none while it is starting, stopping or stopped. */
+    public Optional<LeadershipState.Application> status() {
+        var state = work.current().run().state();
+        boolean known = !check.policy().checksProgram() || state == WorkState.RUNNING || state == WorkState.FAILED;
+        return known ? Optional.of(status) : Optional.empty();
+    }
+
+    /** Performs one health check for the given run, and blocks until it has finished. */
+    public void check(long run) throws InterruptedException {
+        Optional<String> problem;
+        try {
+            problem = check.probe().call();
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            problem = Optional.of("the check could not run (" + LogText.excerpt(String.valueOf(e.getMessage())) + ")");
+        }
+        recordResult(run, problem);
+    }
+
+    private synchronized void recordResult(long run, Optional<String> problem) {
+        var before = work.current();
+        work.apply(new WorkEvent.Checked(run, problem.isEmpty()));
+        if (!before.acceptsCheck(run)) {
+            return;
+        }
         boolean healthy = work.current().isHealthy();
         var now = Instant.now();
-        if (problem.isPresent() && !wasFailing) {
+        if (before.run().awaitsCheck()) {
+            failingSince = now.minus(before.run().age());
+        } else if (before.failedChecks() == 0) {
             failingSince = now;
         }
-        var healthySince = previous.healthy() ? previous.since() : now;
-        var since = healthy ? healthySince : failingSince;
-        status = new Status(healthy, problem.orElse("healthy"), since);
-
-        if (healthy != previous.healthy() || !firstCheckDone) {
-            logStatus();
+        var healthySince = before.isHealthy() ? status.since() : now;
+        status = new LeadershipState.Application(
+                healthy, problem.orElse("healthy"), healthy ? healthySince : failingSince);
+        if (check.policy().checksProgram()) {
+            logProgram(before.run(), work.current().run());
+        } else {
+            updateEligibility(problem, healthy != before.isHealthy() || !firstCheckDone);
         }
         firstCheckDone = true;
-
-        eligibility.report(
-                Eligibility.Source.APPLICATION,
-                unhealthyReason()
-                        .<Ineligibility>map(Ineligibility.Unhealthy::new)
-                        .or(() -> problem.map(_ -> new Ineligibility.FailedHealthCheck())));
     }
 
-    private void logStatus() {
-        unhealthyReason()
-                .ifPresentOrElse(
-                        reason -> LOG.warn("this instance is not eligible for election because " + reason),
-                        () -> LOG.info("the application at " + probe.orElseThrow()
-                                + " is healthy, so it no longer prevents this instance from being elected"));
+    /** Under {@code incumbent run}, only warnings and errors are logged by default. */
+    private void logProgram(WorkRun before, WorkRun run) {
+        var result = " (" + check.probe() + "): " + status.detail();
+        if (run.state() == WorkState.FAILED && before.state() != WorkState.FAILED) {
+            LOG.warn(
+                    run.awaitsCheck()
+                            ? "the program did not pass its health check within incumbent.application.start-timeout"
+                                    + result
+                            : "the program has failed its health check" + result);
+        } else if (run.state() == WorkState.STARTING
+                && slowRun != run.number()
+                && run.age().compareTo(SLOW_START) > 0) {
+            slowRun = run.number();
+            LOG.warn("waiting for the program to pass its first health check" + result);
+        } else if (run.state() == WorkState.RUNNING
+                && before.state() != WorkState.RUNNING
+                && (before.number() == slowRun || before.state() == WorkState.FAILED)) {
+            LOG.warn("the program has passed its health check");
+        }
+    }
+
+    private void updateEligibility(Optional<String> problem, boolean changed) {
+        if (changed && status.healthy()) {
+            LOG.info("the application at " + check.probe()
+                    + " is healthy, so it no longer prevents this instance from being elected");
+        } else if (changed) {
+            LOG.warn("this instance is not eligible for election because "
+                    + unhealthy().description());
+        }
+        eligibility.report(
+                Eligibility.Source.APPLICATION,
+                status.healthy() ? problem.map(_ -> new Ineligibility.FailedHealthCheck()) : Optional.of(unhealthy()));
+    }
+
+    private Ineligibility.Unhealthy unhealthy() {
+        return new Ineligibility.Unhealthy("the application at " + check.probe() + " has been unhealthy since "
+                + status.since().truncatedTo(ChronoUnit.SECONDS) + ": " + status.detail());
     }
 }

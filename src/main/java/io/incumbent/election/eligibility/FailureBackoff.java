@@ -76,7 +76,9 @@ public final class FailureBackoff {
     public synchronized RecentFailures failures() {
         var failures = saved.after(Duration.ofNanos(ticker.nanos() - polledAt));
         for (var entry : unsaved()) {
-            failures = failures.plus(entry.age(), entry.run().quick());
+            if (entry.run().countsAgainstInstance()) {
+                failures = failures.plus(entry.age(), entry.run().quick());
+            }
         }
         return failures.after(Duration.ZERO);
     }

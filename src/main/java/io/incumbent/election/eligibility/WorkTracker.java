@@ -78,6 +78,16 @@ public final class WorkTracker implements WorkMonitor {
     }
 
     @Override
+    public boolean needsRestart() {
+        return machine.needsRestart();
+    }
+
+    @Override
+    public long failureCount() {
+        return machine.failureCount();
+    }
+
+    @Override
     public void reportOverrun(Term term) {
         overranTerm = term;
     }
@@ -99,13 +109,14 @@ public final class WorkTracker implements WorkMonitor {
         }
         var after = step.next();
         boolean becameStable = after.isStable() && !before.isStable();
-        if (step.failure().isPresent() || after.run().state() != before.run().state() || becameStable) {
+        boolean recovered = after.hasRecovered() && !before.hasRecovered() && hasRecentFailures();
+        if (step.failure().isPresent() || after.run().state() != before.run().state() || becameStable || recovered) {
             onChange.run();
         }
-        if (becameStable && hasRecentFailures()) {
+        if (recovered) {
             // Under "incumbent run", only warnings and errors are logged by default.
-            LOG.warn("the work has recovered, and has run for " + DurationText.of(WorkFailure.STABLE_RUN_TIME)
-                    + " without failing");
+            LOG.warn("the work has recovered, and has run for "
+                    + DurationText.of(after.streak().recoveryTime()) + " without failing");
         }
     }
 

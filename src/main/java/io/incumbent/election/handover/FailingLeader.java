@@ -12,6 +12,7 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Threads;
 import io.incumbent.election.work.FailedTerm;
+import io.incumbent.election.work.WorkEvent;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
@@ -69,16 +70,20 @@ public final class FailingLeader implements TransitionListener, PollListener {
 
     private void handOver(FailedTerm failed, boolean first) {
         boolean unhealthy = failed.reason() == EndReason.UNHEALTHY;
-        var problem = unhealthy ? "the application is unhealthy" : "the program keeps failing";
+        boolean checksProgram = eligibility.work().current().checksProgram();
+        var subject = unhealthy && !checksProgram ? "the application" : "the program";
+        var problem = subject + (unhealthy ? " is unhealthy" : " keeps failing");
         handover.stepDown(StepDownRequest.failing(failed.term(), failed.reason()), reply -> {
             inProgress = false;
             if (reply.failure().isEmpty()) {
                 LOG.warn(LogMessage.of("gave up leadership because " + problem + " on this instance")
                         .with("term", failed.term()));
-                if (unhealthy) {
+                // The check of a program never decides whether a standby is eligible.
+                if (unhealthy && !checksProgram) {
                     startBackoff();
                 }
             } else if (first) {
+                eligibility.work().apply(new WorkEvent.HandoverRejected(failed));
                 LOG.warn("keeping leadership although " + problem + ": "
                         + reply.failure().get());
             }

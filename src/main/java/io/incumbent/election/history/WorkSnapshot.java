@@ -1,6 +1,8 @@
 package io.incumbent.election.history;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.incumbent.election.WorkFailure;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +33,12 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
      */
     public record Holder(long term, Duration ledFor, Optional<String> state) {}
 
-    /** A recorded failure. It is serialized directly in HTTP responses, and documented in META-INF/openapi.yaml. */
+    /**
+     * A recorded failure. It is serialized directly in HTTP responses, and documented in META-INF/openapi.yaml.
+     *
+     * @param readyFor how long the work had been ready, or empty if the failure counts only if it is quick
+     * @param readyAfterward the longest time that the work has been ready since, on any instance
+     */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.ALWAYS)
     public record Failure(
@@ -41,5 +48,12 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
             Instant failedAt,
             String cause,
             @Nullable Integer exitCode,
-            boolean quick) {}
+            boolean quick,
+            @JsonIgnore Optional<Duration> readyFor,
+            @JsonIgnore Duration readyAfterward) {
+
+        public boolean hasCause(WorkFailure.Cause expected) {
+            return cause.equals(expected.key());
+        }
+    }
 }

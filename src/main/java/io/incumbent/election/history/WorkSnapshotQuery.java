@@ -63,7 +63,9 @@ public final class WorkSnapshotQuery {
                 instant(row, "failed_at"),
                 row.getString("cause"),
                 row.getObject("exit_code", Integer.class),
-                row.getBoolean("quick"));
+                row.getBoolean("quick"),
+                Optional.ofNullable(row.getObject("ready_ms", Long.class)).map(Duration::ofMillis),
+                Duration.ofMillis(row.getLong("ready_afterward_ms")));
     }
 
     private static Instant instant(ResultSet row, String column) throws SQLException {

@@ -2,6 +2,7 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.eligibility.FailureBackoff;
+import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.SqlStatement;
 import java.sql.Connection;
@@ -16,6 +17,7 @@ record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
 
     private static final String FILE = "election/work_failures.sql";
     private static final SqlStatement SAVE = SqlStatement.load(FILE, "save");
+    private static final SqlStatement SAVE_PROGRESS = SqlStatement.load(FILE, "save_progress");
     private static final SqlStatement SAVE_CRASHES = SqlStatement.load(FILE, "save_crashes");
     private static final SqlStatement DELETE_OLD = SqlStatement.load(FILE, "delete_old");
 
@@ -30,11 +32,27 @@ record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
                     .with("term", unsaved.run().failure().term().number())
                     .with("age_ms", unsaved.age())
                     .with("cause", unsaved.run().failure().cause().key())
-                    .with("exit_code", unsaved.run().failure().exitCode().orElse(0))
+                    .with("exit_code", unsaved.run().failure().exitCode().orElse(-1))
+                    .with(
+                            "ready_ms",
+                            unsaved.run()
+                                    .storedReadyFor()
+                                    .map(Duration::toMillis)
+                                    .orElse(-1L))
                     .with("quick", unsaved.run().quick())
                     .then(deleteOld())
                     .execute(connection);
         }
+    }
+
+    /** Records how long the work has been ready since the earlier failures of the group. */
+    void saveProgress(Connection connection, Progress progress) throws SQLException {
+        SAVE_PROGRESS
+                .with("group_name", identity.group())
+                .with("term", progress.term().number())
+                .with("failures_before", progress.failuresBefore())
+                .with("ready_ms", progress.readyFor())
+                .execute(connection);
     }
 
     /** Saves the failures of instances that crashed together with their work, and so could not save them. */

@@ -14,6 +14,7 @@ import io.incumbent.election.store.Standbys;
 import io.incumbent.election.store.SyncMeters;
 import io.incumbent.election.store.SyncMeters.Operation;
 import io.incumbent.election.store.TermStore;
+import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.FreshConnections;
@@ -53,6 +54,7 @@ public final class LeadershipStore implements TermStore {
     private final PollQuery pollQuery;
     private volatile String databaseId = "";
     private volatile long crashesSavedAtVersion = -1;
+    private volatile Optional<Progress> savedProgress = Optional.empty();
 
     public LeadershipStore(
             ElectionConnections connections,
@@ -221,12 +223,17 @@ public final class LeadershipStore implements TermStore {
      * them then publishes a change, so a routine heartbeat does not need to look for crashes.
      */
     private void saveFailures(Connection connection) throws SQLException {
-        failureTable.save(connection);
         var eligibility = instanceTable.advertisement().eligibility();
+        var progress = eligibility.work().current().progress();
+        failureTable.save(connection);
         long version = eligibility.version();
         if (version != crashesSavedAtVersion && eligibility.work().state().isPresent()) {
             failureTable.saveCrashes(connection);
             crashesSavedAtVersion = version;
+        }
+        if (progress.isPresent() && !progress.equals(savedProgress)) {
+            failureTable.saveProgress(connection, progress.get());
+            savedProgress = progress;
         }
     }
 

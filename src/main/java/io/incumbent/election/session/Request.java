@@ -13,8 +13,12 @@ sealed interface Request {
     /** Opens the session. */
     record Attach(long version) implements Request {}
 
-    /** The client does no work, and will start none until it receives {@link Response.Run}. */
-    record Idle() implements Request {}
+    /**
+     * The client does no work, and will start none until it receives {@link Response.Run}.
+     *
+     * @param strict whether the client announces every stop, so that any other close is a crash
+     */
+    record Idle(boolean strict) implements Request {}
 
     /**
      * The client's work is in progress, and it asks for a later deadline.
@@ -32,12 +36,15 @@ sealed interface Request {
     record Invalid() implements Request {}
 
     static Request parse(String line) {
+        if (line.equals("IDLE strict") || line.equals("IDLE strict\r")) {
+            return new Idle(true);
+        }
         var fields = FORMAT.matcher(line);
         if (!fields.matches()) {
             return new Invalid();
         }
         if (fields.group("number") == null) {
-            return fields.group("name").equals("IDLE") ? new Idle() : new Invalid();
+            return fields.group("name").equals("IDLE") ? new Idle(false) : new Invalid();
         }
         long number = Long.parseLong(fields.group("number"));
         return switch (fields.group("name")) {

@@ -9,9 +9,6 @@ import java.util.Optional;
 /** A line that the instance sends. Durations are rounded down to milliseconds. */
 sealed interface Response {
 
-    /** The optional requests that clients may use. Instances of earlier releases announce none. */
-    String FEATURES = "failures";
-
     /** @param period the configured leadership validity period */
     record Attached(Duration period, String group, Duration stopTimeout) implements Response {}
 
@@ -40,8 +37,8 @@ sealed interface Response {
     default String line() {
         return switch (this) {
             case Attached(var period, var group, var stopTimeout) ->
-                "ATTACHED " + Request.VERSION + " " + period.toMillis() + " " + group + " " + FEATURES
-                        + " stop-timeout=" + stopTimeout.toMillis();
+                "ATTACHED " + Request.VERSION + " " + period.toMillis() + " " + group + " failures stop-timeout="
+                        + stopTimeout.toMillis() + " strict";
             case Run(var term, var validFor) -> "RUN " + term + " " + validFor.toMillis();
             case Stop(var term, var validFor) -> "STOP " + term + " " + validFor.toMillis();
             case Wait _ -> "WAIT";

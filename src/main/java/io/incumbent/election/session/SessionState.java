@@ -39,8 +39,9 @@ record SessionState(
      *
      * @param readyUntil until when the session counts as ready to start work, or empty if it does not
      * @param woken whether it has been sent {@link Response.Wake} since its latest request
+     * @param strict see {@link Request.Idle}
      */
-    record Session(Optional<Deadline> readyUntil, boolean woken) {}
+    record Session(Optional<Deadline> readyUntil, boolean woken, boolean strict) {}
 
     WorkState work() {
         if (!(grant instanceof Grant.Active active)) {

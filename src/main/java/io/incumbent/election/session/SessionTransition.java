@@ -51,7 +51,8 @@ final class SessionTransition {
             case SessionEvent.FailbackRequested _ -> drain(isRunning() ? StopLimit.WAIVED : stopLimit);
             case SessionEvent.Resumed _ -> draining = false;
         }
-        sessions.replaceAll((_, it) -> new Session(it.readyUntil().filter(at -> !at.hasPassed(now)), it.woken()));
+        sessions.replaceAll(
+                (_, it) -> new Session(it.readyUntil().filter(at -> !at.hasPassed(now)), it.woken(), it.strict()));
         updateGrant();
         updateStopLimit();
         // The report precedes the end of the term, so that the instance does not bid again without a session.
@@ -103,7 +104,7 @@ final class SessionTransition {
                         id,
                         Optional.empty(),
                         new Response.Attached(machine.period(), machine.group(), machine.stopTimeout()));
-            case Request.Idle _ when attached -> onIdle(id);
+            case Request.Idle(boolean strict) when attached -> onIdle(id, strict);
             case Request.Working(var term, boolean stopping) when attached -> onWorking(id, term, stopping);
             case Request.Failing(var term) when attached -> onFailing(id, term);
             case Request.Failed(var term) when attached -> onFailed(id, term);
@@ -128,7 +129,8 @@ final class SessionTransition {
     }
 
     private void respond(long id, Optional<Deadline> readyUntil, Response response) {
-        sessions.put(id, new Session(readyUntil, false));
+        var before = sessions.get(id);
+        sessions.put(id, new Session(readyUntil, false, before != null && before.strict()));
         commands.add(new SessionCommand.Send(id, response));
     }
 
@@ -136,7 +138,8 @@ final class SessionTransition {
      * A client has only one request outstanding, so it sent this one after it had read every earlier response. The
      * confirmation therefore always applies to the latest grant and the latest request to stop.
      */
-    private void onIdle(long id) {
+    private void onIdle(long id, boolean strict) {
+        sessions.put(id, new Session(Optional.empty(), false, strict));
         if (grant instanceof Grant.Active active && active.session() == id) {
             grant = new Grant.Paused(active.term(), id);
             if (draining) {
@@ -240,8 +243,9 @@ final class SessionTransition {
 
     private void onClosedByClient(long id) {
         // The close of a connection that the instance has dropped may be a reaction to that, so it proves nothing.
-        if (sessions.remove(id) != null && grant instanceof Grant.Active active && active.session() == id) {
-            reportUnannouncedEnd(active, WorkFailure.Cause.DISCONNECTED);
+        var closed = sessions.remove(id);
+        if (closed != null && grant instanceof Grant.Active active && active.session() == id) {
+            reportUnannouncedEnd(active, closed.strict() ? WorkFailure.Cause.DISCONNECTED : WorkFailure.Cause.CLOSED);
             if (!isRunning()) {
                 restartAt = Optional.empty();
             }
@@ -304,7 +308,7 @@ final class SessionTransition {
                 return session;
             }
             commands.add(new SessionCommand.Send(id, new Response.Wake()));
-            return new Session(session.readyUntil(), true);
+            return new Session(session.readyUntil(), true, session.strict());
         });
     }
 

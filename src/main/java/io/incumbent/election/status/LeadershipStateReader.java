@@ -2,7 +2,6 @@ package io.incumbent.election.status;
 
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState;
-import io.incumbent.election.LeadershipState.Application;
 import io.incumbent.election.LeadershipState.Pause;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.LeadershipState.Stores;
@@ -28,7 +27,7 @@ public final class LeadershipStateReader {
     private final CurrentRole currentRole;
     private final StoreCalls calls;
     private final Eligibility eligibility;
-    private final ApplicationHealth application;
+    private final Optional<ApplicationHealth> application;
     private final WaitDiagnosis diagnosis;
     private final Optional<ConsentDriver> consent;
     private final StateObserver observer = new StateObserver();
@@ -40,7 +39,7 @@ public final class LeadershipStateReader {
             CurrentRole currentRole,
             StoreCalls calls,
             Eligibility eligibility,
-            ApplicationHealth application,
+            Optional<ApplicationHealth> application,
             WaitDiagnosis diagnosis,
             Optional<ConsentDriver> consent) {
         this.identity = identity;
@@ -59,8 +58,7 @@ public final class LeadershipStateReader {
         long now = ticker.nanos();
         var record = role.verifiedRecord(now);
         var leader = record.or(() -> role.knownLeader(now));
-        var health =
-                application.status().map(status -> new Application(status.healthy(), status.detail(), status.since()));
+        var health = application.flatMap(ApplicationHealth::status);
         boolean eligible = eligibility.forElection().isEmpty();
         var pause = diagnosis.pause().map(current -> new Pause(current.since(), current.reason()));
         var stores = new Stores(calls.status(Store.REDIS), calls.status(Store.POSTGRES));

@@ -8,58 +8,65 @@ import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.GroupStatus.Work;
+import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Evaluates the work of a group, which is a long-running program or an application session. */
+/** Decides whether the work of a group is failing, for the status, the metrics and the upgrade hook. */
 public final class WorkHealth {
 
-    private static final Duration MAX_FAILURE_AGE = Duration.ofHours(24);
     private static final int MAX_LISTED_FAILURES = 5;
 
     private final WorkSnapshot snapshot;
-    private final List<Failure> failures;
+    private final FailureHistory history;
+    private final List<Failure> inARow;
+    private final List<Failure> exitLoop;
 
     public WorkHealth(WorkSnapshot snapshot) {
         this.snapshot = snapshot;
-        var oldest = snapshot.now().minus(MAX_FAILURE_AGE);
-        this.failures = snapshot.failures().stream()
-                .filter(failure -> failure.failedAt().isAfter(oldest))
-                .toList();
+        this.history = new FailureHistory(snapshot);
+        this.inARow = history.inARow();
+        this.exitLoop = history.exitLoop();
     }
 
-    /** Returns the number of quick failures since the work last ran for a minute on any instance. */
+    /** Returns the number of failures in a row, which is at least the limit whenever the work is failing. */
     public long consecutiveFailures() {
-        if (failures.isEmpty() || isForgotten(failures.getFirst()) || hasStableLeaderWithoutWork()) {
-            return 0;
-        }
-        return failures.stream()
-                .takeWhile(failure -> failure.quick()
-                        && snapshot.stableAt().map(failure.failedAt()::isAfter).orElse(true))
-                .count();
-    }
-
-    private boolean isForgotten(Failure latest) {
-        return latest.failedAt().plus(WorkFailure.MEMORY).isBefore(snapshot.now());
-    }
-
-    /** Such a leader never reports a stable run. It may run an earlier release, for example after a rollback. */
-    private boolean hasStableLeaderWithoutWork() {
-        return snapshot.holder()
-                .filter(holder ->
-                        holder.state().isEmpty() && holder.ledFor().compareTo(WorkFailure.STABLE_RUN_TIME) >= 0)
-                .isPresent();
+        int count = Math.max(inARow.size(), exitLoop.size());
+        return isUnhealthy() || awaitsHealthyRun() ? Math.max(count, WorkFailure.FAILURE_LIMIT) : count;
     }
 
     boolean keepsFailing() {
-        return consecutiveFailures() >= WorkFailure.QUICK_FAILURE_LIMIT;
+        return consecutiveFailures() >= WorkFailure.FAILURE_LIMIT;
+    }
+
+    private boolean isUnhealthy() {
+        return holderState().equals(WorkState.FAILED.key());
+    }
+
+    /** After failed health checks, the work must become ready on a successor, or stable where it has failed. */
+    private boolean awaitsHealthyRun() {
+        if (inARow.isEmpty() || snapshot.holder().isEmpty()) {
+            return false;
+        }
+        var latest = inARow.getFirst();
+        boolean failedChecks =
+                latest.hasCause(WorkFailure.Cause.UNHEALTHY) || latest.hasCause(WorkFailure.Cause.NOT_READY);
+        boolean runsOnSuccessor = snapshot.holder().get().term() != latest.term()
+                && (holderState().equals(WorkState.RUNNING.key())
+                        || history.wasReadySince(latest, WorkFailure.EARLY_EXIT_TIME));
+        return failedChecks && !runsOnSuccessor && !history.wasReadySince(latest, WorkFailure.STABLE_RUN_TIME);
+    }
+
+    /** A leader that reports no work is assumed to be working. */
+    private String holderState() {
+        return snapshot.holder().flatMap(Holder::state).orElse(WorkState.RUNNING.key());
     }
 
     /** Describes the work, unless there is neither a state nor a failure to report. */
     Optional<Work> describe(Optional<Leader> leader) {
         var state = leader.flatMap(this::stateOf);
-        var listed = failures.stream().limit(MAX_LISTED_FAILURES).toList();
+        var listed = history.recent().stream().limit(MAX_LISTED_FAILURES).toList();
         return state.isEmpty() && listed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Work(state.orElse(null), keepsFailing(), listed));
@@ -77,9 +84,19 @@ public final class WorkHealth {
         if (!keepsFailing()) {
             return Optional.empty();
         }
-        var latest = failures.getFirst();
-        return Optional.of("The work keeps failing within a minute of starting, most recently on %s (%s)."
-                .formatted(InstanceNames.of(latest.instance()), describeCause(latest)));
+        if (inARow.size() >= WorkFailure.FAILURE_LIMIT) {
+            return Optional.of("The work keeps failing, most recently " + describeLatest());
+        }
+        if (!exitLoop.isEmpty()) {
+            return Optional.of("The program keeps exiting with code 0 right after it starts.");
+        }
+        return Optional.of(
+                inARow.isEmpty() ? "The work fails its health checks." : "The work has failed " + describeLatest());
+    }
+
+    private String describeLatest() {
+        var latest = inARow.getFirst();
+        return "on %s (%s).".formatted(InstanceNames.of(latest.instance()), describeCause(latest));
     }
 
     private static Summary overdue(Leader leader) {
@@ -91,15 +108,24 @@ public final class WorkHealth {
     }
 
     private Summary failing(Leader leader, String failureSentence) {
-        var latest = failures.getFirst();
         var reason = failureSentence;
-        if (isInState(leader, WorkState.RUNNING)) {
+        var host = inARow.isEmpty() ? leader.hostname() : inARow.getFirst().hostname();
+        var action = "Check the log of the program or application on host %s.".formatted(host);
+        if (isUnhealthy()) {
+            reason += " No standby has taken over.";
+        } else if (!exitLoop.isEmpty()) {
+            action += " Set --exit-zero=failure to fail over, or --exit-zero=expected if the exits are normal.";
+        } else if (isInState(leader, WorkState.RUNNING)) {
+            var latest = inARow.getFirst();
             boolean moved = !InstanceNames.of(latest.instance()).equals(leader.name());
-            reason += moved ? " It is now running on %s.".formatted(leader.name()) : " It has been restarted there.";
+            var time = inARow.size() >= WorkFailure.FAILURE_LIMIT
+                    ? WorkFailure.recoveryTime(latest.readyFor().orElse(Duration.ZERO))
+                    : WorkFailure.STABLE_RUN_TIME;
+            reason += moved ? " It is now running on %s.".formatted(leader.name()) : " It is running there again.";
+            reason += " This state clears once the work has run for %s.".formatted(DurationText.of(time));
         }
-        reason += " This state clears once the work has run for a minute.";
         return new Summary(State.DEGRADED, "Leader: %s (work failing)".formatted(leader.name()), reason)
-                .withAction("Check the log of the program or application on host %s.".formatted(latest.hostname()))
+                .withAction(action)
                 .withRunbook("IncumbentWorkFailing");
     }
 
@@ -122,6 +148,7 @@ public final class WorkHealth {
             case "unresponsive" -> "the application stopped responding";
             case "crashed" -> "the instance crashed";
             case "unhealthy" -> "the application failed its health checks";
+            case "not_ready" -> "the program was not ready within the start timeout";
             default -> failure.cause().replace('_', ' ');
         };
     }

@@ -3,11 +3,12 @@ package io.incumbent.election.wiring;
 import io.incumbent.election.AdvertisedAddress;
 import io.incumbent.election.ElectionProperties;
 import io.incumbent.election.FenceTimeout;
+import io.incumbent.election.ProgramProbe;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.ApplicationConfig;
-import io.incumbent.election.eligibility.ApplicationProbe;
 import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.HealthSettings;
 import io.incumbent.election.fence.FenceConfig;
 import io.incumbent.election.handover.CommandHandler;
 import io.incumbent.election.handover.GroupPoller;
@@ -35,6 +36,7 @@ import jakarta.inject.Singleton;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -112,7 +114,8 @@ final class CoordinatorBeans {
 
     @Produces
     @Singleton
-    Environment.Host host(InstanceConfig instance, ApplicationConfig application, Vertx vertx) {
+    Environment.Host host(
+            InstanceConfig instance, ApplicationConfig application, Optional<ProgramProbe> program, Vertx vertx) {
         ConfigRules.requireBetween(
                 "incumbent.application.stop-timeout",
                 application.stopTimeout(),
@@ -121,7 +124,7 @@ final class CoordinatorBeans {
                 Duration.ofSeconds(10));
         return new Environment.Host(
                 () -> LockedFile.open(instance.runtimeDirectory()),
-                application.healthUrl().map(url -> new ApplicationProbe(vertx, url, config.renewInterval())),
+                new HealthSettings(application, config.renewInterval()).check(program, vertx),
                 application.socket().map(_ -> application.stopTimeout()));
     }
 

@@ -21,6 +21,7 @@ import io.incumbent.election.loop.CommandExecutor;
 import io.incumbent.election.loop.CrashRelease;
 import io.incumbent.election.loop.CurrentRole;
 import io.incumbent.election.loop.ElectionDriver;
+import io.incumbent.election.loop.HealthCheckTask;
 import io.incumbent.election.loop.InstanceHeartbeat;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.NotificationDispatcher;
@@ -74,7 +75,7 @@ public final class ElectionFactory {
 
         var currentRole = new CurrentRole(ticker);
         var directory = new RuntimeDirectory(environment.host().restartFile(), ticker);
-        var application = new ApplicationHealth(eligibility, environment.host().healthCheck());
+        var application = environment.host().healthCheck().map(check -> new ApplicationHealth(eligibility, check));
         var preparation = new ClaimPreparation(stores, threads);
         var consentCalls = backend.consents().map(it -> new ConsentCalls(stores, it, preparation, inbox));
         var departure = new DepartureNotice(identity, timing, currentRole, consentCalls);
@@ -124,7 +125,9 @@ public final class ElectionFactory {
         // The notifier precedes the logs, so that slow console output cannot delay the reaction to a lost leadership.
         var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence));
         sessions.ifPresent(listeners::add);
-        if (sessions.isEmpty() && environment.host().healthCheck().isPresent()) {
+        if (sessions.isEmpty()
+                && application.isPresent()
+                && !eligibility.work().current().checksProgram()) {
             listeners.addFirst(new UnmanagedApplication(eligibility.work()));
         }
         guard.ifPresent(listeners::add);
@@ -153,9 +156,7 @@ public final class ElectionFactory {
                 subscription,
                 new SplitBrainCheck(timing, ticker, stores, inbox, settings.consistencyCheckInterval(), splitBrains),
                 new BlockingTask(timing.renewInterval(), ticker, threads, gaps)));
-        if (environment.host().healthCheck().isPresent()) {
-            tasks.add(new BlockingTask(timing.renewInterval(), ticker, threads, application::check));
-        }
+        application.ifPresent(it -> tasks.add(new HealthCheckTask(it, eligibility.work(), ticker, threads, inbox)));
 
         CommandExecutor.Drain drain = (timeout, done) -> backend.fencedWork()
                 .drain(timeout, () -> notifier.workInProgress().thenRun(done));

@@ -2,6 +2,7 @@ package io.incumbent.election.wiring;
 
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.HealthCheck;
 import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.incumbent.election.loop.CommandExecutor;
 import io.incumbent.election.loop.ElectionDriver;
@@ -68,11 +69,11 @@ public record Environment(
      * What runs next to this instance.
      *
      * @param restartFile opens the file in the runtime directory, or returns empty if no directory is configured
-     * @param healthCheck returns the application's problem, if any; empty if no health check is configured
+     * @param healthCheck empty if no health check is configured
      * @param sessionStopTimeout how long an attached application may take to stop; empty if sessions are disabled
      */
     public record Host(
             Callable<Optional<RestartFile>> restartFile,
-            Optional<Callable<Optional<String>>> healthCheck,
+            Optional<HealthCheck> healthCheck,
             Optional<Duration> sessionStopTimeout) {}
 }

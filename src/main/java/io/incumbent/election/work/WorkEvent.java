@@ -15,9 +15,12 @@ public sealed interface WorkEvent {
     /** @param restarts whether the work will restart in the same term, unless the leader hands over first */
     record Failed(WorkFailure failure, boolean restarts) implements WorkEvent {}
 
-    /** A health check has finished. */
-    record Checked(boolean passed) implements WorkEvent {}
+    /** A health check has finished, which began during the run with the given number. */
+    record Checked(long run, boolean passed) implements WorkEvent {}
 
     /** The work has a health check, which it has not passed yet. */
-    record ChecksEnabled() implements WorkEvent {}
+    record ChecksEnabled(HealthPolicy policy) implements WorkEvent {}
+
+    /** No standby has taken over the term. */
+    record HandoverRejected(FailedTerm term) implements WorkEvent {}
 }

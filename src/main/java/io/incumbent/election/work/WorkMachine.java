@@ -11,20 +11,19 @@ import java.util.Optional;
  *
  * @param asOf the time of the latest event
  * @param failedChecks the health checks that have failed in a row
- * @param failuresInARow the failures in a row in the term of the latest failure
- * @param failedInEarlierTerm whether this instance already had recent failures before that term
+ * @param failureCount how many failures and early exits this process has recorded
+ * @param progress the latest run that was ready for at least {@link WorkFailure#EARLY_EXIT_TIME}
  * @param failedTerm the term to hand over. Once the work has restarted, it keeps the term until it fails again.
  */
 public record WorkMachine(
         long asOf,
+        Optional<HealthPolicy> health,
         WorkRun run,
         int failedChecks,
-        Optional<FailedRun> latestFailure,
-        int failuresInARow,
-        boolean failedInEarlierTerm,
+        long failureCount,
+        FailureStreak streak,
+        Optional<Progress> progress,
         Optional<FailedTerm> failedTerm) {
-
-    static final int FAILURE_THRESHOLD = 3;
 
     /**
      * What else is true of this instance at the time of an event.
@@ -37,8 +36,8 @@ public record WorkMachine(
     public record Step(WorkMachine next, Optional<FailedRun> failure) {}
 
     public static WorkMachine initial(long now) {
-        var run = WorkRun.begin(Term.NONE, WorkState.STOPPED);
-        return new WorkMachine(now, run, 0, Optional.empty(), 0, false, Optional.empty());
+        return new WorkMachine(
+                now, Optional.empty(), WorkRun.NONE, 0, 0, FailureStreak.NONE, Optional.empty(), Optional.empty());
     }
 
     public Step step(WorkEvent event, Context context) {
@@ -49,16 +48,33 @@ public record WorkMachine(
         return run.hasBeenReadyFor(WorkFailure.STABLE_RUN_TIME);
     }
 
+    public boolean hasRecovered() {
+        return run.hasBeenReadyFor(streak.recoveryTime());
+    }
+
     public boolean isHealthy() {
-        return failedChecks < FAILURE_THRESHOLD;
+        return health.isEmpty() || failedChecks < health.get().failureThreshold();
     }
 
-    /** Unhealthy or overdue work keeps receiving requests, because no other replica may serve until it has stopped. */
+    public boolean checksProgram() {
+        return health.isPresent() && health.get().checksProgram();
+    }
+
+    /** Returns whether the result of a health check that began during the given run still counts. */
+    public boolean acceptsCheck(long runNumber) {
+        return !checksProgram() || (runNumber == run.number() && run.reported().isActive());
+    }
+
+    public boolean needsRestart() {
+        return run.reported().isActive() && run.verdict() == WorkRun.Verdict.UNHEALTHY_WITHOUT_STANDBY;
+    }
+
     public boolean acceptsRequests(Term term) {
-        return run.term().equals(term) && run.reported().isActive() && run.reported() != WorkState.STARTING;
+        return run.term().equals(term) && run.acceptsTraffic();
     }
 
+    /** The work need not be the target, so deliveries wait for its start only if it is a program with a check. */
     public boolean acceptsDeliveries() {
-        return run.state() != WorkState.STOPPING;
+        return checksProgram() ? run.acceptsTraffic() : run.state() != WorkState.STOPPING;
     }
 }

@@ -7,38 +7,81 @@ import java.time.Duration;
 /**
  * The work from one start to the next. Work that becomes healthy again also begins a new run.
  *
+ * @param number counts the runs of this instance
  * @param reported the state according to the component that starts and stops the work
- * @param age how long the run has lasted
+ * @param age the time since the start
  * @param readyFor how long the work has been ready in this run
+ * @param awaitsCheck whether the work is a program that has yet to pass its first health check
  */
-public record WorkRun(Term term, WorkState reported, Duration age, Duration readyFor, boolean unhealthy) {
+public record WorkRun(
+        long number,
+        Term term,
+        WorkState reported,
+        Duration age,
+        Duration readyFor,
+        boolean awaitsCheck,
+        Verdict verdict) {
 
-    static WorkRun begin(Term term, WorkState reported) {
-        return new WorkRun(term, reported, Duration.ZERO, Duration.ZERO, false);
+    static final WorkRun NONE =
+            new WorkRun(0, Term.NONE, WorkState.STOPPED, Duration.ZERO, Duration.ZERO, false, Verdict.NONE);
+
+    /** Whether the run has failed. Each run fails at most once. */
+    public enum Verdict {
+        NONE,
+        /** The work has failed, and is ending on its own. */
+        ENDING,
+        /** The work has failed its health checks, and the leader is looking for a standby. */
+        UNHEALTHY,
+        /** The work has failed its health checks, and no standby has taken over. */
+        UNHEALTHY_WITHOUT_STANDBY
     }
 
     public WorkState state() {
-        return unhealthy && reported.isActive() ? WorkState.FAILED : reported;
+        if (!reported.isActive()) {
+            return reported;
+        }
+        if (isUnhealthy()) {
+            return WorkState.FAILED;
+        }
+        return awaitsCheck ? WorkState.STARTING : reported;
+    }
+
+    boolean isUnhealthy() {
+        return verdict == Verdict.UNHEALTHY || verdict == Verdict.UNHEALTHY_WITHOUT_STANDBY;
     }
 
     /** Returns whether the work is still ready, and has been for the given time. */
-    public boolean hasBeenReadyFor(Duration time) {
+    boolean hasBeenReadyFor(Duration time) {
         return isReady() && readyFor.compareTo(time) >= 0;
     }
 
     private boolean isReady() {
-        return state() == WorkState.RUNNING || state() == WorkState.OVERDUE;
+        return acceptsTraffic() && verdict == Verdict.NONE;
+    }
+
+    /** Unhealthy or overdue work keeps its traffic, because no other replica may serve until it has stopped. */
+    boolean acceptsTraffic() {
+        return !awaitsCheck && (reported == WorkState.RUNNING || reported == WorkState.OVERDUE);
+    }
+
+    WorkRun next(Term nextTerm, WorkState state, boolean needsCheck) {
+        return new WorkRun(number + 1, nextTerm, state, Duration.ZERO, Duration.ZERO, needsCheck, Verdict.NONE);
     }
 
     WorkRun after(Duration elapsed) {
-        return new WorkRun(term, reported, age.plus(elapsed), isReady() ? readyFor.plus(elapsed) : readyFor, unhealthy);
+        var ready = isReady() ? readyFor.plus(elapsed) : readyFor;
+        return new WorkRun(number, term, reported, age.plus(elapsed), ready, awaitsCheck, verdict);
+    }
+
+    WorkRun afterPassedCheck() {
+        return new WorkRun(number, term, reported, age, readyFor, false, verdict);
     }
 
     WorkRun with(WorkState next) {
-        return new WorkRun(term, next, age, readyFor, unhealthy);
+        return new WorkRun(number, term, next, age, readyFor, awaitsCheck, verdict);
     }
 
-    WorkRun asUnhealthy() {
-        return new WorkRun(term, reported, age, readyFor, true);
+    WorkRun with(Verdict next) {
+        return new WorkRun(number, term, reported, age, readyFor, awaitsCheck, next);
     }
 }

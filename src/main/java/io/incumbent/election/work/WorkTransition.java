@@ -10,46 +10,69 @@ import java.util.Optional;
 /** Computes one step of the {@link WorkMachine}, and is used only once. */
 final class WorkTransition {
 
+    private final WorkMachine before;
     private final WorkMachine.Context context;
+    private Optional<HealthPolicy> health;
     private WorkRun run;
     private int failedChecks;
-    private Optional<FailedRun> latestFailure;
-    private int failuresInARow;
-    private boolean failedInEarlierTerm;
+    private long failureCount;
+    private FailureStreak streak;
+    private Optional<Progress> progress;
     private Optional<FailedTerm> failedTerm;
     private Optional<FailedRun> newFailure = Optional.empty();
 
     WorkTransition(WorkMachine before, WorkMachine.Context context) {
+        this.before = before;
         this.context = context;
-        this.run = before.run().after(Duration.ofNanos(context.now() - before.asOf()));
+        this.health = before.health();
+        this.run = before.run();
         this.failedChecks = before.failedChecks();
-        this.latestFailure = before.latestFailure();
-        this.failuresInARow = before.failuresInARow();
-        this.failedInEarlierTerm = before.failedInEarlierTerm();
+        this.failureCount = before.failureCount();
+        this.streak = before.streak();
+        this.progress = before.progress();
         this.failedTerm = before.failedTerm();
     }
 
     WorkMachine.Step apply(WorkEvent event) {
+        advanceTime();
         switch (event) {
             case WorkEvent.Tick _ -> {}
             case WorkEvent.Reported(var state, var term) -> onReported(state, term);
-            // A process manager that stops this instance may signal the work directly.
-            case WorkEvent.Failed _ when context.shuttingDown() -> {}
             case WorkEvent.Failed(var failure, boolean restarts) -> onFailed(failure, restarts);
-            case WorkEvent.ChecksEnabled _ -> failedChecks = WorkMachine.FAILURE_THRESHOLD;
-            case WorkEvent.Checked(boolean passed) -> onChecked(passed);
+            case WorkEvent.ChecksEnabled(var policy) -> {
+                health = Optional.of(policy);
+                failedChecks = policy.failureThreshold();
+            }
+            case WorkEvent.Checked(long number, boolean passed) -> {
+                if (before.acceptsCheck(number)) {
+                    onChecked(passed);
+                }
+            }
+            case WorkEvent.HandoverRejected(var rejected) -> {
+                if (rejected.run() == run.number() && run.isUnhealthy()) {
+                    run = run.with(WorkRun.Verdict.UNHEALTHY_WITHOUT_STANDBY);
+                }
+            }
         }
-        if (!context.shuttingDown()) {
-            evaluateHealth();
-        }
-        var next = new WorkMachine(
-                context.now(), run, failedChecks, latestFailure, failuresInARow, failedInEarlierTerm, failedTerm);
+        health.ifPresent(this::evaluateHealth);
+        var next =
+                new WorkMachine(context.now(), health, run, failedChecks, failureCount, streak, progress, failedTerm);
         return new WorkMachine.Step(next, newFailure);
     }
 
+    private void advanceTime() {
+        run = run.after(Duration.ofNanos(context.now() - before.asOf()));
+        if (run.hasBeenReadyFor(WorkFailure.RESET_TIME)) {
+            streak = streak.reset();
+            progress = Optional.of(new Progress(run.term(), failureCount, WorkFailure.RESET_TIME));
+        } else if (run.hasBeenReadyFor(WorkFailure.EARLY_EXIT_TIME)) {
+            progress = Optional.of(new Progress(run.term(), failureCount, run.readyFor()));
+        }
+    }
+
     private void onReported(WorkState state, Term term) {
-        if (isStartingOrRunning(state)
-                && !(isStartingOrRunning(run.reported()) && run.term().equals(term))) {
+        boolean continuesRun = isStartingOrRunning(run.reported()) && run.term().equals(term);
+        if (isStartingOrRunning(state) && !continuesRun) {
             beginRun(term, state);
         } else {
             run = run.with(state);
@@ -61,48 +84,69 @@ final class WorkTransition {
     }
 
     private void beginRun(Term term, WorkState state) {
-        run = WorkRun.begin(term, state);
+        run = run.next(term, state, before.checksProgram());
         failedTerm = Optional.empty();
+        if (run.awaitsCheck()) {
+            failedChecks = health.orElseThrow().failureThreshold();
+        }
     }
 
     private void onChecked(boolean passed) {
-        failedChecks = passed ? 0 : Math.min(failedChecks + 1, WorkMachine.FAILURE_THRESHOLD);
-        if (passed && run.unhealthy()) {
+        if (!passed) {
+            var policy = health.orElseThrow();
+            failedChecks = Math.min(failedChecks + 1, policy.failureThreshold());
+            if (run.awaitsCheck() && run.age().compareTo(policy.startTimeout().orElseThrow()) >= 0 && canFail()) {
+                onUnhealthy(WorkFailure.Cause.NOT_READY);
+            }
+            return;
+        }
+        if (run.isUnhealthy()) {
             beginRun(run.term(), run.reported());
+        }
+        failedChecks = 0;
+        run = run.afterPassedCheck();
+    }
+
+    private void evaluateHealth(HealthPolicy policy) {
+        if (failedChecks >= policy.failureThreshold()
+                && !run.awaitsCheck()
+                && run.reported().isActive()
+                && canFail()) {
+            onUnhealthy(WorkFailure.Cause.UNHEALTHY);
         }
     }
 
-    private void evaluateHealth() {
-        if (failedChecks < WorkMachine.FAILURE_THRESHOLD
-                || run.unhealthy()
-                || !run.reported().isActive()) {
-            return;
-        }
-        record(new WorkFailure(run.term(), WorkFailure.Cause.UNHEALTHY));
-        run = run.asUnhealthy();
-        failedTerm = Optional.of(new FailedTerm(run.term(), EndReason.UNHEALTHY, context.now()));
+    /** A process manager that stops this instance may signal the work directly, which is not a failure. */
+    private boolean canFail() {
+        return run.verdict() == WorkRun.Verdict.NONE && !context.shuttingDown();
+    }
+
+    private void onUnhealthy(WorkFailure.Cause cause) {
+        record(new WorkFailure(run.term(), cause), WorkRun.Verdict.UNHEALTHY);
+        failedTerm = Optional.of(new FailedTerm(run.term(), EndReason.UNHEALTHY, run.number()));
     }
 
     private void onFailed(WorkFailure failure, boolean restarts) {
-        if (run.unhealthy()) {
-            return; // This run has already been counted.
+        if (!canFail()) {
+            return;
         }
-        record(failure);
-        if (restarts && (failedInEarlierTerm || failuresInARow >= WorkFailure.QUICK_FAILURE_LIMIT)) {
-            failedTerm = Optional.of(new FailedTerm(failure.term(), EndReason.FAILED, context.now()));
+        if (failure.cause() != WorkFailure.Cause.EXITED_EARLY) {
+            record(failure, WorkRun.Verdict.ENDING);
+            if (restarts && streak.requiresHandover()) {
+                failedTerm = Optional.of(new FailedTerm(failure.term(), EndReason.FAILED, run.number()));
+            }
+        } else if (run.awaitsCheck() || run.age().compareTo(WorkFailure.EARLY_EXIT_TIME) < 0) {
+            record(failure, WorkRun.Verdict.ENDING);
         }
     }
 
-    private void record(WorkFailure failure) {
-        var latestTerm = latestFailure.map(latest -> latest.failure().term()).orElse(Term.NONE);
-        if (!context.hasRecentFailures() || !failure.term().equals(latestTerm)) {
-            failedInEarlierTerm = context.hasRecentFailures();
-            failuresInARow = 0;
+    private void record(WorkFailure failure, WorkRun.Verdict verdict) {
+        boolean quick = run.age().compareTo(WorkFailure.STABLE_RUN_TIME) < 0;
+        var failed = new FailedRun(++failureCount, failure, quick, run.readyFor());
+        newFailure = Optional.of(failed);
+        run = run.with(verdict);
+        if (failed.countsAgainstInstance()) {
+            streak = streak.plus(failed, context.hasRecentFailures());
         }
-        boolean quick = run.reported() != WorkState.STOPPED && run.age().compareTo(WorkFailure.STABLE_RUN_TIME) < 0;
-        failuresInARow = quick ? failuresInARow + 1 : 0;
-        newFailure =
-                Optional.of(new FailedRun(latestFailure.map(FailedRun::number).orElse(0L) + 1, failure, quick));
-        latestFailure = newFailure;
     }
 }

@@ -51,7 +51,7 @@ public final class ConfigKeys {
     }
 
     /** Returns whether the user set the value. Defaults and build-time values have a source ordinal of zero or less. */
-    static boolean isSetByUser(ConfigValue value) {
+    public static boolean isSetByUser(ConfigValue value) {
         return value.getValue() != null && value.getSourceOrdinal() > 0;
     }
 

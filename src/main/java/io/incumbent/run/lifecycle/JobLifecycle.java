@@ -104,7 +104,8 @@ public final class JobLifecycle implements Lifecycle {
                 end(goal, new JobEnding.Unconfirmed(maxWait, "PostgreSQL responded only after the deadline"));
             case ProgramEvent.CheckFailed(var cause) ->
                 to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.of(cause)), goal);
-            case ProgramEvent.Requested _, ProgramEvent.FailuresCounted _ -> to(waiting, goal);
+            case ProgramEvent.Requested _, ProgramEvent.Unhealthy _, ProgramEvent.FailuresCounted _ ->
+                to(waiting, goal);
             case ProgramEvent.Exited _, ProgramEvent.ResultRecorded _ -> to(waiting, goal);
         };
     }

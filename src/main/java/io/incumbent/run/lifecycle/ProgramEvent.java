@@ -32,6 +32,9 @@ public sealed interface ProgramEvent {
     /** Another component has asked to drain, resume, stop or kill the program. */
     record Requested(Goal goal) implements ProgramEvent {}
 
+    /** The running program is unhealthy, and no standby has taken over. */
+    record Unhealthy() implements ProgramEvent {}
+
     /** The response to {@link ProgramCommand.CountFailures}. */
     record FailuresCounted(Term term, RecentFailures failures) implements ProgramEvent {}
 

@@ -24,6 +24,7 @@ import io.incumbent.run.lifecycle.ProgramState.Terminating;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** The lifecycle of a daemon, which runs whenever this instance is the leader. */
@@ -55,6 +56,10 @@ public final class ProgramLifecycle implements Lifecycle {
         var transition =
                 switch (event) {
                     case Requested _ -> to(phase);
+                    case ProgramEvent.Unhealthy _ ->
+                        phase instanceof Running running && policy.restart()
+                                ? to(terminating(running, now), new ProgramCommand.Terminate(false))
+                                : to(phase);
                     case Observed observed -> onObserved(phase, goal, observed, now);
                     case FailuresCounted(var term, var failures) ->
                         isReadingHistory(phase, term) ? startAfterBackoff(term, failures, now) : to(phase);
@@ -166,10 +171,11 @@ public final class ProgramLifecycle implements Lifecycle {
             var terminateAt = Deadline.after(timeUntilSigterm, now);
             return to(new Running(running.term(), running.failures(), running.stableAt(), terminateAt), extend);
         }
-        return to(
-                new Terminating(running.term(), Deadline.after(policy.killDelay(), now)),
-                extend,
-                new ProgramCommand.Terminate(!timeUntilSigterm.isPositive()));
+        return to(terminating(running, now), extend, new ProgramCommand.Terminate(!timeUntilSigterm.isPositive()));
+    }
+
+    private Terminating terminating(Running running, long now) {
+        return new Terminating(running.term(), Deadline.after(policy.killDelay(), now));
     }
 
     private static Transition kill(int attempt, long now) {
@@ -189,9 +195,9 @@ public final class ProgramLifecycle implements Lifecycle {
         // The reports come first, because the term may be released as soon as it is unblocked.
         return switch (phase) {
             case Running running
-            when !exited.deadlineExpired() && exited.exitCode() != 0 ->
-                unblocked.precededBy(new ProgramCommand.ReportFailure(
-                        WorkFailure.exited(running.term(), exited.exitCode()), policy.restart()));
+            when !exited.deadlineExpired() && !isExpected(exited.exitCode()) ->
+                unblocked.precededBy(
+                        new ProgramCommand.ReportFailure(failure(running.term(), exited.exitCode()), policy.restart()));
             case Terminating(var term, var killAt)
             when killAt.remaining(now).compareTo(ProgramPolicy.SUPERVISOR_ALLOWANCE) <= 0 ->
                 unblocked.precededBy(new ProgramCommand.ReportOverrun(term));
@@ -199,11 +205,21 @@ public final class ProgramLifecycle implements Lifecycle {
         };
     }
 
+    private boolean isExpected(int exitCode) {
+        return exitCode == 0 && policy.exitZero() == ExitZero.EXPECTED;
+    }
+
+    private WorkFailure failure(Term term, int exitCode) {
+        return exitCode == 0 && policy.exitZero() == ExitZero.UNSPECIFIED
+                ? new WorkFailure(term, WorkFailure.Cause.EXITED_EARLY, OptionalInt.of(0))
+                : WorkFailure.exited(term, exitCode);
+    }
+
     private Transition onExitedOnItsOwn(Running running, int exitCode, long now) {
         if (!policy.restart()) {
             return to(new Finished(), new ProgramCommand.StepDownAndExit(running.term(), exitCode));
         }
-        int failures = running.stableAt().hasPassed(now) ? 1 : running.failures() + 1;
+        int failures = running.stableAt().hasPassed(now) || isExpected(exitCode) ? 1 : running.failures() + 1;
         var delay = ProgramPolicy.restartDelay(failures);
         return to(
                 new BackingOff(running.term(), failures, Deadline.after(delay, now)),

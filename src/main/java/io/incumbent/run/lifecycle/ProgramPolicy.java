@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param trustPeriod the full length of the leadership validity period
  * @param worstCaseFailover the longest time without a leader after a crash
  */
-public record ProgramPolicy(boolean restart, Duration stopTimeout, Duration trustPeriod, Duration worstCaseFailover) {
+public record ProgramPolicy(
+        boolean restart, ExitZero exitZero, Duration stopTimeout, Duration trustPeriod, Duration worstCaseFailover) {
 
     static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(30);
     static final Duration KILL_RETRY_INTERVAL = Duration.ofMillis(300);

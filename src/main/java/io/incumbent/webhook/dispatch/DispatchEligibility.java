@@ -13,7 +13,7 @@ final class DispatchEligibility {
     private final Workers workers;
     private final BooleanSupplier ready;
 
-    /** @param ready whether the database is usable, this instance has registered in it, and its work is not stopping */
+    /** @param ready whether the database is usable, this instance has registered in it, and its work is ready */
     DispatchEligibility(Leadership leadership, Workers workers, BooleanSupplier ready) {
         this.leadership = leadership;
         this.workers = workers;

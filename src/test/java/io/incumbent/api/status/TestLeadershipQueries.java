@@ -87,7 +87,15 @@ public class TestLeadershipQueries implements LeadershipQueries {
             Optional.empty(),
             Optional.empty(),
             List.of(new WorkSnapshot.Failure(
-                    7, "web-0-1c9e04ab", "web-0", Instant.parse("2026-01-02T03:04:30Z"), "reported", null, true)));
+                    7,
+                    "web-0-1c9e04ab",
+                    "web-0",
+                    Instant.parse("2026-01-02T03:04:30Z"),
+                    "reported",
+                    null,
+                    true,
+                    Optional.of(Duration.ZERO),
+                    Duration.ZERO)));
 
     private final AtomicBoolean onVirtualThread = new AtomicBoolean();
     private volatile @Nullable RuntimeException failure;

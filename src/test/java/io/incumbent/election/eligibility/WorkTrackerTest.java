@@ -11,15 +11,21 @@ import io.incumbent.election.WorkState;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.work.FailedTerm;
+import io.incumbent.election.work.HealthPolicy;
+import io.incumbent.election.work.WorkEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WorkTrackerTest {
 
     private static final Duration RENEW_INTERVAL = ofSeconds(3);
+    private static final Term TERM = new Term(1);
 
     private long now;
     private final Eligibility eligibility = new Eligibility(() -> now, _ -> {}, true);
@@ -42,9 +48,9 @@ class WorkTrackerTest {
     }
 
     @Test
-    void handsOverAfterThreeQuickFailuresInARow() {
-        assertThat(Stream.of(2, 2, 60, 2, 2, 2).map(seconds -> fail(1, ofSeconds(seconds))))
-                .containsExactly(false, false, false, false, false, true);
+    void handsOverAfterThreeFailuresInARow() {
+        assertThat(Stream.of(2, 2, 600, 599, 65).map(seconds -> fail(1, ofSeconds(seconds))))
+                .containsExactly(false, false, false, false, true);
         assertThat(eligibility.forSuccession()).isEmpty();
     }
 
@@ -89,5 +95,86 @@ class WorkTrackerTest {
         fail(1, ofSeconds(2));
 
         assertThat(eligibility.backoff().unsaved()).isEmpty();
+    }
+
+    @Test
+    void trafficWaitsForAPassedCheckOfTheSameRun() {
+        checkProgram();
+        assertThat(work.acceptsDeliveries()).isFalse();
+        long first = start();
+        work.apply(new WorkEvent.Checked(first, true));
+        work.reportState(WorkState.STOPPED, Term.NONE);
+        long second = start();
+
+        work.apply(new WorkEvent.Checked(first, true));
+        assertThat(work.state()).contains(WorkState.STARTING);
+        assertThat(List.of(work.acceptsRequests(TERM), work.acceptsDeliveries()))
+                .containsOnly(false);
+
+        work.apply(new WorkEvent.Checked(second, true));
+        work.apply(new WorkEvent.Checked(first, false));
+        assertThat(work.state()).contains(WorkState.RUNNING);
+        assertThat(List.of(work.acceptsRequests(TERM), work.acceptsDeliveries()))
+                .containsOnly(true);
+        assertThat(work.acceptsRequests(new Term(2))).isFalse();
+    }
+
+    @Test
+    void unhealthyRunCountsOnceAndALateRejectionRestartsNoOtherRun() {
+        checkProgram();
+        var first = hang();
+        work.reportFailure(WorkFailure.exited(TERM, 1), true);
+        work.reportState(WorkState.STOPPED, Term.NONE);
+        assertThat(work.failureCount()).isOne();
+        var second = hang();
+
+        work.apply(new WorkEvent.HandoverRejected(first));
+        assertThat(work.needsRestart()).isFalse();
+        work.apply(new WorkEvent.HandoverRejected(second));
+        assertThat(work.needsRestart()).isTrue();
+    }
+
+    @Test
+    void programThatExitsBeforeItIsReadyHasExitedEarly() {
+        checkProgram();
+        start();
+        now += ofMinutes(1).toNanos();
+        work.reportFailure(new WorkFailure(TERM, WorkFailure.Cause.EXITED_EARLY), true);
+
+        assertThat(work.failureCount()).isOne();
+        assertThat(eligibility.backoff().failures()).isEqualTo(RecentFailures.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLOSED, 59, true", "CLOSED, 60, false", "DISCONNECTED, 60, true"})
+    void closeThatMayBeIntendedAffectsTheStatusOnlyIfItIsQuick(WorkFailure.Cause cause, int seconds, boolean counts) {
+        start();
+        now += ofSeconds(seconds).toNanos();
+        work.reportFailure(new WorkFailure(TERM, cause), false);
+
+        assertThat(eligibility
+                        .backoff()
+                        .unsaved()
+                        .getFirst()
+                        .run()
+                        .storedReadyFor()
+                        .isPresent())
+                .isEqualTo(counts);
+    }
+
+    private void checkProgram() {
+        work.apply(new WorkEvent.ChecksEnabled(new HealthPolicy(RENEW_INTERVAL, 1, Optional.of(ofMinutes(5)))));
+    }
+
+    private long start() {
+        work.reportState(WorkState.RUNNING, TERM);
+        return work.current().run().number();
+    }
+
+    private FailedTerm hang() {
+        long run = start();
+        work.apply(new WorkEvent.Checked(run, true));
+        work.apply(new WorkEvent.Checked(run, false));
+        return work.current().failedTerm().orElseThrow();
     }
 }

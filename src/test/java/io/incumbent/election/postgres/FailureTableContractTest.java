@@ -6,11 +6,16 @@ import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.WorkState;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.history.WorkSnapshot;
+import io.incumbent.election.history.WorkSnapshotQuery;
+import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.TestConnections;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -125,5 +130,22 @@ class FailureTableContractTest implements WorkFailuresContract {
                 TestConnections.use(database.url, command::execute);
             }
         };
+    }
+
+    @Override
+    public void saveProgress(Progress progress) {
+        var identity = new InstanceIdentity(LeadershipStoreFixture.GROUP, "leader", "host", "1");
+        TestConnections.use(database.url, connection -> {
+            new FailureTable(identity, new Eligibility(() -> 0, _ -> {}, true).backoff())
+                    .saveProgress(connection, progress);
+            return true;
+        });
+    }
+
+    @Override
+    public List<WorkSnapshot.Failure> storedFailures() {
+        return TestConnections.use(
+                        database.url, connection -> WorkSnapshotQuery.read(connection, LeadershipStoreFixture.GROUP))
+                .failures();
     }
 }

@@ -8,8 +8,12 @@ import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.FailureBackoff;
+import io.incumbent.election.history.WorkSnapshot;
+import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -30,14 +34,25 @@ public interface WorkFailuresContract {
         void uncordon();
 
         default void failIn(long term) {
-            work().reportFailure(WorkFailure.exited(new Term(term), 1), false);
+            run(WorkFailure.exited(new Term(term), 1));
             writeHeartbeat();
+        }
+
+        default void run(WorkFailure failure) {
+            work().reportState(WorkState.RUNNING, failure.term());
+            work().reportFailure(failure, false);
+            work().reportState(WorkState.STOPPED, Term.NONE);
         }
     }
 
     InstanceUnderTest register(InstanceIdentity identity);
 
     void advanceTime(Duration time);
+
+    void saveProgress(Progress progress);
+
+    /** Returns the failures that the status reads, newest first. */
+    List<WorkSnapshot.Failure> storedFailures();
 
     private InstanceUnderTest start(String name) {
         return register(new InstanceIdentity(
@@ -48,14 +63,14 @@ public interface WorkFailuresContract {
     default void recordsEachFailureOnce() {
         var instance = start("web");
         instance.failIn(1);
-        instance.work().reportState(WorkState.RUNNING, new Term(2));
+
         instance.failIn(2);
         advanceTime(Duration.ofMinutes(10));
         instance.writeHeartbeat();
 
         var failures = instance.failures();
         assertThat(failures.count()).isEqualTo(2);
-        assertThat(failures.quickInARow()).isOne();
+        assertThat(failures.quickInARow()).isEqualTo(2);
         assertThat(failures.sinceLatest()).isBetween(Duration.ofMinutes(10), Duration.ofMinutes(15));
         assertThat(instance.lastSavedFailure()).isEqualTo(2);
     }
@@ -107,7 +122,7 @@ public interface WorkFailuresContract {
         oldest.failIn(2);
         var instance = start("web");
         for (int i = 0; i < FailureBackoff.MAX_FAILURES; i++) {
-            instance.work().reportFailure(WorkFailure.exited(new Term(3), 1), true);
+            instance.run(WorkFailure.exited(new Term(3), 1));
         }
         instance.writeHeartbeat();
 
@@ -130,5 +145,31 @@ public interface WorkFailuresContract {
         advanceTime(Duration.ofHours(23));
         other.failIn(3);
         assertThat(instance.lastSavedFailure()).isZero();
+    }
+
+    @Test
+    default void earlyExitIsStoredButDoesNotCountAgainstTheInstance() {
+        var instance = start("web");
+        instance.run(new WorkFailure(new Term(1), WorkFailure.Cause.EXITED_EARLY, OptionalInt.of(0)));
+        instance.writeHeartbeat();
+
+        assertThat(instance.failures()).isEqualTo(RecentFailures.NONE);
+        assertThat(storedFailures()).extracting(WorkSnapshot.Failure::exitCode).containsExactly(0);
+    }
+
+    @Test
+    default void progressAppliesOnlyToEarlierFailuresAndNeverDecreases() {
+        start("other").failIn(1);
+        var instance = start("web");
+        instance.failIn(2);
+        instance.failIn(2);
+
+        saveProgress(new Progress(new Term(2), 1, Duration.ofSeconds(70)));
+        saveProgress(new Progress(new Term(2), 2, Duration.ofSeconds(20)));
+
+        assertThat(storedFailures())
+                .extracting(failure -> failure.readyAfterward().toSeconds())
+                .containsExactly(20L, 70L, 70L);
+        assertThat(storedFailures()).allMatch(failure -> failure.readyFor().isPresent());
     }
 }

@@ -60,7 +60,7 @@ class SessionMachineTest {
 
     private void attach(long session) {
         assertThat(send(session, "ATTACH 1"))
-                .containsExactly(session + " ATTACHED 1 8000 orders failures stop-timeout=10000");
+                .containsExactly(session + " ATTACHED 1 8000 orders failures stop-timeout=10000 strict");
         assertThat(send(session, "IDLE")).containsExactly(session + " WAIT");
     }
 
@@ -265,6 +265,19 @@ class SessionMachineTest {
         assertThat(send(A, "IDLE")).containsExactly("1 WAIT");
         assertThat(failures()).containsExactly(WorkFailure.Cause.REPORTED);
         assertThat(renew(8)).containsExactly("1 WAKE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"IDLE, CLOSED", "IDLE strict, DISCONNECTED"})
+    void onlyTheCloseOfAStrictSessionIsCertainlyACrash(String request, WorkFailure.Cause cause) {
+        attach(A);
+        renew(7);
+        send(A, request);
+        send(A, "WORKING 7");
+
+        on(new SessionEvent.ClosedByClient(A));
+
+        assertThat(failures()).containsExactly(cause);
     }
 
     @Test

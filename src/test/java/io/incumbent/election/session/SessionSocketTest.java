@@ -112,7 +112,8 @@ class SessionSocketTest {
         try (var client = new Client()) {
             client.write("ATT");
 
-            assertThat(client.request("ACH 1\r\n")).isEqualTo("ATTACHED 1 3600000 orders failures stop-timeout=10000");
+            assertThat(client.request("ACH 1\r\n"))
+                    .isEqualTo("ATTACHED 1 3600000 orders failures stop-timeout=10000 strict");
             assertThat(Files.getPosixFilePermissions(path)).isEqualTo(PosixFilePermissions.fromString("rw-rw----"));
         }
     }

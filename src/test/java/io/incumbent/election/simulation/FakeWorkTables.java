@@ -1,12 +1,13 @@
 package io.incumbent.election.simulation;
 
 import io.incumbent.election.RecentFailures;
-import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.FailureBackoff;
 import io.incumbent.election.eligibility.WorkTracker;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.history.WorkSnapshot;
+import io.incumbent.election.work.FailedRun;
+import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
@@ -34,21 +35,20 @@ final class FakeWorkTables {
     private final Map<String, WorkState> states = new HashMap<>();
     private final List<FailureRow> failures = new ArrayList<>();
     private final Set<FailureRow> forgiven = new HashSet<>();
+    private final Map<FailureRow, Duration> readyAfterward = new HashMap<>();
     private Optional<Long> stableAt = Optional.empty();
 
     private record InstanceRow(String name, long startedAt, long heartbeatAt) {}
 
     /** @param savedAt the real time of the commit */
-    private record FailureRow(
-            String instance,
-            long number,
-            String name,
-            WorkFailure failure,
-            boolean quick,
-            long failedAt,
-            long savedAt) {
+    private record FailureRow(String instance, String name, FailedRun run, long failedAt, long savedAt) {
+
+        long number() {
+            return run.number();
+        }
+
         long term() {
-            return failure.term().number();
+            return run.failure().term().number();
         }
     }
 
@@ -81,15 +81,22 @@ final class FakeWorkTables {
                     .noneMatch(row -> row.number() == unsaved.run().number())) {
                 failures.add(new FailureRow(
                         identity.instance(),
-                        unsaved.run().number(),
                         identity.name(),
-                        unsaved.run().failure(),
-                        unsaved.run().quick(),
+                        unsaved.run(),
                         clock.nanos() - unsaved.age().toNanos(),
                         realTime.nanos()));
                 failures.sort(Comparator.comparingLong(FailureRow::term).thenComparingLong(FailureRow::number));
             }
             trim(identity.name());
+        }
+    }
+
+    void saveProgress(Progress progress) {
+        long term = progress.term().number();
+        for (var row : failures) {
+            if (row.term() < term || (row.term() == term && row.number() <= progress.failuresBefore())) {
+                readyAfterward.merge(row, progress.readyFor(), (a, b) -> a.compareTo(b) > 0 ? a : b);
+            }
         }
     }
 
@@ -104,8 +111,8 @@ final class FakeWorkTables {
     RecentFailures failuresOf(String instance) {
         var recent = RecentFailures.NONE;
         for (var row : failures) {
-            if (countsAgainst(row, instance)) {
-                recent = recent.plus(age(row), row.quick());
+            if (row.run().countsAgainstInstance() && countsAgainst(row, instance)) {
+                recent = recent.plus(age(row), row.run().quick());
             }
         }
         return recent.after(Duration.ZERO);
@@ -147,14 +154,20 @@ final class FakeWorkTables {
                 stableAt.map(toInstant::apply),
                 failures.stream()
                         .sorted(Comparator.comparing(this::age))
+                        .limit(FailureBackoff.MAX_FAILURES)
                         .map(row -> new WorkSnapshot.Failure(
                                 row.term(),
                                 row.instance(),
                                 row.name(),
                                 toInstant.apply(row.failedAt()),
-                                row.failure().cause().key(),
-                                null,
-                                row.quick()))
+                                row.run().failure().cause().key(),
+                                row.run().failure().exitCode().stream()
+                                        .boxed()
+                                        .findAny()
+                                        .orElse(null),
+                                row.run().quick(),
+                                row.run().storedReadyFor(),
+                                readyAfterward.getOrDefault(row, Duration.ZERO)))
                         .toList());
     }
 

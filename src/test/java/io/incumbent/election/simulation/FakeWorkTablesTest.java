@@ -3,10 +3,15 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.postgres.WorkFailuresContract;
+import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.TestTicker;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 class FakeWorkTablesTest implements WorkFailuresContract {
 
@@ -50,5 +55,15 @@ class FakeWorkTablesTest implements WorkFailuresContract {
                 tables.forgive(identity.instance());
             }
         };
+    }
+
+    @Override
+    public void saveProgress(Progress progress) {
+        tables.saveProgress(progress);
+    }
+
+    @Override
+    public List<WorkSnapshot.Failure> storedFailures() {
+        return tables.snapshot(Optional.empty(), Instant.EPOCH::plusNanos).failures();
     }
 }

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** A simulated process whose client follows {@code docs/session-protocol.md}, on the machine of its instance. */
 final class SimulatedApplication {
 
+    private static final String IDLE = "IDLE strict";
+
     private static final long RECONNECT_DELAY = Duration.ofMillis(100).toNanos();
 
     private final SessionSimulator sessions;
@@ -28,7 +30,7 @@ final class SimulatedApplication {
     private boolean paused;
     private boolean frozen;
     private boolean hung;
-    private String idleRequest = "IDLE";
+    private String idleRequest = IDLE;
     private boolean dead;
 
     /** The deadline is in real time. */
@@ -136,7 +138,7 @@ final class SimulatedApplication {
             return;
         }
         failed = false;
-        idleRequest = "IDLE";
+        idleRequest = IDLE;
         period = realNanos(instance.timing().trust().toMillis());
         socket = new SimulatedSocket(simulation, random, instance, this);
         send("ATTACH 1");
@@ -168,7 +170,7 @@ final class SimulatedApplication {
         if (!awaitingResponse && !failed) {
             stopIfDue();
             send(work == null ? idleRequest : (work.stopping ? "STOPPING " : "WORKING ") + work.term);
-            idleRequest = "IDLE";
+            idleRequest = IDLE;
         }
     }
 
@@ -194,7 +196,7 @@ final class SimulatedApplication {
         long start = simulation.parameters().bug() == PlantedBug.CLIENT_COUNTS_FROM_THE_RESPONSE ? now() : sentAt;
         long deadline = start + realNanos(Long.parseLong(fields[2]));
         stopIfDue();
-        if (from.latestRequest().equals("IDLE") && deadline - now() > period / 4) {
+        if (from.latestRequest().equals(IDLE) && deadline - now() > period / 4) {
             work = new Work(simulation.hosts().start(from.instance(), Long.parseLong(fields[1]), this::onWorkFailed));
             sessions.onStart(from, work.term);
         }

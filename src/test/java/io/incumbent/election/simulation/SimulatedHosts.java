@@ -1,5 +1,6 @@
 package io.incumbent.election.simulation;
 
+import io.incumbent.run.lifecycle.ExitZero;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,9 @@ final class SimulatedHosts {
     private final List<String> names = new ArrayList<>();
     private final Map<String, Duration> timesToFailure = new HashMap<>();
     private final List<Execution> executions = new ArrayList<>();
+
+    private Defect defect = Defect.CRASH;
+    private ExitZero exitZero = ExitZero.UNSPECIFIED;
 
     SimulatedHosts(Simulation simulation) {
         this.simulation = simulation;
@@ -33,6 +37,34 @@ final class SimulatedHosts {
     void breakHost(String host, Duration timeToFailure) {
         timesToFailure.put(host, timeToFailure);
         executions.stream().filter(it -> it.host().equals(host)).forEach(this::scheduleFailure);
+    }
+
+    /** Chooses how the work fails on every broken host, and the {@code --exit-zero} option of every program. */
+    void configure(Defect chosenDefect, ExitZero option) {
+        defect = chosenDefect;
+        exitZero = option;
+    }
+
+    ExitZero exitZero() {
+        return exitZero;
+    }
+
+    int exitCode() {
+        return defect == Defect.EXIT_ZERO ? 0 : 1;
+    }
+
+    /** Returns whether the defect of the host, if any, affects the execution right now. */
+    boolean shows(Defect expected, Execution execution) {
+        var time = timesToFailure.get(execution.host());
+        if (time == null || defect != expected || !execution.isRunning()) {
+            return false;
+        }
+        boolean early = execution.endedAt() - execution.startedAt() < time.toNanos();
+        return early == (defect == Defect.SLOW_START);
+    }
+
+    boolean isNeverReady(String host) {
+        return defect == Defect.NEVER_READY && isBroken(host);
     }
 
     void repair(String host) {
@@ -63,7 +95,7 @@ final class SimulatedHosts {
 
     private void scheduleFailure(Execution execution) {
         var delay = timesToFailure.get(execution.host());
-        if (delay != null) {
+        if (delay != null && (defect == Defect.CRASH || defect == Defect.EXIT_ZERO)) {
             simulation.scheduler().after(delay.toNanos(), () -> {
                 if (isBroken(execution.host())) {
                     execution.fail();

@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger.Level;
 
@@ -66,6 +65,7 @@ final class SimulatedInstance {
     private final FencedWorker worker;
     private final Advertisement advertisement;
     private final SimulatedLogin login;
+    private final SimulatedHealth health;
     private final SimulatedThreads threads;
     private final SimulatedTermWork work;
     private final ElectionComponents election;
@@ -80,7 +80,7 @@ final class SimulatedInstance {
     private long suspendedAt;
     private long wallClockLag;
     private boolean crashed;
-    private boolean applicationHealthy = true;
+
     private boolean slow;
     private long timerGeneration;
 
@@ -114,6 +114,7 @@ final class SimulatedInstance {
         this.worker = new FencedWorker(simulation, this);
         this.threads = new SimulatedThreads(this, simulation.operators()::schedulingDelay);
         this.work = new SimulatedTermWork(simulation, this);
+        this.health = new SimulatedHealth(simulation, this);
         this.login = new SimulatedLogin(simulation.scheduler());
         this.advertisement = new Advertisement(
                 new Eligibility(this::now, this::handle, true),
@@ -139,7 +140,7 @@ final class SimulatedInstance {
     }
 
     private Environment environment() {
-        Callable<Optional<String>> healthCheck = () -> applicationHealthy ? Optional.empty() : Optional.of("503");
+
         var consents = new SimulatedConsents(simulation, this);
         return new Environment(
                 new Environment.Clocks(
@@ -163,10 +164,13 @@ final class SimulatedInstance {
                         _ -> Optional.empty()),
                 new Environment.Host(
                         () -> directory.open(this, simulation.parameters().bug()),
-                        simulation.applicationFaults().isEnabled() ? Optional.of(healthCheck) : Optional.empty(),
+                        health.check(),
                         simulation.sessions().map(SessionSimulator::stopTimeout)),
                 new CompositeMeterRegistry(),
-                (before, event, step, _) -> simulation.checker().onStep(this, before, event, step));
+                (before, event, step, _) -> {
+                    simulation.checker().onStep(this, before, event, step);
+                    health.followLeadership();
+                });
     }
 
     /** Delivers a message to this process. A crashed process drops it, and a paused one handles it when it resumes. */
@@ -461,7 +465,7 @@ final class SimulatedInstance {
     }
 
     void setApplicationHealthy(boolean healthy) {
-        applicationHealthy = healthy;
+        health.setHealthy(healthy);
     }
 
     /** Returns whether this instance is running and not stopping, so that it can be elected now or later. */

@@ -18,14 +18,13 @@ import java.util.concurrent.CompletableFuture;
 /** Takes the place of {@code ProgramLoop} and the supervisor, and runs the real {@link ProgramLifecycle}. */
 final class SimulatedProgram {
 
-    private static final int FAILED = 1;
     private static final int TERMINATED = 143;
     private static final Duration STOP_TIME = Duration.ofMillis(50);
 
     private final Simulation simulation;
     private final SimulatedInstance instance;
     private final ElectionComponents election;
-    private final ProgramLifecycle lifecycle;
+
     private final WorkMonitor monitor;
     private ProgramState state;
     private CompletableFuture<Boolean> gone = CompletableFuture.completedFuture(true);
@@ -37,19 +36,24 @@ final class SimulatedProgram {
         this.instance = instance;
         this.election = election;
         this.monitor = instance.eligibility().work();
-        var timing = instance.timing();
-        this.lifecycle = new ProgramLifecycle(new ProgramPolicy(
-                simulation.workload() == Workload.RESTARTING_PROGRAM,
-                timing.ttl(),
-                timing.trust(),
-                timing.worstCaseFailover()));
-        this.state = lifecycle.initialState(instance.now());
+
+        this.state = lifecycle().initialState(instance.now());
         election.notifier().subscribe(() -> {
             if (!state.isWaiting() || instance.role() instanceof Role.Leader) {
                 instance.schedule(Duration.ZERO, this::observe);
             }
         });
         election.notifier().delayReleaseUntil(() -> gone);
+    }
+
+    private ProgramLifecycle lifecycle() {
+        var timing = instance.timing();
+        return new ProgramLifecycle(new ProgramPolicy(
+                simulation.workload() != Workload.PROGRAM,
+                simulation.hosts().exitZero(),
+                timing.ttl(),
+                timing.trust(),
+                timing.worstCaseFailover()));
     }
 
     void drain() throws InterruptedException {
@@ -83,8 +87,11 @@ final class SimulatedProgram {
             var until = ((Role.Leader) instance.role()).trustedUntil();
             return new ProgramEvent.Trust(record.term(), until.remaining(now), until.nanos());
         });
+        if (monitor.needsRestart()) {
+            apply(new ProgramEvent.Unhealthy());
+        }
         apply(new ProgramEvent.Observed(trust, false));
-        var wakeAt = lifecycle.wakeAt(state, now);
+        var wakeAt = lifecycle().wakeAt(state, now);
         if (wakeAt.isPresent() && (!wakeAt.equals(timer) || wakeAt.get().hasPassed(now))) {
             timer = wakeAt;
             instance.schedule(wakeAt.get().remaining(now), this::observe);
@@ -92,7 +99,7 @@ final class SimulatedProgram {
     }
 
     private void apply(ProgramEvent event) {
-        var step = lifecycle.step(state, event, instance.now());
+        var step = lifecycle().step(state, event, instance.now());
         state = step.state();
         step.commands().forEach(this::execute);
         monitor.reportState(state.work(), state.term());
@@ -111,7 +118,11 @@ final class SimulatedProgram {
             case ProgramCommand.Start(var trust) ->
                 execution = Optional.of(simulation
                         .hosts()
-                        .start(instance, trust.term().number(), () -> submit(new ProgramEvent.Exited(FAILED, false))));
+                        .start(
+                                instance,
+                                trust.term().number(),
+                                () -> submit(new ProgramEvent.Exited(
+                                        simulation.hosts().exitCode(), false))));
             case ProgramCommand.Terminate _ -> stop(STOP_TIME);
             case ProgramCommand.Kill _ -> stop(Duration.ZERO);
             case ProgramCommand.StepDownAndExit(var term, var _) ->

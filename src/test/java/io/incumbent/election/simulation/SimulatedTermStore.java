@@ -153,6 +153,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     public void writeHeartbeat() {
         requireDurableCommits();
         self.database().workTables().save(self.identity(), self.eligibility().backoff());
+        self.eligibility().work().current().progress().ifPresent(self.database().workTables()::saveProgress);
         writeRow();
     }
 

@@ -83,8 +83,7 @@ final class Simulation implements AutoCloseable {
         return settled(setup, Workload.NONE, new SplittableRandom(seed), bug, trace);
     }
 
-    private static Simulation settled(
-            Setup setup, Workload workload, RandomGenerator random, PlantedBug bug, Trace trace) {
+    static Simulation settled(Setup setup, Workload workload, RandomGenerator random, PlantedBug bug, Trace trace) {
         var simulation = new Simulation(random, setup.parameters(bug), trace, Optional.of(setup), workload);
         simulation.runFor(Duration.ofMillis(100));
         while (simulation.instances.size() < setup.priorities().size()) {

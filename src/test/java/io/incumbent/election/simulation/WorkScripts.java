@@ -160,7 +160,7 @@ final class WorkScripts {
         hosts.names().subList(0, hosts.names().size() - 1).forEach(host -> hosts.breakHost(host, timeToFailure));
     }
 
-    private void stepDown() {
+    void stepDown() {
         simulation
                 .operators()
                 .issueStepDown(simulation.stores().leadershipStore().latestTerm(), Optional.empty(), Duration.ZERO);

@@ -1,7 +1,6 @@
 package io.incumbent.election.simulation;
 
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The work that the instances of a run supervise, and how it fails on a broken host. */
 enum Workload {
@@ -16,20 +15,25 @@ enum Workload {
     /** {@code incumbent run} under a process manager, which restarts it with the same name and a new ID. */
     PROGRAM,
     /** {@code incumbent run --restart}. */
-    RESTARTING_PROGRAM;
+    RESTARTING_PROGRAM,
+    /** Like {@link #RESTARTING_PROGRAM}, and never with a health check. */
+    UNCHECKED_PROGRAM,
+    /** An application that only has a health check. */
+    HEALTH_CHECK;
 
+    /** The work whose crashes Incumbent sees directly. */
     static final List<Workload> FAILING =
-            Stream.of(values()).filter(Workload::dependsOnHost).toList();
+            List.of(CRASHING_SESSION, FREEZING_SESSION, REPORTING_SESSION, PROGRAM, RESTARTING_PROGRAM);
 
     boolean dependsOnHost() {
         return this != NONE && this != SESSION;
     }
 
     boolean isProgram() {
-        return this == PROGRAM || this == RESTARTING_PROGRAM;
+        return this == PROGRAM || this == RESTARTING_PROGRAM || this == UNCHECKED_PROGRAM;
     }
 
     boolean isSession() {
-        return this != NONE && !isProgram();
+        return this != NONE && this != HEALTH_CHECK && !isProgram();
     }
 }

@@ -234,7 +234,8 @@ class StatusEvaluatorTest {
     @Test
     void failingWorkOutranksPauseAndMissingStandbyButNotMissingLeader() {
         pause = Optional.of(new Pause(ago(60), Optional.empty()));
-        var failures = Collections.nCopies(3, new Failure(7, A, "host", ago(25), "exited", 3, true));
+        var failures = Collections.nCopies(
+                3, new Failure(7, A, "host", ago(25), "exited", 3, true, Optional.of(Duration.ZERO), Duration.ZERO));
         work = new WorkSnapshot(
                 NOW, Optional.of(new Holder(7, TTL, Optional.of("running"))), Optional.empty(), failures);
 

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Failures are given by their age in seconds. They occurred on web-0, and are quick unless marked as slow. */
+/**
+ * Failures occurred on web-0, and are given in seconds as {@code AGE:READY_FOR:READY_AFTERWARD:CAUSE}. Those of an
+ * earlier release have only an age, and are quick unless marked as slow.
+ */
 class WorkHealthTest {
 
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
@@ -29,14 +32,14 @@ class WorkHealthTest {
             1 2              |        | stopped | 100     | 2     | false
             1 2 3            |        | running | 100     | 3     | true
             1 2 3slow 90 91  |        | running | 100     | 2     | false
-            1 2 3 90         | 4      | running | 100     | 3     | true
+            1 2 3 690        | 4      | running | 100     | 3     | true
             70 71 72         | 1      | running | 100     | 0     | false
             3599 4000 5000   |        | stopped | 100     | 3     | true
             3601 4000 5000   |        | stopped | 100     | 0     | false
             70 71 72         |        |         | 59      | 3     | true
             70 71 72         |        |         | 60      | 0     | false
             """)
-    void countsQuickFailuresSinceLastStableRun(
+    void countsQuickFailuresOfEarlierRelease(
             String failures,
             @Nullable Long stableAge,
             @Nullable String state,
@@ -52,15 +55,38 @@ class WorkHealthTest {
     @ParameterizedTest
     @CsvSource({
         "web-0, stopped, ''",
-        "web-0, running, ' It has been restarted there.'",
+        "web-0, running, ' It is running there again.'",
         "web-1, running, ' It is now running on web-1.'"
     })
     void saysWhereFailingWorkIsRunning(String leader, String state, String sentence) {
         var summary = health("1 2 3", state).degradation(leader(leader, 7)).orElseThrow();
 
-        assertThat(summary.reason())
-                .contains("on web-0 (the program exited with code 3)." + sentence + " This state clears");
+        assertThat(summary.reason()).contains("on web-0 (the program exited with code 3)." + sentence);
         assertThat(summary.runbook()).contains("IncumbentWorkFailing");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # failures                                                  | state   | count | listed
+            200:65:129 270:65:129 340:65:129                            | running | 3     | 3
+            200:65:130 270:65:130 340:65:130                            | running | 0     | 3
+            1:599:0 700:1:599 710:1:599                                 | stopped | 3     | 3
+            1:1:0 5:600:0 710:1:590                                     | stopped | 2     | 3
+            1:1:0 700:1:600 710:1:600                                   | stopped | 1     | 3
+            700:500:600 1300:500:600 1900:500:600                       | running | 0     | 3
+            70:900:59:unhealthy                                         | running | 3     | 1
+            70:900:60:unhealthy                                         | running | 1     | 1
+            90000:900:0:unhealthy                                       | failed  | 3     | 0
+            1:0:0:exited_early 2:0:0:exited_early 3:0:0:exited_early    | stopped | 3     | 3
+            1:0:0:exited_early 2:0:0:exited_early 30:0:10:exited_early  | stopped | 0     | 0
+            """)
+    void countsFailuresInARowUntilTheWorkRecovers(String failures, String state, long count, int listed) {
+        var health = health(failures, state);
+
+        assertThat(health.consecutiveFailures()).isEqualTo(count);
+        assertThat(health.degradation(LEADER).isPresent()).isEqualTo(count >= 3);
+        assertThat(health.describe(Optional.of(LEADER)).orElseThrow().failures())
+                .hasSize(listed);
     }
 
     @Test
@@ -105,8 +131,36 @@ class WorkHealthTest {
     }
 
     private static Failure failure(String age) {
+        var fields = age.split(":", -1);
+        if (fields.length > 1) {
+            var times = Stream.of(fields)
+                    .limit(3)
+                    .map(Long::parseLong)
+                    .map(Duration::ofSeconds)
+                    .toList();
+            var cause = fields.length > 3 ? fields[3] : "exited";
+            return new Failure(
+                    7,
+                    LEADER.instance(),
+                    "host",
+                    NOW.minus(times.get(0)),
+                    cause,
+                    3,
+                    false,
+                    Optional.of(times.get(1)),
+                    times.get(2));
+        }
         var failedAt = NOW.minusSeconds(Long.parseLong(age.replace("slow", "")));
-        return new Failure(7, LEADER.instance(), "host", failedAt, "exited", 3, !age.endsWith("slow"));
+        return new Failure(
+                7,
+                LEADER.instance(),
+                "host",
+                failedAt,
+                "exited",
+                3,
+                !age.endsWith("slow"),
+                Optional.empty(),
+                Duration.ZERO);
     }
 
     private static Leader leader(String name, long term) {

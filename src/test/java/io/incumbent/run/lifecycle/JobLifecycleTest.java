@@ -47,13 +47,13 @@ class JobLifecycleTest {
 
     private static JobLifecycle lifecycle(Duration failover) {
         return new JobLifecycle(
-                new ProgramPolicy(false, ofSeconds(10), ofSeconds(8), failover),
+                new ProgramPolicy(false, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), failover),
                 Optional.of(ofSeconds(5)),
                 Optional.empty());
     }
 
     private void useOptions(boolean restart, Duration startDeadline) {
-        var policy = new ProgramPolicy(restart, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
+        var policy = new ProgramPolicy(restart, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
         lifecycle = new JobLifecycle(policy, Optional.empty(), Optional.of(startDeadline));
         state = lifecycle.initialState(now);
     }

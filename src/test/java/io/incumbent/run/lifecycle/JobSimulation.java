@@ -50,8 +50,8 @@ final class JobSimulation {
     private static final long STEP = Duration.ofMillis(250).toNanos();
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final Duration TRUST_PERIOD = Duration.ofSeconds(8);
-    private static final ProgramPolicy POLICY =
-            new ProgramPolicy(false, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
+    private static final ProgramPolicy POLICY = new ProgramPolicy(
+            false, ExitZero.UNSPECIFIED, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
     private static final Duration START_DEADLINE = Duration.ofSeconds(150);
     private static final String DIGEST = "digest";
 

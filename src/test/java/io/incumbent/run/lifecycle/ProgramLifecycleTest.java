@@ -46,7 +46,7 @@ class ProgramLifecycleTest {
     private static final ProgramPolicy RESTART = policy(true);
 
     private static ProgramPolicy policy(boolean restart) {
-        return new ProgramPolicy(restart, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
+        return new ProgramPolicy(restart, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
     }
 
     private static Observed leader(Term term, Duration remaining) {
@@ -212,9 +212,8 @@ class ProgramLifecycleTest {
     }
 
     @Test
-    void neitherSuccessNorARequestedStopIsAFailure() {
-        assertThat(Instance.running(RESTART).on(new Exited(0, false)))
-                .containsExactly(new UnblockRelease(), new ReportRestart(0, ofSeconds(1)));
+    void requestedStopIsNoFailure() {
+
         assertThat(Instance.running(RESTART).on(new Requested(Goal.DRAIN), LEADER, new Exited(143, false)))
                 .containsExactly(EXTEND, new Terminate(false), new UnblockRelease());
     }

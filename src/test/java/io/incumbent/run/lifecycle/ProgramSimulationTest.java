@@ -122,8 +122,8 @@ class ProgramSimulationTest {
             this.seed = seed;
             this.random = new SplittableRandom(seed);
             this.function = function;
-            this.policy =
-                    new ProgramPolicy(seed % 2 == 0, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
+            this.policy = new ProgramPolicy(
+                    seed % 2 == 0, ExitZero.UNSPECIFIED, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
             this.lifecycle = seed % 3 == 0
                     ? new JobLifecycle(policy, Optional.of(Duration.ofSeconds(20)), Optional.empty())
                     : new ProgramLifecycle(policy);

@@ -42,6 +42,7 @@ final class Conversation {
     private boolean woken;
 
     private boolean acceptsFailures;
+    private boolean acceptsStrict;
     private long latestTerm;
 
     /** Whether the instance would take a closed connection for a crash. */
@@ -148,7 +149,7 @@ final class Conversation {
         channel.write(
                 switch (request) {
                     case ATTACH -> "ATTACH " + VERSION;
-                    case IDLE -> "IDLE";
+                    case IDLE -> acceptsStrict ? "IDLE strict" : "IDLE";
                     case WORKING, STOPPING, FAILING, FAILED ->
                         String.join(" ", request.name(), Long.toString(latestTerm));
                 });
@@ -183,6 +184,7 @@ final class Conversation {
         period = message.duration(2);
         group = message.text(3);
         acceptsFailures = message.hasField(4, "failures");
+        acceptsStrict = message.hasField(4, "strict");
         stopTimeout = message.value(4, "stop-timeout")
                 .map(Long::parseLong)
                 .map(Duration::ofMillis)

@@ -1,0 +1,83 @@
+package io.incumbent.election.loop;
+
+import io.incumbent.election.WorkState;
+import io.incumbent.election.eligibility.ApplicationHealth;
+import io.incumbent.election.eligibility.WorkTracker;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.work.WorkMachine;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Starts the health checks, one at a time. A check that outlasts the interval is followed by the next one. */
+public final class HealthCheckTask implements PeriodicTask {
+
+    /** Requests wait for a starting program, so it is checked this often at first, and less often as time passes. */
+    private static final Duration MIN_START_INTERVAL = Duration.ofMillis(50);
+
+    private static final Duration MAX_START_INTERVAL = Duration.ofSeconds(1);
+
+    private final ApplicationHealth health;
+    private final WorkTracker work;
+    private final Ticker ticker;
+    private final Executor threads;
+    private final Consumer<Event> inbox;
+
+    private volatile boolean inProgress;
+    private long startedAt;
+
+    public HealthCheckTask(
+            ApplicationHealth health, WorkTracker work, Ticker ticker, Executor threads, Consumer<Event> inbox) {
+        this.health = health;
+        this.work = work;
+        this.ticker = ticker;
+        this.threads = threads;
+        this.inbox = inbox;
+        this.startedAt = ticker.nanos() - interval(work.current()).toNanos();
+    }
+
+    @Override
+    public Deadline dueAt() {
+        var current = work.current();
+        if (inProgress || !current.acceptsCheck(current.run().number())) {
+            // The end of the check, or the start of the program, wakes the election loop.
+            return Deadline.after(Deadline.MAX_DELAY, ticker.nanos());
+        }
+        return Deadline.after(interval(current), startedAt);
+    }
+
+    private static Duration interval(WorkMachine current) {
+        if (!current.checksProgram() || current.run().state() != WorkState.STARTING) {
+            return current.health().orElseThrow().interval();
+        }
+        long millis = current.run().age().toMillis() / 10;
+        return Duration.ofMillis(Math.clamp(millis, MIN_START_INTERVAL.toMillis(), MAX_START_INTERVAL.toMillis()));
+    }
+
+    @Override
+    public void run(Role role, long now) {
+        long run = work.current().run().number();
+        startedAt = now;
+        inProgress = true;
+        try {
+            threads.execute(() -> check(run));
+        } catch (RuntimeException | Error e) {
+            inProgress = false; // No thread could be created.
+            throw e;
+        }
+    }
+
+    private void check(long run) {
+        try {
+            health.check(run);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            inProgress = false;
+        }
+        inbox.accept(new Event.Tick());
+    }
+}

@@ -1,0 +1,85 @@
+package io.incumbent.election.status;
+
+import io.incumbent.election.WorkFailure;
+import io.incumbent.election.history.WorkSnapshot;
+import io.incumbent.election.history.WorkSnapshot.Failure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the failures of a group's work from which it has not recovered. All lists start with the latest failure. */
+record FailureHistory(WorkSnapshot snapshot) {
+
+    private static final Duration MAX_AGE = Duration.ofHours(24);
+
+    /** Returns the failures of the last day. Early exits are included only while they form a loop. */
+    List<Failure> recent() {
+        var loop = exitLoop();
+        var oldest = snapshot.now().minus(MAX_AGE);
+        return snapshot.failures().stream()
+                .filter(failure -> failure.failedAt().isAfter(oldest))
+                .filter(failure -> !isEarlyExit(failure) || loop.contains(failure))
+                .toList();
+    }
+
+    /** Returns the failures in a row, or none if the work has recovered from the latest one. */
+    List<Failure> inARow() {
+        var row = new ArrayList<Failure>();
+        for (var failure : recent()) {
+            if (isEarlyExit(failure)) {
+                continue;
+            }
+            var readyFor = failure.readyFor().orElse(Duration.ZERO);
+            boolean ignored = failure.readyFor().isEmpty() && !failure.quick();
+            boolean over = row.isEmpty()
+                    ? isForgotten(failure) || wasReadySince(failure, WorkFailure.recoveryTime(readyFor))
+                    : wasReadySince(failure, WorkFailure.RESET_TIME);
+            if (ignored || over) {
+                break;
+            }
+            row.add(failure);
+            if (readyFor.compareTo(WorkFailure.RESET_TIME) >= 0) {
+                break;
+            }
+        }
+        return row;
+    }
+
+    /** Returns the early exits in a row, or none if there are too few to call them a loop. */
+    List<Failure> exitLoop() {
+        var exits = snapshot.failures().stream()
+                .filter(FailureHistory::isEarlyExit)
+                .takeWhile(exit -> !isForgotten(exit) && !wasReadySince(exit, WorkFailure.EARLY_EXIT_TIME))
+                .toList();
+        return exits.size() >= WorkFailure.FAILURE_LIMIT ? exits : List.of();
+    }
+
+    /** Returns whether the work has been ready for the given time, without interruption, since a failure. */
+    boolean wasReadySince(Failure failure, Duration time) {
+        return failure.readyAfterward().compareTo(time) >= 0
+                || unreportedReadyTime(failure).compareTo(time) >= 0;
+    }
+
+    /**
+     * Estimates the time for leaders that do not report it. After a rollback, a leader reports only that the work is
+     * stable, or has no work at all. The estimate also covers a crash that was recorded long after it happened.
+     */
+    private Duration unreportedReadyTime(Failure failure) {
+        var holder = snapshot.holder();
+        if (holder.isPresent() && holder.get().state().isEmpty()) {
+            return holder.get().ledFor();
+        }
+        if (snapshot.stableAt().isPresent() && failure.readyAfterward().compareTo(WorkFailure.STABLE_RUN_TIME) < 0) {
+            return Duration.between(failure.failedAt(), snapshot.stableAt().get());
+        }
+        return Duration.ZERO;
+    }
+
+    private boolean isForgotten(Failure failure) {
+        return failure.failedAt().plus(WorkFailure.MEMORY).isBefore(snapshot.now());
+    }
+
+    private static boolean isEarlyExit(Failure failure) {
+        return failure.hasCause(WorkFailure.Cause.EXITED_EARLY);
+    }
+}

@@ -1,0 +1,72 @@
+package io.incumbent.cli.smoke;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.api.status.StatusJson;
+import io.incumbent.election.LeadershipState;
+import io.incumbent.election.WorkMonitor;
+import io.incumbent.platform.time.Ticker;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Lets the simulation poll the real {@link UpgradeVerdict}, with the default stable time. */
+public final class SimulatedUpgradeHook {
+
+    public enum Result {
+        WAITING,
+        PASSED,
+        FAILED
+    }
+
+    public record Pod(String name, long restarts, LeadershipState state, WorkMonitor work) {}
+
+    private final NewVersionFailures failures = new NewVersionFailures();
+    private final UpgradeVerdict verdict;
+    private final Ticker ticker;
+    private Result result = Result.WAITING;
+
+    public SimulatedUpgradeHook(Ticker ticker) {
+        this.ticker = ticker;
+        this.verdict = new UpgradeVerdict(Duration.ofSeconds(30), failures, ticker);
+    }
+
+    public Result result() {
+        return result;
+    }
+
+    public void poll(List<Pod> pods, boolean failingInGroup) {
+        if (result != Result.WAITING) {
+            return;
+        }
+        var replicas = pods.stream().map(pod -> replica(pod, failingInGroup)).toList();
+        replicas.forEach(failures::observe);
+        try {
+            var _ = verdict.judge(replicas, true, Optional.empty(), ticker.nanos());
+            result = Result.PASSED;
+        } catch (SmokeTestFailure _) {
+            result = Result.FAILED;
+        } catch (IOException _) {
+            // The hook keeps waiting.
+        }
+    }
+
+    private static Replica replica(Pod pod, boolean failingInGroup) {
+        var container = JsonObject.of("name", "app", "ready", true, "restartCount", pod.restarts());
+        var description = new JsonObject()
+                .put("metadata", JsonObject.of("name", pod.name(), "uid", pod.name()))
+                .put("status", JsonObject.of("containerStatuses", List.of(container)));
+        var status = new JsonObject()
+                .put("instance", pod.state().instance())
+                .put("term", pod.state().term())
+                .put("application", pod.state().application())
+                .put("work", StatusJson.work(pod.work(), failingInGroup));
+        return new Replica(new ReleasePod(parse(description)), parse(status), true, Optional.empty());
+    }
+
+    private static JsonNode parse(JsonObject json) {
+        return Json.decodeValue(StatusJson.encode(json), JsonNode.class);
+    }
+}

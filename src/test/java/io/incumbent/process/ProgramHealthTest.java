@@ -1,0 +1,171 @@
+package io.incumbent.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.incumbent.stores.NeedsProcesses;
+import io.incumbent.stores.Ports;
+import io.incumbent.stores.Program;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the health checks of real programs. {@code WorkMatrixTest} covers the combinations of failures. */
+@Tag("programs")
+@NeedsProcesses
+@EnabledOnOs(OS.LINUX)
+@Timeout(600)
+class ProgramHealthTest {
+
+    private static final int STEP_DOWNS = 10;
+
+    @TempDir
+    private Path directory;
+
+    /** Prometheus opens its port early, and responds with 503 until it is ready. */
+    @Test
+    void prometheusFailsNoQueryInStepDownsAndMovesWhenItFreezes() throws Exception {
+        var settings = InstanceCluster.withOverrides(
+                InstanceCluster.STABLE_TIMINGS,
+                Map.of(
+                        "INCUMBENT_APPLICATION_HEALTH_INTERVAL",
+                        "200ms",
+                        "INCUMBENT_APPLICATION_HEALTH_TIMEOUT",
+                        "3s",
+                        "INCUMBENT_APPLICATION_HEALTH_FAILURE_THRESHOLD",
+                        "2"));
+        try (var group = new OperatedGroup(directory, "redis", settings);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            int port = Ports.free();
+            var first = startPrometheus(group, port);
+            group.awaitLeadership(first);
+            var replicas = List.of(first, startPrometheus(group, Ports.free()));
+            var sending = new AtomicBoolean(true);
+            var client = threads.submit(() -> {
+                while (sending.get()) {
+                    query(port);
+                }
+                return true;
+            });
+            try {
+                for (int i = 0; i < STEP_DOWNS; i++) {
+                    group.awaitStandby(replicas.get((i + 1) % 2));
+                    group.stepDown(replicas.get(i % 2), 0).then().statusCode(200);
+                    query(port);
+                }
+            } finally {
+                sending.set(false);
+            }
+            client.get();
+            assertThat(group.rows("SELECT cause FROM work_failures")).isEmpty();
+
+            var pid = Files.readString(directory.resolve("pid")).strip();
+            assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + pid)
+                            .start()
+                            .waitFor())
+                    .isZero();
+
+            group.awaitLeadership(replicas.getLast());
+            query(port);
+            assertThat(group.endReasons()).endsWith("stepped_down", "unhealthy", "null");
+        }
+    }
+
+    private InstanceProcess startPrometheus(OperatedGroup group, int proxyPort) throws IOException {
+        var address = "127.0.0.1:" + Ports.free();
+        var settings = Map.of(
+                "INCUMBENT_PROXY_HOST",
+                "127.0.0.1",
+                "INCUMBENT_PROXY_PORT",
+                Integer.toString(proxyPort),
+                "INCUMBENT_PROXY_TARGET",
+                "http://" + address,
+                "INCUMBENT_APPLICATION_HEALTH_URL",
+                "http://" + address + "/-/ready");
+        var script = "cd \"$0\"; echo $$ >pid; exec $1 --config.file=/dev/null --storage.tsdb.path=data"
+                + " --log.level=error --web.listen-address=" + address;
+        return group.cluster.run(
+                settings,
+                "run",
+                "--http",
+                "--stop-timeout=3s",
+                "sh",
+                "-c",
+                script,
+                directory.toString(),
+                Program.PROMETHEUS.path());
+    }
+
+    /** Uses POST, which the client never retries. */
+    private static void query(int port) throws IOException, InterruptedException {
+        try (var client = HttpClient.newHttpClient()) {
+            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/query?query=1"))
+                    .POST(HttpRequest.BodyPublishers.noBody());
+            var response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void commandThatHangsRestartsAProgramWithoutStandby() throws Exception {
+        var settings = InstanceCluster.withOverrides(
+                InstanceCluster.STABLE_TIMINGS,
+                Map.of(
+                        "INCUMBENT_APPLICATION_HEALTH_INTERVAL",
+                        "100ms",
+                        "INCUMBENT_APPLICATION_HEALTH_TIMEOUT",
+                        "500ms",
+                        "INCUMBENT_APPLICATION_STOP_TIMEOUT",
+                        "1m",
+                        "INCUMBENT_ELECTION_RENEW_INTERVAL",
+                        "2s",
+                        "INCUMBENT_ELECTION_CALL_TIMEOUT",
+                        "2s",
+                        "HUNG",
+                        directory.resolve("hung").toString()));
+        var check = "if test -e \"$HUNG\"; then sleep 601; fi; test \"$INCUMBENT_TERM$INCUMBENT_DATABASE_URL\" = '1'";
+        try (var group = new OperatedGroup(directory, "postgresql", settings)) {
+            var instance = group.cluster.run(
+                    Map.of(),
+                    "run",
+                    "--restart",
+                    "--health-cmd",
+                    check,
+                    "sh",
+                    "-c",
+                    "rm -f \"$HUNG\"; echo began; exec sleep 600");
+            instance.awaitLog("stop-timeout does not apply");
+            awaitRunning(group);
+
+            Files.createFile(directory.resolve("hung"));
+
+            instance.awaitLog("(?s)no result within 500 ms.*began");
+            awaitRunning(group);
+            assertThat(group.rows("SELECT cause FROM work_failures")).containsExactly("unhealthy");
+            assertThat(group.endReasons()).containsExactly("null");
+            assertThat(group.cluster.execute(Map.of(), 1, "groups", "--check")).contains("degraded");
+        }
+    }
+
+    private static void awaitRunning(OperatedGroup group) {
+        await("the program has passed its check")
+                .atMost(OperatedGroup.TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(group.rows("SELECT work FROM instance_metadata"))
+                        .containsExactly("running"));
+    }
+}
