@@ -7,6 +7,8 @@ import java.time.Duration;
  *
  * @param trustPeriod how long a leader may act after it has requested a successful lease renewal
  * @param worstCaseFailover the longest time without a leader after a crash
+ * @param outageLimit how long a leader may ride through a PostgreSQL outage, or zero if it does not
  * @param checksApplicationHealth whether a health URL is configured
  */
-public record ElectionProperties(Duration trustPeriod, Duration worstCaseFailover, boolean checksApplicationHealth) {}
+public record ElectionProperties(
+        Duration trustPeriod, Duration worstCaseFailover, Duration outageLimit, boolean checksApplicationHealth) {}

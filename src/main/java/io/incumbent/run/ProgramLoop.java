@@ -95,7 +95,8 @@ public final class ProgramLoop {
         this.discardedInput = new DiscardedInput(options.once(), notices::print);
         this.exit = exit;
         this.lifecycle = options.job()
-                .<Lifecycle>map(job -> new JobLifecycle(policy, job.timeout(), job.startDeadline()))
+                .<Lifecycle>map(
+                        job -> new JobLifecycle(policy, job.timeout(), job.startDeadline(), records.outageLimit()))
                 .orElseGet(() -> new ProgramLifecycle(policy));
         this.stopLimit = policy.maxStopTime().plus(STOP_ALLOWANCE);
         this.state = lifecycle.initialState(ticker.nanos());

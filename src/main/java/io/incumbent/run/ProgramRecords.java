@@ -2,14 +2,16 @@ package io.incumbent.run;
 
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.run.lifecycle.JobEnding;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
  * Where the runs of the program are reported.
  *
  * @param runLog the runs of a job, or empty if the program is a daemon
+ * @param outageLimit how long a leader may continue while nothing can be recorded
  */
-record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog, HealthCommandRunner healthCommand) {
+record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog, Duration outageLimit, HealthCommandRunner healthCommand) {
 
     /** Returns the run log, which only the lifecycle of a job uses. */
     RunLog runs() {

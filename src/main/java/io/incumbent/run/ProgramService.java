@@ -95,7 +95,7 @@ public class ProgramService {
                 policy,
                 leadership,
                 notifier,
-                new ProgramRecords(work, runs, healthCommand),
+                new ProgramRecords(work, runs, election.outageLimit(), healthCommand),
                 ticker,
                 loops.create("program", Work.CALLS_STORES),
                 new ApplicationExit(leadership, history, exitListener, cleanup, notices),

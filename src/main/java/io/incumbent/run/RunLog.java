@@ -11,7 +11,6 @@ import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.run.lifecycle.InvocationTime;
-import io.incumbent.run.lifecycle.JobLifecycle;
 import io.incumbent.run.lifecycle.ProgramEvent;
 import io.incumbent.run.lifecycle.RecordedRun;
 import io.incumbent.run.lifecycle.RunDecision;
@@ -122,12 +121,11 @@ final class RunLog {
         return monitoring;
     }
 
-    /** Stores the result, with retries for as long as the lifecycle waits for it. */
+    /** Stores the result, with retries until the lifecycle gives up and ends the process. */
     ProgramEvent recordResult(Term term, RunResult result) {
         var endedAt = age.get();
         try {
-            while (!tryToStore(term, result, endedAt)
-                    && age.get().minus(endedAt).compareTo(JobLifecycle.RESULT_TIMEOUT) < 0) {
+            while (!tryToStore(term, result, endedAt)) {
                 Thread.sleep(RETRY_DELAY);
             }
         } catch (InterruptedException _) {

@@ -68,6 +68,7 @@ final class CoordinatorBeans {
         return new ElectionProperties(
                 timing.trust(),
                 timing.worstCaseFailover(),
+                timing.databaseOutageLimit().orElse(Duration.ZERO),
                 application.healthUrl().isPresent());
     }
 

@@ -21,14 +21,18 @@ public final class JobLifecycle implements Lifecycle {
 
     static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
-    /** How long to keep trying to store the result. After that, the outcome of the run remains unknown. */
-    public static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
+    /** How long to keep trying to store the result, apart from a ride-through. The outcome then remains unknown. */
+    static final Duration RESULT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** An invocation normally reads the runs within this time. */
+    private static final Duration USUAL_WAIT = Duration.ofSeconds(2);
 
     private static final RunResult SUCCESS = new RunResult.Exited(0);
 
     private final ProgramPolicy policy;
     private final Optional<Duration> timeout;
     private final Duration maxWait;
+    private final Duration outageLimit;
     private final ProgramLifecycle program;
 
     /**
@@ -36,18 +40,22 @@ public final class JobLifecycle implements Lifecycle {
      *
      * @param timeout how long the job may run, or empty for no limit
      * @param startDeadline how long to try to start the job, or empty for the default
+     * @param outageLimit how long a leader may ride through a PostgreSQL outage, or zero if it does not
      */
-    public JobLifecycle(ProgramPolicy policy, Optional<Duration> timeout, Optional<Duration> startDeadline) {
+    public JobLifecycle(
+            ProgramPolicy policy, Optional<Duration> timeout, Optional<Duration> startDeadline, Duration outageLimit) {
         this.policy = policy;
         this.timeout = timeout;
         this.maxWait = startDeadline.orElseGet(policy::defaultStartDeadline);
+        this.outageLimit = outageLimit;
         this.program = new ProgramLifecycle(policy);
     }
 
     @Override
     public ProgramState initialState(long now) {
         var giveUpAt = Deadline.after(maxWait, now);
-        return new ProgramState(new Waiting(giveUpAt, Optional.of(new Deadline(now)), Optional.empty()), Goal.RUN);
+        var waiting = new Waiting(giveUpAt, Optional.of(new Deadline(now)), Optional.empty(), Optional.empty());
+        return new ProgramState(waiting, Goal.RUN);
     }
 
     @Override
@@ -59,14 +67,7 @@ public final class JobLifecycle implements Lifecycle {
         return switch (phase) {
             case Waiting waiting -> whileWaiting(waiting, goal, event, now);
             case InRun run -> duringRun(run, goal, event, now);
-            case RecordingResult(var term, var result, var giveUpAt)
-            when event instanceof ProgramEvent.ResultRecorded || giveUpAt.hasPassed(now) ->
-                to(
-                        new ProgramState.Finished(),
-                        goal,
-                        new ProgramCommand.UnblockRelease(),
-                        new ProgramCommand.EndJob(new JobEnding.Ran(term, result)));
-            case RecordingResult recording -> to(recording, goal);
+            case RecordingResult recording -> whileRecording(recording, goal, event, now);
         };
     }
 
@@ -96,18 +97,32 @@ public final class JobLifecycle implements Lifecycle {
         return switch (event) {
             case Observed observed -> checkOrGiveUp(waiting, goal, observed, now);
             case ProgramEvent.RunsChecked(RunDecision.Recorded recorded) -> prepareStart(recorded, goal);
+            case ProgramEvent.RunsChecked(RunDecision.Skip(var reason, var run))
+            when reason == RunDecision.SkipReason.STILL_RUNNING && mayFollowOutage(waiting, now) -> {
+                var skipAt =
+                        waiting.overlap().map(JobPhase.Overlap::skipAt).orElse(Deadline.after(RESULT_TIMEOUT, now));
+                var overlap = Optional.of(new JobPhase.Overlap(run, skipAt));
+                yield skipAt.hasPassed(now)
+                        ? end(goal, new JobEnding.Skipped(reason, run))
+                        : to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.empty(), overlap), goal);
+            }
             case ProgramEvent.RunsChecked(RunDecision.Skip(var reason, var run)) ->
                 end(goal, new JobEnding.Skipped(reason, run));
             case ProgramEvent.RunsChecked(RunDecision.Vacant _) ->
-                to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.empty()), goal);
+                to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.empty(), Optional.empty()), goal);
             case ProgramEvent.RunsChecked(RunDecision.TooLate _) ->
                 end(goal, new JobEnding.Unconfirmed(maxWait, "PostgreSQL responded only after the deadline"));
-            case ProgramEvent.CheckFailed(var cause) ->
-                to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.of(cause)), goal);
-            case ProgramEvent.Requested _, ProgramEvent.Unhealthy _, ProgramEvent.FailuresCounted _ ->
-                to(waiting, goal);
+            case ProgramEvent.CheckFailed(var cause) -> to(waiting.withCheck(nextCheck, Optional.of(cause)), goal);
+            case ProgramEvent.Requested _, ProgramEvent.FailuresCounted _, ProgramEvent.Unhealthy _ -> to(waiting, goal);
             case ProgramEvent.Exited _, ProgramEvent.ResultRecorded _ -> to(waiting, goal);
         };
+    }
+
+    /** Just after an outage, a run that appears to be running may have ended, and be about to record its result. */
+    private boolean mayFollowOutage(Waiting waiting, long now) {
+        var waited = maxWait.minus(waiting.giveUpAt().remaining(now));
+        return outageLimit.isPositive()
+                && (waiting.failure().isPresent() || waiting.overlap().isPresent() || waited.compareTo(USUAL_WAIT) > 0);
     }
 
     private Step checkOrGiveUp(Waiting waiting, Goal goal, Observed observed, long now) {
@@ -120,7 +135,7 @@ public final class JobLifecycle implements Lifecycle {
         if (waiting.checkAt().filter(checkAt -> checkAt.hasPassed(now)).isEmpty()) {
             return to(waiting, goal);
         }
-        var checking = new Waiting(waiting.giveUpAt(), Optional.empty(), waiting.failure());
+        var checking = waiting.withCheck(Optional.empty(), waiting.failure());
         if (policy.startable(observed, goal).isPresent()) {
             return to(checking, goal, new ProgramCommand.RecordRun());
         }
@@ -128,6 +143,11 @@ public final class JobLifecycle implements Lifecycle {
     }
 
     private JobEnding reasonToGiveUp(Waiting waiting, Observed observed) {
+        if (waiting.overlap().isPresent()) {
+            return new JobEnding.Skipped(
+                    RunDecision.SkipReason.STILL_RUNNING,
+                    waiting.overlap().get().run());
+        }
         if (observed.trust().isEmpty() && !observed.otherLeader()) {
             return new JobEnding.NoLeader(maxWait);
         }
@@ -169,14 +189,30 @@ public final class JobLifecycle implements Lifecycle {
         };
     }
 
-    private static Step recordResult(InRun run, RunResult result, Step step, Goal goal, long now) {
+    private Step recordResult(InRun run, RunResult result, Step step, Goal goal, long now) {
         var commands = Stream.concat(
                 step.commands().stream().filter(ProgramCommand.ReportOverrun.class::isInstance),
                 Stream.of(new ProgramCommand.RecordResult(run.term(), result)));
+        var limit = Deadline.after(outageLimit.plus(RESULT_TIMEOUT), now);
         return to(
-                new RecordingResult(run.term(), result, Deadline.after(RESULT_TIMEOUT, now)),
+                new RecordingResult(run.term(), result, Deadline.after(RESULT_TIMEOUT, now), limit),
                 goal,
                 commands.toArray(ProgramCommand[]::new));
+    }
+
+    private static Step whileRecording(RecordingResult recording, Goal goal, ProgramEvent event, long now) {
+        var term = recording.term();
+        var giveUpAt = recording.giveUpAt();
+        if (goal == Goal.RUN
+                && event instanceof Observed observed
+                && observed.trustIn(term).isPresent()) {
+            giveUpAt = Deadline.after(RESULT_TIMEOUT, now).earlier(recording.limit());
+        }
+        if (event instanceof ProgramEvent.ResultRecorded || giveUpAt.hasPassed(now)) {
+            var end = new ProgramCommand.EndJob(new JobEnding.Ran(term, recording.result()));
+            return to(new ProgramState.Finished(), goal, new ProgramCommand.UnblockRelease(), end);
+        }
+        return to(new RecordingResult(term, recording.result(), giveUpAt, recording.limit()), goal);
     }
 
     private static RunResult stopReason(boolean timedOut, Goal goal) {

@@ -12,8 +12,18 @@ public sealed interface JobPhase extends ProgramState.Phase {
      *
      * @param checkAt when the runs may be checked next, or empty while a check is in progress
      * @param failure why the latest check failed, or empty if it did not
+     * @param overlap the run that was still running at the latest successful check, if any
      */
-    record Waiting(Deadline giveUpAt, Optional<Deadline> checkAt, Optional<String> failure) implements JobPhase {}
+    record Waiting(Deadline giveUpAt, Optional<Deadline> checkAt, Optional<String> failure, Optional<Overlap> overlap)
+            implements JobPhase {
+
+        Waiting withCheck(Optional<Deadline> checkAt, Optional<String> failure) {
+            return new Waiting(giveUpAt, checkAt, failure, overlap);
+        }
+    }
+
+    /** An earlier run that has until {@code skipAt} to record its result. */
+    record Overlap(RecordedRun run, Deadline skipAt) {}
 
     /**
      * The run has been recorded.
@@ -25,6 +35,10 @@ public sealed interface JobPhase extends ProgramState.Phase {
     record InRun(Term term, ProgramState.Phase program, Optional<Deadline> timeoutAt, Optional<RunResult> stopReason)
             implements JobPhase {}
 
-    /** The job is gone. The term is kept until its result is stored, so that nobody reads the outcome as unknown. */
-    record RecordingResult(Term term, RunResult result, Deadline giveUpAt) implements JobPhase {}
+    /**
+     * The job is gone. The term is kept until its result is stored, so that nobody reads the outcome as unknown.
+     *
+     * @param limit the latest time to which a ride-through can postpone {@code giveUpAt}
+     */
+    record RecordingResult(Term term, RunResult result, Deadline giveUpAt, Deadline limit) implements JobPhase {}
 }

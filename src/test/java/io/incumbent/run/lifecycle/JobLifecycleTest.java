@@ -22,11 +22,13 @@ import io.incumbent.run.lifecycle.ProgramEvent.RunsChecked;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the decisions of one invocation in virtual time. */
@@ -49,12 +51,13 @@ class JobLifecycleTest {
         return new JobLifecycle(
                 new ProgramPolicy(false, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), failover),
                 Optional.of(ofSeconds(5)),
-                Optional.empty());
+                Optional.empty(),
+                ofSeconds(60));
     }
 
     private void useOptions(boolean restart, Duration startDeadline) {
         var policy = new ProgramPolicy(restart, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
-        lifecycle = new JobLifecycle(policy, Optional.empty(), Optional.of(startDeadline));
+        lifecycle = new JobLifecycle(policy, Optional.empty(), Optional.of(startDeadline), Duration.ZERO);
         state = lifecycle.initialState(now);
     }
 
@@ -99,6 +102,36 @@ class JobLifecycleTest {
 
         assertThat(sleep()).isEqualTo(JobLifecycle.RESULT_TIMEOUT);
         assertThat(on(NO_LEADER)).endsWith(new EndJob(new JobEnding.Ran(TERM, new RunResult.Exited(0))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RUN, 65", "DRAIN, 5", "STOP, 5"})
+    void leaderTriesToStoreTheResultUntilTheOutageLimitUnlessItMustStop(Goal goal, int seconds) {
+        start();
+        on(new Exited(0, false), new Requested(goal));
+
+        var waited = Duration.ZERO;
+        while (on(LEADER).isEmpty() && waited.toHours() == 0) {
+            waited = waited.plus(sleep());
+        }
+
+        assertThat(waited).hasSeconds(seconds);
+    }
+
+    @Test
+    void invocationThatWaitedForAnOutageLetsThePreviousRunRecordItsResult() {
+        var at = Instant.EPOCH;
+        var run = new RecordedRun(
+                TERM, "a", "a", new InvocationTime(at, at), at, Optional.empty(), RecordedRun.Status.RUNNING);
+        var running = new RunsChecked(new RunDecision.Skip(RunDecision.SkipReason.STILL_RUNNING, run));
+
+        assertThat(on(new CheckFailed("outage"), running, running)).isEmpty();
+        sleep();
+        assertThat(on(LEADER)).containsExactly(new RecordRun());
+
+        now += JobLifecycle.RESULT_TIMEOUT.toNanos();
+        assertThat(on(running))
+                .containsExactly(new EndJob(new JobEnding.Skipped(RunDecision.SkipReason.STILL_RUNNING, run)));
     }
 
     @Test

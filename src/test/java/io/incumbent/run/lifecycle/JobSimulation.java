@@ -21,12 +21,13 @@ import java.util.TreeMap;
  * election, the database and the job are models, which pause, crash, fail and lose responses at random.
  *
  * <p>A third of the seeds use a start deadline that spans several ticks, with longer outages and pauses, and with the
- * shortest history retention that is allowed.
+ * shortest history retention that is allowed. In two of five seeds, the leader rides through outages.
  */
 final class JobSimulation {
 
     private static final String TWICE = "started twice in one window";
     private static final String SILENT = "skipped quietly without a run";
+    private static final String LOST = "gave up its result during a ride-through";
 
     /** The known ways to get it wrong, each with the violation that must expose it. */
     enum Bug {
@@ -38,6 +39,7 @@ final class JobSimulation {
         RECORD_IS_WRITTEN_AFTER_THE_START(TWICE),
         CHECK_IGNORES_THE_START_DEADLINE(TWICE),
         RETENTION_COVERS_ONLY_THE_WINDOW(TWICE),
+        RESULT_IGNORES_THE_OUTAGE_LIMIT(LOST),
         SKIPS_BECAUSE_SOMEBODY_LEADS(SILENT);
 
         final String violation;
@@ -60,6 +62,7 @@ final class JobSimulation {
     private final SplittableRandom random;
     private final Duration window;
     private final Optional<Duration> startDeadline;
+    private final Duration outageLimit;
     private final JobLifecycle lifecycle;
     private final List<Invocation> invocations = new ArrayList<>();
     private final List<Invocation> started = new ArrayList<>();
@@ -83,7 +86,9 @@ final class JobSimulation {
         this.random = new SplittableRandom(seed);
         this.window = Duration.ofSeconds(seed % 2 == 0 ? 30 : 3);
         this.startDeadline = seed % 3 == 0 ? Optional.of(START_DEADLINE) : Optional.empty();
-        this.lifecycle = new JobLifecycle(POLICY, Optional.of(Duration.ofSeconds(70)), startDeadline);
+        this.outageLimit = Duration.ofSeconds(seed % 5 < 2 ? 30 : 0);
+        var resultLimit = bug == Bug.RESULT_IGNORES_THE_OUTAGE_LIMIT ? Duration.ZERO : outageLimit;
+        this.lifecycle = new JobLifecycle(POLICY, Optional.of(Duration.ofSeconds(70)), startDeadline, resultLimit);
     }
 
     /** Runs the simulation, and returns the names of the ways in which its invocations ended. */
@@ -166,6 +171,8 @@ final class JobSimulation {
         private long pausedUntil;
         private long ownTerm;
         private long trustedUntil;
+        private long mayRideUntil;
+        private Optional<Long> resultPendingSince = Optional.empty();
         private Optional<Long> jobEndsAt = Optional.empty();
         private Optional<RecordedRun> unwritten = Optional.empty();
 
@@ -205,6 +212,9 @@ final class JobSimulation {
         }
 
         private void bidOrRenew() {
+            if (!isDatabaseUp() && now < trustedUntil && now + TRUST_PERIOD.toNanos() < mayRideUntil && !gone) {
+                extendTrust();
+            }
             if (gone || !isDatabaseUp()) {
                 return;
             }
@@ -213,9 +223,14 @@ final class JobSimulation {
                 ownTerm = ++term;
             }
             if (holder.equals(Optional.of(this))) {
-                trustedUntil = now + TRUST_PERIOD.toNanos();
-                expiresAt = trustedUntil + SECOND;
+                mayRideUntil = now + outageLimit.toNanos();
+                extendTrust();
             }
+        }
+
+        private void extendTrust() {
+            trustedUntil = now + TRUST_PERIOD.toNanos();
+            expiresAt = trustedUntil + SECOND;
         }
 
         private void apply(ProgramEvent event) {
@@ -231,7 +246,10 @@ final class JobSimulation {
                 case ProgramCommand.ReadRuns _ -> checkRuns(Optional.empty());
                 case ProgramCommand.Start _ -> startJob();
                 case ProgramCommand.Terminate _, ProgramCommand.Kill _ -> jobEndsAt = Optional.of(now);
-                case ProgramCommand.RecordResult(var runTerm, var result) -> call.add(() -> store(runTerm, result));
+                case ProgramCommand.RecordResult(var runTerm, var result) -> {
+                    resultPendingSince = Optional.of(now);
+                    call.add(() -> store(runTerm, result));
+                }
                 case ProgramCommand.EndJob(var ending) -> end(ending);
                 default -> {}
             }
@@ -311,7 +329,13 @@ final class JobSimulation {
                 boolean finished = result instanceof RunResult.Exited || result instanceof RunResult.TimedOut;
                 runs.computeIfPresent(
                         runTerm.number(), (_, run) -> with(run, finished ? Status.FINISHED : Status.INTERRUPTED));
+                if (now - resultPendingSince.orElseThrow() > 15 * SECOND && isHeld(runTerm.number())) {
+                    endings.add("recorded after a ride-through");
+                }
+                resultPendingSince = Optional.empty();
                 apply(new ProgramEvent.ResultRecorded());
+            } else {
+                call.add(() -> store(runTerm, result));
             }
         }
 
@@ -323,6 +347,9 @@ final class JobSimulation {
                         default -> ending.getClass().getSimpleName();
                     });
             check(started.contains(this) ? ending instanceof JobEnding.Ran : !isExit(ending), "misreported its run");
+            if (ending instanceof JobEnding.Ran ran && ran.term().number() == ownTerm && now < trustedUntil) {
+                resultPendingSince.ifPresent(since -> check(now - since >= outageLimit.toNanos(), LOST));
+            }
             if (ending instanceof JobEnding.Skipped skipped && skipped.reason() == SkipReason.DUPLICATE) {
                 skipQuietly();
             }

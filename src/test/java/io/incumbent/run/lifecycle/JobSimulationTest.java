@@ -27,7 +27,8 @@ class JobSimulationTest {
         assertThat(endings)
                 .as("the endings that the search reached")
                 .contains("Exited", "TimedOut", "LostLeadership", "NotStarted", "NoLeader", "Unconfirmed")
-                .contains("DUPLICATE", "INTERRUPTED", "OUTCOME_UNKNOWN", "STILL_RUNNING", "started two ticks late");
+                .contains("DUPLICATE", "INTERRUPTED", "OUTCOME_UNKNOWN", "STILL_RUNNING", "started two ticks late")
+                .contains("recorded after a ride-through");
     }
 
     @ParameterizedTest

@@ -125,7 +125,8 @@ class ProgramSimulationTest {
             this.policy = new ProgramPolicy(
                     seed % 2 == 0, ExitZero.UNSPECIFIED, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
             this.lifecycle = seed % 3 == 0
-                    ? new JobLifecycle(policy, Optional.of(Duration.ofSeconds(20)), Optional.empty())
+                    ? new JobLifecycle(
+                            policy, Optional.of(Duration.ofSeconds(20)), Optional.empty(), Duration.ofMinutes(1))
                     : new ProgramLifecycle(policy);
             this.state = lifecycle.initialState(now);
         }
