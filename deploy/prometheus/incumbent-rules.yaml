@@ -199,7 +199,7 @@ groups:
         annotations:
           summary: The job of group {{ $labels.group }} is overdue.
           description: >-
-            It has not succeeded within its --expect-every interval (overdue = {{ $value }}).
+            It hangs, or has not succeeded as often as --expect-every requires (overdue = {{ $value }}).
             Run "incumbent status --group {{ $labels.group }}" to see its last runs.
           runbook_url: docs/runbooks.md#incumbentjoboverdue
 

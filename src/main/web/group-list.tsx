@@ -51,6 +51,7 @@ function LastRun({entry: {lastRun, job}, now}: {entry: GroupEntry; now: number})
       )}
       {job && (job.failed || job.overdue || !lastRun) && <small>{lastSuccess}</small>}
       {job?.expectEveryMillis && <small>Expected every {formatSeconds(job.expectEveryMillis)}</small>}
+      {job?.expectCron && <small>Schedule: {job.expectCron}</small>}
     </>
   );
 }

@@ -57,6 +57,7 @@ export interface GroupEntry extends Pick<GroupStatus, "state" | "title" | "reaso
 
 export interface Job {
   expectEveryMillis: number | null;
+  expectCron?: string | null;
   lastSuccessAt: string | null;
   overdueAt: string | null;
   failed: boolean;
@@ -92,6 +93,7 @@ export interface JobRun {
   millis: number | null;
   outcome: string;
   exitCode: number | null;
+  leftoversKilled?: boolean;
 }
 
 export interface Outage {

@@ -1,8 +1,9 @@
 import type {JobRun} from "./api";
 import {formatDuration, formatSeconds, formatTime} from "./text";
 
-export function describeResult({outcome, exitCode}: JobRun): [tone: string, text: string] {
+export function describeResult({outcome, exitCode, leftoversKilled}: JobRun): [tone: string, text: string] {
   if (outcome === "running") return ["", "Running"];
+  if (leftoversKilled) return [exitCode === 0 ? "warn" : "bad", `Exit code ${exitCode}, remaining processes killed`];
   if (outcome === "exited") return [exitCode === 0 ? "good" : "bad", `Exit code ${exitCode}`];
   if (outcome === "timed_out") return ["bad", `Timed out (${exitCode})`];
   return ["warn", outcome.charAt(0).toUpperCase() + outcome.slice(1).replaceAll("_", " ")];

@@ -132,7 +132,8 @@ function WorkState({state, failing}: {state: string; failing: boolean}) {
   );
 }
 
-function JobFields({job: {lastSuccessAt, expectEveryMillis, overdue, overdueAt}, now}: {job: Job; now: number}) {
+function JobFields({job, now}: {job: Job; now: number}) {
+  const {lastSuccessAt, expectEveryMillis, expectCron, overdue, overdueAt} = job;
   return (
     <>
       <Field name="Last success">
@@ -142,7 +143,11 @@ function JobFields({job: {lastSuccessAt, expectEveryMillis, overdue, overdueAt},
           "None recorded"
         )}
       </Field>
-      <Field name="Expected every">{expectEveryMillis ? formatSeconds(expectEveryMillis) : "Not set"}</Field>
+      {expectCron ? (
+        <Field name="Schedule">{expectCron}</Field>
+      ) : (
+        <Field name="Expected every">{expectEveryMillis ? formatSeconds(expectEveryMillis) : "Not set"}</Field>
+      )}
       {overdue && overdueAt && (
         <Field name="Overdue for" tone="bad">
           {formatElapsed(overdueAt, now)}

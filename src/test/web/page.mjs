@@ -82,14 +82,15 @@ async function checkSimulatedStates(leader) {
       api => Object.assign(api.status, {state: "newer", title: "A state from a newer version"}),
     ],
     "idle-job": [
-      /Between runs.*Recent runs.*cron-2.*Unknown.*cron-1.*1\.5\ss.*Exit code 3/,
+      /Between runs.*MON-FRI.*Recent runs.*cron-2.*Unknown.*cron-1.*1\.5\ss.*Exit code 3, remaining processes killed/,
       api => {
         const run = {startedAt: api.status.asOf, millis: null, outcome: "unknown", exitCode: null};
         const runs = [
           {...run, term: 2, hostname: "cron-2"},
-          {...run, term: 1, hostname: "cron-1", millis: 1500, outcome: "exited", exitCode: 3},
+          {...run, term: 1, hostname: "cron-1", millis: 1500, outcome: "exited", exitCode: 3, leftoversKilled: true},
         ];
-        Object.assign(api.status, {state: "idle", title: "Idle", leader: null, runs});
+        const job = {expectCron: "CRON_TZ=America/Los_Angeles 0 2 * * MON-FRI"};
+        Object.assign(api.status, {state: "idle", title: "Idle", leader: null, runs, job});
       },
     ],
     "overdue-job": [

@@ -1490,9 +1490,10 @@ paths:
                         leader: null
                         standbys: 0
                         lastRun: {term: 7, instance: cron-0-1c9e04ab, hostname: cron-0, outcome: exited, exitCode: 0,
+                                  leftoversKilled: false,
                                   startedAt: "2026-01-02T02:00:00Z", endedAt: "2026-01-02T02:10:00Z", millis: 600000}
                         job: {expectEveryMillis: 86400000, lastSuccessAt: "2026-01-02T02:10:00Z",
-                              overdueAt: "2026-01-03T04:34:00Z", failed: false, overdue: false}
+                              expectCron: null, overdueAt: "2026-01-03T04:34:00Z", failed: false, overdue: false}
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
@@ -1553,10 +1554,11 @@ paths:
                          actions: []}
                     runs:
                       - {term: 7, instance: cron-0-1c9e04ab, hostname: cron-0, outcome: exited, exitCode: 0,
+                         leftoversKilled: false,
                          startedAt: "2026-01-02T02:00:00Z", endedAt: "2026-01-02T02:10:00Z", millis: 600000}
                     work: null
                     job: {expectEveryMillis: 86400000, lastSuccessAt: "2026-01-02T02:10:00Z",
-                          overdueAt: "2026-01-03T04:34:00Z", failed: false, overdue: false}
+                          expectCron: null, overdueAt: "2026-01-03T04:34:00Z", failed: false, overdue: false}
                     problems: []
                     deliveries: {dead: 0, oldestWaitingSeconds: 0.0, failing: false, pauses: []}
         "400": {$ref: "#/components/responses/InvalidQuery"}
@@ -1614,6 +1616,7 @@ paths:
                          from: "2026-01-02T02:00:00Z", to: "2026-01-02T02:10:00Z", whyGained: elected, whyLost: exited,
                          cause: null, causeDetail: null, seenBy: null, lastRenewed: null, lostDetail: exit status 0,
                          run: {term: 7, instance: cron-0-1c9e04ab, hostname: cron-0, outcome: exited, exitCode: 0,
+                               leftoversKilled: false,
                                startedAt: "2026-01-02T02:00:00Z", endedAt: "2026-01-02T02:10:00Z", millis: 600000}}
                     next: null
         "400": {$ref: "#/components/responses/InvalidQuery"}
@@ -1973,10 +1976,12 @@ components:
       properties:
         expectEveryMillis: {type: [integer, "null"], format: int64, examples: [86400000],
           description: The interval that `--expect-every` recorded. Null if there is none.}
+        expectCron: {type: [string, "null"], examples: ["CRON_TZ=Europe/Berlin 0 2 * * MON-FRI"],
+          description: The time zone and cron expression that `--expect-every` recorded. Null if there is none.}
         lastSuccessAt: {type: [string, "null"], format: date-time, examples: ["2026-01-02T02:10:00Z"],
           description: When a run last ended with exit code 0. Null if none has.}
         overdueAt: {type: [string, "null"], format: date-time, examples: ["2026-01-03T04:34:00Z"],
-          description: When the job is overdue unless it succeeds first. Null if there is no interval.}
+          description: When the job is overdue unless it succeeds first. Null if it has no deadline.}
         failed: {type: boolean, examples: [false], description: Whether the last run failed or could not start.}
         overdue: {type: boolean, examples: [false], description: Whether `overdueAt` has passed.}
     Work:
@@ -2098,6 +2103,9 @@ components:
         exitCode: {type: [integer, "null"], format: int32, examples: [0],
           description: "The job's exit code, or 124 if it timed out. Otherwise null, unless `--restart` has retried
             the job and no result has been recorded yet. It is then the exit code of the last failed attempt."}
+        leftoversKilled: {type: boolean, examples: [false],
+          description: "Whether Incumbent stopped processes that outlived the job's first process, other than idle
+            helpers such as `gpg-agent`. This does not make the run a failure."}
     LastError:
       description: The most recent failure of a store.
       type: object

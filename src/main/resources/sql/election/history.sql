@@ -64,7 +64,7 @@ SELECT pg_is_in_recovery() AS standby, l.term, l.instance, l.released_at IS NOT 
 -- A gap is idle if it follows a term in which a job ran. An invocation that skips the job leaves a short term without a
 -- run, so the nearest earlier term of any other kind decides. If the retention has deleted it, the next one decides.
 --
--- work_overran is read through JSON, because the CLI also runs this before migration 15 has added the column.
+-- The newer columns are read through JSON, because the CLI also runs this before a migration has added them.
 WITH decisive AS NOT MATERIALIZED (
     SELECT term, run_started_at IS NOT NULL AS has_run FROM leadership_history
      WHERE group_name = :group_name
@@ -73,6 +73,8 @@ WITH decisive AS NOT MATERIALIZED (
 SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, lost_reason, cause, cause_detail,
        seen_by, renewed_at, lost_detail, run_started_at, run_ended_at, run_outcome, run_exit_code,
        to_jsonb(history_row) @> '{"work_overran": true}' AS work_overran,
+       to_jsonb(history_row) @> '{"run_leftovers_killed": true}' AS run_leftovers_killed,
+       1000 * extract(epoch FROM (to_jsonb(history_row) ->> 'run_timeout')::interval) AS run_timeout,
        statement_timestamp() AS now,
        e.term IN (SELECT l.term FROM leadership l WHERE l.group_name = :group_name AND l.released_at IS NULL
                      AND l.expires_at > statement_timestamp()) AS is_live,
@@ -153,6 +155,8 @@ SELECT to_jsonb(h) @> '{"work_overran": true}' AS overran,
 -- name: select_runs
 -- Selects the most recent runs of a job. The search is bounded, because most groups have no runs at all.
 SELECT term, instance, hostname, run_started_at, run_ended_at, run_outcome, run_exit_code,
+       to_jsonb(h) @> '{"run_leftovers_killed": true}' AS run_leftovers_killed,
+       1000 * extract(epoch FROM (to_jsonb(h) ->> 'run_timeout')::interval) AS run_timeout,
        statement_timestamp() AS now,
        h.term IN (SELECT l.term FROM leadership l WHERE l.group_name = :group_name AND l.released_at IS NULL
                      AND l.expires_at > statement_timestamp()) AS is_live
@@ -162,8 +166,13 @@ SELECT term, instance, hostname, run_started_at, run_ended_at, run_outcome, run_
  ORDER BY term DESC LIMIT :limit;
 
 -- name: select_jobs
-SELECT group_name, 1000 * extract(epoch FROM expect_every) AS expect_every, expected_since, succeeded_at, missed_since
-  FROM leadership_jobs WHERE :group_name::text IS NULL OR group_name = :group_name;
+-- The newer columns are read through JSON, because the CLI also runs this before a migration has added them.
+SELECT group_name, 1000 * extract(epoch FROM expect_every) AS expect_every, expected_since, succeeded_at, missed_since,
+       newer ->> 'expect_cron' AS expect_cron, newer ->> 'missed_cause' AS missed_cause,
+       (newer ->> 'blocking_term')::bigint AS blocking_term,
+       CASE WHEN (newer ->> 'skipped_runs')::integer >= 3 THEN (newer ->> 'skipped_at')::timestamptz END AS blocked_at
+  FROM leadership_jobs j, to_jsonb(j) newer
+ WHERE :group_name::text IS NULL OR group_name = :group_name;
 
 -- name: select_groups
 -- The retention never deletes the instance that held the latest term, so a group is listed until it is retired. A

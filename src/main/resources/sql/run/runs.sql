@@ -1,19 +1,19 @@
 -- The runs of a job that "incumbent run --once" starts. A run is stored in the row of its term.
 
 -- name: register
--- Creates the job's row and stores the expected interval. Zero removes the interval, and null keeps it. If the row is
--- up to date, nothing is inserted, because ON CONFLICT would lock it.
-INSERT INTO leadership_jobs AS j (group_name, expect_every, expected_since)
-SELECT :group_name, wanted, CASE WHEN wanted IS NOT NULL THEN clock_timestamp() END
-  FROM (SELECT nullif(:expect_every_ms::bigint, 0) * interval '1 millisecond' AS wanted) given
+-- Creates the job's row, and stores the expected interval or cron expression if :replace is set. If the row is up to
+-- date, nothing is inserted, because ON CONFLICT would lock it.
+INSERT INTO leadership_jobs AS j (group_name, expect_every, expect_cron, expected_since)
+SELECT :group_name, wanted, cron, CASE WHEN wanted IS NOT NULL OR cron IS NOT NULL THEN clock_timestamp() END
+  FROM (SELECT nullif(:expect_every_ms::bigint, 0) * interval '1 millisecond' AS wanted, :cron::text AS cron) given
  WHERE NOT EXISTS (SELECT FROM leadership_jobs
                     WHERE group_name = :group_name
-                      AND (:expect_every_ms::bigint IS NULL OR expect_every IS NOT DISTINCT FROM wanted))
+                      AND (NOT :replace OR (expect_every, expect_cron) IS NOT DISTINCT FROM (wanted, cron)))
     ON CONFLICT (group_name) DO UPDATE
-   SET expect_every = excluded.expect_every,
-       expected_since = CASE WHEN excluded.expect_every IS NOT NULL
+   SET expect_every = excluded.expect_every, expect_cron = excluded.expect_cron,
+       expected_since = CASE WHEN excluded.expected_since IS NOT NULL
                              THEN coalesce(j.expected_since, excluded.expected_since) END
- WHERE :expect_every_ms::bigint IS NOT NULL;
+ WHERE :replace;
 
 -- name: clock
 -- The row lock keeps a pooler from sending this statement to a standby, which has another clock.
@@ -53,13 +53,26 @@ UPDATE leadership_history
    SET run_started_at = clock_timestamp(),
        run_invoked = tstzrange(:earliest::timestamptz - interval '1 microsecond',
                                :latest::timestamptz + interval '1 microsecond', '[]'),
-       run_command_digest = :command_digest
+       run_command_digest = :command_digest, run_timeout = :timeout_ms::bigint * interval '1 millisecond'
  WHERE group_name = :group_name AND term = :term AND instance = :instance AND run_started_at IS NULL;
 
 -- name: record_miss
 UPDATE leadership_jobs
-   SET missed_since = greatest(missed_since, clock_timestamp() - :window_age_ms * interval '1 millisecond')
+   SET missed_since = greatest(missed_since, clock_timestamp() - :window_age_ms * interval '1 millisecond'),
+       missed_cause = :cause::text
  WHERE group_name = :group_name;
+
+-- name: record_skip
+-- Counts a run that was skipped because the run of :term is still running. The invocations of one window count once.
+-- Counting ends at 3, so skipped_at then remains the time since which select_jobs reports the job as blocked.
+UPDATE leadership_jobs
+   SET blocking_term = :term, skipped_at = invoked_at,
+       skipped_runs = CASE WHEN blocking_term = :term THEN skipped_runs + 1 ELSE 1 END
+  FROM (SELECT clock_timestamp() - :age_ms * interval '1 millisecond' AS invoked_at) invocation
+ WHERE group_name = :group_name
+   AND (coalesce(blocking_term, 0) < :term
+        OR blocking_term = :term AND skipped_runs < 3
+           AND invoked_at > skipped_at + :window_ms * interval '1 millisecond');
 
 -- name: record_restart
 -- With --restart, a run can fail indefinitely without ending. A late write does not overwrite the result.
@@ -72,7 +85,7 @@ UPDATE leadership_history SET run_exit_code = :exit_code
 WITH run AS (
     UPDATE leadership_history
        SET run_ended_at = greatest(run_started_at, clock_timestamp() - :delay_ms * interval '1 millisecond'),
-           run_outcome = :outcome, run_exit_code = :exit_code::integer
+           run_outcome = :outcome, run_exit_code = :exit_code::integer, run_leftovers_killed = :leftovers_killed
      WHERE group_name = :group_name AND term = :term AND instance = :instance
        AND run_started_at IS NOT NULL AND run_outcome IS NULL
     RETURNING group_name, run_ended_at, run_exit_code)

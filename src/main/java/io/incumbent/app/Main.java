@@ -11,6 +11,7 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.run.CommandLineException;
 import io.incumbent.run.InheritedState;
+import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProcessAge;
 import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.ProgramSignals;
@@ -162,6 +163,7 @@ public final class Main {
             }
         } catch (CommandLineException e) {
             printStartupError(String.valueOf(e.getMessage()));
+            options.job().ifPresent(job -> recordStartFailure(job, e.exitCode()));
             System.exit(e.exitCode());
         }
         if (options.once()) {
@@ -170,6 +172,17 @@ public final class Main {
         ProgramSignals.ignoreForwardedSignals();
         useRunSettings();
         Quarkus.run(null, Main::exit, RunMode.RUN.toArguments(options.encode()));
+    }
+
+    /** The error has been printed, and a failure to record it changes neither the output nor the exit code. */
+    private static void recordStartFailure(JobOptions job, int exitCode) {
+        useRunSettings();
+        discardOutput();
+        disableHttp();
+        Quarkus.run(
+                StartFailureCommand.class,
+                (_, _) -> System.exit(exitCode),
+                StartFailureCommand.toArguments(job, exitCode));
     }
 
     /** Activates the {@code run} profile of application.properties, which keeps the log out of standard output. */

@@ -3,12 +3,14 @@ package io.incumbent.cli;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.time.Recurrence;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.configuration.DurationConverter;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,26 @@ final class OptionValues {
             throw invalid(text, "a duration from %s to %s".formatted(DurationText.of(min), DurationText.of(max)));
         }
         return duration;
+    }
+
+    /** Parses a duration or a cron expression. The default time zone is the one that cron uses on this host. */
+    static Recurrence recurrence(String text, Duration max) {
+        if (parseDuration(text).isPresent()) {
+            return new Recurrence.Interval(duration(text, Duration.ZERO, max));
+        }
+        if (!text.strip().matches("(?s)@.*|.*\\s.*\\s.*|CRON_TZ=.*")) {
+            throw invalid(
+                    text,
+                    "a number and a unit (s, m for minutes, h or d), such as 7d, or a cron expression in"
+                            + " quotes, such as '0 2 * * MON-FRI' or '@monthly'");
+        }
+        var zone = System.getenv().getOrDefault("CRON_TZ", "");
+        try {
+            return Recurrence.Cron.parse(
+                    text, zone.isEmpty() ? ZoneId.systemDefault().getId() : zone);
+        } catch (IllegalArgumentException e) {
+            throw invalid(text, "a valid cron expression: " + LogText.oneLine(String.valueOf(e.getMessage())));
+        }
     }
 
     /** Parses an RFC 3339 timestamp, or a duration with a unit that is counted back from now. */

@@ -84,7 +84,7 @@ final class ResponseFormatter {
                     text(run, "hostname"),
                     time(run, "startedAt"),
                     runDuration(run),
-                    outcome(run),
+                    outcome(run) + leftovers(run),
                     text(run, "exitCode"));
         }
         return runs.isEmpty() ? "" : "Recent runs:%n%s%n".formatted(table);
@@ -94,6 +94,10 @@ final class ResponseFormatter {
         return run.hasNonNull("millis")
                 ? DurationText.of(Duration.ofMillis(run.path("millis").asLong()))
                 : NONE;
+    }
+
+    private static String leftovers(JsonNode run) {
+        return run.path("leftoversKilled").asBoolean() ? " (remaining processes killed)" : "";
     }
 
     private static String outcome(JsonNode run) {
@@ -193,7 +197,7 @@ final class ResponseFormatter {
                     case "unknown" -> "unknown outcome";
                     default -> outcome(run) + (run.hasNonNull("exitCode") ? " (" + text(run, "exitCode") + ")" : "");
                 };
-        return result + " on " + text(run, "hostname");
+        return result + leftovers(run) + " on " + text(run, "hostname");
     }
 
     private static String[] runRow(JsonNode entry, JsonNode run) {

@@ -7,6 +7,7 @@ import static io.incumbent.cli.Options.option;
 import static io.incumbent.cli.Options.positionals;
 
 import io.incumbent.run.DaemonOptions;
+import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.lifecycle.ExitZero;
@@ -78,9 +79,12 @@ final class RunOptions {
                 duration(START_DEADLINE, MIN_DURATION, MAX_DURATION, """
                         With --once, give up if the job cannot start within this time, for example during an outage. \
                         Default: 30s, or longer with a long TTL."""),
-                duration(EXPECT_EVERY, Duration.ZERO, MAX_DURATION, """
-                        With --once, record how often the job should succeed, so that it is reported when it is \
-                        overdue. The value is kept until you change it, or remove it with 0."""),
+                option(EXPECT_EVERY, "SCHEDULE", Recurrence.class, text -> OptionValues.recurrence(text, MAX_DURATION))
+                        .description("""
+                                With --once, report the job as overdue unless it succeeds this often: a duration \
+                                (m and M both mean minutes), or a cron expression such as '0 2 * * MON-FRI'. The \
+                                value is kept until you change it, or remove it with 0.""")
+                        .build(),
                 flag(STDIN, "With --once, pass standard input to the job. By default, its input is empty."),
                 flag(PASS_SETTINGS, "Keep Incumbent's settings, including passwords, in the program's environment."));
     }
@@ -128,7 +132,7 @@ final class RunOptions {
                     invocation.option(WINDOW, Duration.class).orElse(JobOptions.DEFAULT_WINDOW),
                     invocation.option(TIMEOUT, Duration.class),
                     invocation.option(START_DEADLINE, Duration.class),
-                    invocation.option(EXPECT_EVERY, Duration.class),
+                    invocation.option(EXPECT_EVERY, Recurrence.class),
                     invocation.has(STDIN)));
         }
         for (var option : List.of(WINDOW, TIMEOUT, START_DEADLINE, EXPECT_EVERY, STDIN)) {

@@ -1,6 +1,7 @@
 package io.incumbent.run;
 
 import io.incumbent.platform.logging.DurationText;
+import io.incumbent.platform.time.Recurrence;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -17,7 +18,7 @@ public record JobOptions(
         Duration window,
         Optional<Duration> timeout,
         Optional<Duration> startDeadline,
-        Optional<Duration> expectEvery,
+        Optional<Recurrence> expectEvery,
         boolean stdin) {
 
     /** Allows for cron being late on some hosts, but excludes the previous run, which is at least a minute earlier. */
@@ -34,24 +35,24 @@ public record JobOptions(
                 .formatted(DurationText.of(window), deadline.orElse(""), DurationText.of(retention)));
     }
 
-    String encode() {
+    public String encode() {
         return String.join(
-                ",",
+                ";",
                 window.toString(),
                 format(timeout),
                 format(startDeadline),
-                format(expectEvery),
+                expectEvery.map(Recurrence::text).orElse(""),
                 String.valueOf(stdin));
     }
 
     /** Reverses {@link #encode}. */
-    static JobOptions decode(String text) {
-        var values = text.split(",", -1);
+    public static JobOptions decode(String text) {
+        var values = text.split(";", -1);
         return new JobOptions(
                 Duration.parse(values[0]),
                 parse(values[1]),
                 parse(values[2]),
-                parse(values[3]),
+                values[3].isEmpty() ? Optional.empty() : Optional.of(Recurrence.decode(values[3])),
                 Boolean.parseBoolean(values[4]));
     }
 

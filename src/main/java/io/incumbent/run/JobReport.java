@@ -60,14 +60,14 @@ record JobReport(int exitCode, String message, boolean routine) {
     private static JobReport ofResult(String job, RunResult result) {
         var noRetry = " It is not started again in this window.";
         return switch (result) {
-            case RunResult.Exited(int exitCode)
+            case RunResult.Exited(int exitCode, var _)
             when exitCode == KILLED ->
                 new JobReport(
                         KILLED,
                         job + " exited with code 137. It or incumbent-guard was probably killed with SIGKILL,"
                                 + " for example because the host ran out of memory." + noRetry,
                         false);
-            case RunResult.Exited(int exitCode) ->
+            case RunResult.Exited(int exitCode, var _) ->
                 new JobReport(exitCode, job + " exited with code " + exitCode, exitCode == 0);
             case RunResult.TimedOut _ ->
                 new JobReport(

@@ -21,7 +21,7 @@ public final class ProcessAge {
     }
 
     /** Returns the age on a monotonic clock that also counts the time that the machine was suspended. */
-    static Duration get() {
+    public static Duration get() {
         return Duration.ofNanos(Kernel.now() - mainBeganAt);
     }
 }

@@ -216,7 +216,8 @@ public final class ProgramLoop {
             var exited = new ProgramEvent.Exited(
                     process.get().killAndWait(),
                     process.get().wasKilledAtDeadline(),
-                    process.get().hasJobFinished());
+                    process.get().hasJobFinished(),
+                    process.get().wereLeftoversKilled());
             discardedInput.flush();
             process = Optional.empty();
             apply(exited);

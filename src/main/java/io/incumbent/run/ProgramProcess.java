@@ -52,6 +52,7 @@ final class ProgramProcess {
     private final boolean inheritsInput;
     private long lastSentDeadline;
     private boolean killed;
+    private boolean hadOrphans;
 
     private ProgramProcess(Process supervisor, SupervisorPipes pipes, boolean inheritsInput) {
         this.supervisor = supervisor;
@@ -153,8 +154,9 @@ final class ProgramProcess {
         return pipes.jobExitCode().isPresent();
     }
 
-    long supervisorPid() {
-        return supervisor.pid();
+    /** Returns whether processes that outlived a job's first process were stopped. Call {@link #killAndWait} first. */
+    boolean wereLeftoversKilled() {
+        return pipes.leftoversKilled() || (hadOrphans && hasJobFinished());
     }
 
     boolean isAlive() {
@@ -203,6 +205,7 @@ final class ProgramProcess {
     /** Kills and reaps the processes that the supervisor has left behind, and returns whether there were any. */
     private boolean killOrphans() {
         var orphans = orphans();
+        hadOrphans |= !orphans.isEmpty();
         for (var orphan : orphans) {
             // Include the descendants, which are never reparented if their parent cannot be killed.
             withDescendants(orphan).forEach(ProcessHandle::destroyForcibly);

@@ -2,6 +2,7 @@ package io.incumbent.run;
 
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.run.lifecycle.JobEnding;
+import io.incumbent.run.lifecycle.RunDecision.SkipReason;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,10 +23,12 @@ record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog, Duration outage
         runLog.ifPresent(runs -> runs.monitoring().recordRestart(exitCode));
     }
 
-    /** A run has already stored its result, so only an outage that prevented it is left to record. */
+    /** A run has already stored its result, so only what prevented a run is left to record. */
     void recordEnding(JobEnding ending) {
         if (ending instanceof JobEnding.NoLeader || ending instanceof JobEnding.Unconfirmed) {
             runLog.ifPresent(runs -> runs.monitoring().recordMiss());
+        } else if (ending instanceof JobEnding.Skipped(var reason, var run) && reason == SkipReason.STILL_RUNNING) {
+            runs().monitoring().recordSkip(run.term());
         }
     }
 }

@@ -99,6 +99,7 @@ final class RunLog {
                 .with("earliest", invoked.earliest())
                 .with("latest", invoked.latest())
                 .with("command_digest", commandDigest)
+                .with("timeout_ms", job.timeout().map(Duration::toMillis))
                 .execute(connection);
         if (updated != 1) {
             throw new SQLException("leadership_history has no row for term " + term + " that can record the run");
@@ -140,6 +141,7 @@ final class RunLog {
             connections.withConnection(connection -> ofOwnRun(RECORD_RESULT, term)
                     .with("outcome", stored.outcome())
                     .with("exit_code", stored.exitCode())
+                    .with("leftovers_killed", result instanceof RunResult.Exited exited && exited.leftoversKilled())
                     .with("delay_ms", age.get().minus(endedAt))
                     .execute(connection));
             return true;
@@ -153,7 +155,7 @@ final class RunLog {
 
         static StoredResult of(RunResult result) {
             return switch (result) {
-                case RunResult.Exited(int exitCode) -> new StoredResult("exited", Optional.of(exitCode));
+                case RunResult.Exited(int exitCode, var _) -> new StoredResult("exited", Optional.of(exitCode));
                 case RunResult.TimedOut _ -> new StoredResult("timed_out", Optional.of(TIMED_OUT));
                 case RunResult.LostLeadership _, RunResult.Stopped _, RunResult.NotStarted _ ->
                     new StoredResult("interrupted", Optional.empty());

@@ -162,9 +162,7 @@ public final class Supervisor {
                 threads.submit("send SIGTERM", () -> ProcessTree.terminateNewChildren(terminatedOrphans));
             case Command.ReportJobExit(var exitCode) -> pipes.reportJobExit(exitCode);
             case Command.ReportLeftovers _ ->
-                threads.submit(
-                        "list the remaining processes",
-                        () -> new Leftovers().describe().ifPresent(threads::warn));
+                threads.submit("list the remaining processes", () -> report(new Leftovers()));
             case Command.KillLeftovers _ -> killLeftovers();
             case Command.KillAll _ -> killAll();
             case Command.ReportSurvivors _ ->
@@ -178,10 +176,17 @@ public final class Supervisor {
             var leftovers = new Leftovers();
             leftovers.kill();
             killAll(); // Formatting the line is slow, so first kill any process that was just being forked.
-            leftovers.describe().ifPresent(threads::warn);
+            report(leftovers);
         } catch (RuntimeException e) {
             threads.warn("cannot list the remaining processes: " + e);
         }
+    }
+
+    private void report(Leftovers leftovers) {
+        leftovers.describe().ifPresent(line -> {
+            pipes.reportLeftoversKilled();
+            threads.warn(line);
+        });
     }
 
     private void killAll() {

@@ -35,6 +35,16 @@ class ResponseFormatterTest {
     }
 
     @Test
+    void runsShowKilledLeftovers() throws Exception {
+        var run = EXITED.replace("}", ",\"leftoversKilled\":true}");
+
+        assertThat(ResponseFormatter.summary(json.readTree("{\"title\":\"Idle\",\"runs\":[%s]}".formatted(run))))
+                .contains("exited (remaining processes killed)");
+        assertThat(ResponseFormatter.runResult(json.readTree(run)))
+                .isEqualTo("exit code 0 (remaining processes killed) on web-0");
+    }
+
+    @Test
     void signalDetailsShowTraceIdIfThereIsOne() {
         var signal = json.createObjectNode();
         assertThat(cells(SignalFormatter.details(signal))).contains("Trace ID:|-");

@@ -23,6 +23,7 @@ final class IntentionalChanges {
             "extraEnv[].name pattern=^[A-Za-z_][A-Za-z0-9_]*$",
             "migrate.databaseUrl pattern=^(jdbc:postgresql:.*)?$",
             "stores.databaseUrl pattern=^(jdbc:postgresql:.*)?$",
+            "incumbent run --expect-every Duration", // It now accepts a cron expression as well.
             // Request fields may become optional. The "requires" entries of their schemas replace these.
             "Completed.token required",
             "Extended.leaseSeconds required",

@@ -65,6 +65,8 @@ class CronJobTest {
             assertThat(cluster.log(duplicate)).isEmpty();
             assertThat(cluster.log(nextTick)).contains("--timeout").hasLineCount(1);
 
+            cluster.awaitRows("SELECT skipped_runs FROM leadership_jobs", "1");
+
             running.stop();
 
             assertThat(running.awaitExit()).isEqualTo(143);
@@ -111,6 +113,35 @@ class CronJobTest {
 
             assertThat(job.awaitExit()).as(() -> cluster.log(job)).isEqualTo(69);
             assertThat(cluster.log(job)).containsOnlyOnce("started\n").contains(cluster.group());
+        }
+    }
+
+    @Test
+    void missingCommandIsRecordedAndLeavesTheWindowToAnotherHost() throws Exception {
+        try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
+            var broken = cluster.run(Map.of("TZ", "Asia/Tokyo"), "run", "--once", "--expect-every=@daily", "/missing");
+
+            assertThat(broken.awaitExit()).isEqualTo(127);
+            assertThat(cluster.log(broken)).hasLineCount(1);
+            cluster.awaitRows(
+                    "SELECT expect_cron FROM leadership_jobs WHERE missed_cause LIKE '%127%'",
+                    "CRON_TZ=Asia/Tokyo @daily");
+            cluster.awaitRows("SELECT count(*) FROM leadership_history", "0");
+        }
+    }
+
+    @Test
+    void recordsKilledLeftoversExceptForIdleHelpers() throws Exception {
+        try (var cluster = InstanceCluster.of(InstanceCluster.stableEnvironment(postgres, database, redis))) {
+            var script = "setsid sh -c 'printf $INCUMBENT_GROUP >/proc/$$/comm; kill -STOP $$' &";
+            var upload = cluster.run(QUIET, "run", "--once", "--group=upload", "--timeout=1h", "sh", "-c", script);
+            var helper = cluster.run(QUIET, "run", "--once", "--group=gpg-agent", "sh", "-c", script);
+
+            assertThat(List.of(upload.awaitExit(), helper.awaitExit())).containsOnly(0);
+            assertThat(cluster.log(helper)).isEmpty();
+            cluster.awaitRows(
+                    "SELECT group_name || ' ' || run_timeout FROM leadership_history WHERE run_leftovers_killed",
+                    "upload 01:00:00");
         }
     }
 

@@ -4,7 +4,9 @@ import static java.time.Duration.ofHours;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.election.FencedTestLeadership;
+import io.incumbent.election.Term;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.lifecycle.ProgramEvent.RunsChecked;
 import io.incumbent.run.lifecycle.RunDecision;
 import io.incumbent.run.lifecycle.RunResult;
@@ -33,7 +35,12 @@ class JobRecordTest {
     }
 
     private static JobOptions options(Optional<Duration> expectEvery) {
-        return new JobOptions(ofHours(1), Optional.empty(), Optional.of(ofHours(10)), expectEvery, false);
+        return new JobOptions(
+                ofHours(1),
+                Optional.empty(),
+                Optional.of(ofHours(10)),
+                expectEvery.map(Recurrence.Interval::new),
+                false);
     }
 
     private RunLog invocation(Optional<Duration> expectEvery, Duration age) {
@@ -57,6 +64,40 @@ class JobRecordTest {
         assertThat(register(Optional.empty())).isEqualTo("01:00:00 2000");
         assertThat(register(Optional.of(Duration.ofDays(365)))).isEqualTo("8760:00:00 2000");
         assertThat(register(Optional.of(Duration.ZERO))).isEmpty();
+    }
+
+    @Test
+    void cronExpressionAndIntervalReplaceEachOther() throws SQLException {
+        var stored = "SELECT concat(expect_every, expect_cron) FROM leadership_jobs";
+        register(Optional.of(ofHours(1)));
+        var cron = Recurrence.Cron.parse("@daily", "UTC");
+        var job = new JobOptions(ofHours(1), Optional.empty(), Optional.empty(), Optional.of(cron), false);
+
+        new JobMonitoring(instance.connections(), instance.identity(), job, () -> Duration.ZERO).register();
+        register(Optional.empty());
+        assertThat(instance.rows(stored)).containsExactly(cron.text());
+
+        register(Optional.of(Duration.ZERO));
+        assertThat(instance.rows(stored)).containsExactly("");
+    }
+
+    @Test
+    void countsSkippedRunsOncePerWindowAndBlockingRun() {
+        register(Optional.empty());
+
+        assertSkipIsCounted(1, ofHours(9), "1 1");
+        assertSkipIsCounted(1, ofHours(9).minusMinutes(1), "1 1");
+        assertSkipIsCounted(1, ofHours(7), "1 2");
+        assertSkipIsCounted(2, ofHours(5), "2 1");
+        assertSkipIsCounted(1, ofHours(3), "2 1");
+    }
+
+    private void assertSkipIsCounted(long term, Duration age, String termAndCount) {
+        invocation(Optional.empty(), age).monitoring().recordSkip(new Term(term));
+        var query = "SELECT blocking_term, skipped_runs FROM leadership_jobs";
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(50))
+                .until(() -> instance.rows(query), List.of(termAndCount)::equals);
     }
 
     @Test

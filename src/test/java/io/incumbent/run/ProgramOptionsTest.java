@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.cli.TestCli;
 import io.incumbent.run.lifecycle.ExitZero;
+import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.protocol.KillMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,10 +63,44 @@ class ProgramOptionsTest {
                         Duration.ofSeconds(2),
                         Optional.of(Duration.ofHours(1)),
                         Optional.of(Duration.ofMinutes(5)),
-                        Optional.of(Duration.ofDays(1)),
+                        Optional.of(new Recurrence.Interval(Duration.ofDays(1))),
                         true));
         assertThat(options.killMode()).isEqualTo(KillMode.MIXED);
         assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1M                                   | PT1M
+            90                                   | PT1M30S
+            0                                    | PT0S
+            @weekly                              | @weekly
+            CRON_TZ=Asia/Tokyo 0,30  2 * * 1-5   | CRON_TZ=Asia/Tokyo 0,30 2 * * 1-5
+            """)
+    void parsesAndEncodesExpectedSchedule(String value, String text) {
+        var options = TestCli.programOptions("--once", "--expect-every", value, "true");
+
+        assertThat(options.job().orElseThrow().expectEvery().orElseThrow().text())
+                .endsWith(text);
+        assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1w                  | such as 7d
+            1 month             | @monthly
+            400d                | a duration from
+            0 2 * *             | five fields
+            CRON_TZ=UTC         | five fields
+            0 24 * * *          | the hour is
+            0 0 30 2 *          | does not match any date
+            CRON_TZ=Mars @daily | time zone name
+            """)
+    void rejectsInvalidSchedule(String value, String message) {
+        var result = TestCli.capture("run", "--once", "--expect-every", value, "true");
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains(message);
     }
 
     @ParameterizedTest

@@ -40,7 +40,7 @@ final class GroupMetrics {
                     group -> jobOf(group).map(job -> job.failed() ? 1 : 0)),
             new Metric(
                     "incumbent_job_overdue",
-                    "1 if the job has not succeeded as often as --expect-every requires, otherwise 0",
+                    "1 if the job hangs or has not succeeded as often as --expect-every requires, otherwise 0",
                     group -> jobOf(group).map(job -> job.overdue() ? 1 : 0)),
             new Metric(
                     "incumbent_job_last_success_timestamp_seconds",

@@ -4,9 +4,9 @@ import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.platform.time.Recurrence;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -16,20 +16,26 @@ import java.util.stream.Collectors;
 /**
  * What PostgreSQL stores about a job, apart from its runs.
  *
- * @param expectEvery how often the job should succeed, or empty if it cannot become overdue
- * @param expectedSince when an interval was first recorded
+ * @param expectEvery how often the job should succeed, if that has been recorded
+ * @param expectedSince when that was first recorded
  * @param succeededAt the end of the last successful run. Runs of earlier releases are not included.
- * @param missedSince the start of the window of the latest invocation that gave up during an outage
+ * @param missedSince the start of the window of the latest invocation that could not start the job
+ * @param missedCause why it could not, or empty if the cause was an outage
+ * @param blocked the latest run that has caused several later runs to be skipped
  */
 public record JobRecord(
-        Optional<Duration> expectEvery,
+        Optional<Recurrence> expectEvery,
         Optional<Instant> expectedSince,
         Optional<Instant> succeededAt,
-        Optional<Instant> missedSince) {
+        Optional<Instant> missedSince,
+        Optional<String> missedCause,
+        Optional<Blocked> blocked) {
+
+    public record Blocked(long term, Instant since) {}
 
     /** Stands for a job that only an earlier release has run. */
-    public static final JobRecord EMPTY =
-            new JobRecord(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    public static final JobRecord EMPTY = new JobRecord(
+            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final SqlStatement SELECT_JOBS =
             SqlStatement.load("election/history.sql", "select_jobs").uncached();
@@ -59,10 +65,26 @@ public record JobRecord(
     }
 
     private static JobRecord fromRow(ResultSet row) throws SQLException {
+        long blockingTerm = row.getLong("blocking_term");
         return new JobRecord(
-                GroupSnapshotQuery.duration(row, "expect_every"),
+                recurrence(row),
                 Sql.optionalInstant(row, "expected_since"),
                 Sql.optionalInstant(row, "succeeded_at"),
-                Sql.optionalInstant(row, "missed_since"));
+                Sql.optionalInstant(row, "missed_since"),
+                Sql.optionalString(row, "missed_cause"),
+                Sql.optionalInstant(row, "blocked_at").map(since -> new Blocked(blockingTerm, since)));
+    }
+
+    private static Optional<Recurrence> recurrence(ResultSet row) throws SQLException {
+        var interval = GroupSnapshotQuery.duration(row, "expect_every");
+        if (interval.isPresent()) {
+            return Optional.of(new Recurrence.Interval(interval.get()));
+        }
+        try {
+            return Sql.optionalString(row, "expect_cron").map(text -> Recurrence.Cron.parse(text, "UTC"));
+        } catch (IllegalArgumentException _) {
+            // A later release may know more time zones. That must not hide the status of every group.
+            return Optional.empty();
+        }
     }
 }

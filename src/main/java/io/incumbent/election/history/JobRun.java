@@ -1,5 +1,6 @@
 package io.incumbent.election.history;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.incumbent.platform.database.connection.Sql;
 import io.quarkus.runtime.annotations.RegisterForReflection;
@@ -28,7 +29,9 @@ public record JobRun(
         @Nullable Instant endedAt,
         @Nullable Long millis,
         String outcome,
-        @Nullable Integer exitCode) {
+        @Nullable Integer exitCode,
+        boolean leftoversKilled,
+        @JsonIgnore Optional<Duration> timeout) {
 
     /** No outcome has been recorded, and the run's term is still live. */
     public static final String RUNNING = "running";
@@ -67,6 +70,8 @@ public record JobRun(
                                 0, Duration.between(startedAt.get(), end).toMillis()))
                         .orElse(null),
                 outcome,
-                row.getObject("run_exit_code", Integer.class)));
+                row.getObject("run_exit_code", Integer.class),
+                row.getBoolean("run_leftovers_killed"),
+                GroupSnapshotQuery.duration(row, "run_timeout")));
     }
 }

@@ -1,5 +1,6 @@
 package io.incumbent.election.status;
 
+import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.platform.logging.DurationText;
@@ -34,17 +35,29 @@ record JobProblems(JobStatus job, Evidence evidence) {
     private String explain(String reason, boolean idle) {
         var sentences = new StringJoiner(" ");
         if (missedLastRun()) {
-            sentences.add("The job could not start before its deadline, for example because Redis was unreachable.");
+            sentences.add(evidence.job()
+                    .flatMap(JobRecord::missedCause)
+                    .map(cause -> "The job could not start, because " + cause + ".")
+                    .orElse("The job could not start before its deadline, for example because Redis was unreachable."));
         }
-        var interval = job.expectEveryMillis();
-        if (job.overdue() && interval != null) {
-            sentences.add("The job should succeed every %s, and is overdue."
-                    .formatted(DurationText.of(Duration.ofMillis(interval))));
+        if (job.overdue()) {
+            sentences.add(overdueSentence());
         }
         if (!idle) {
             failedRun().ifPresent(run -> sentences.add(Jobs.lastRunSentence("The job's", run)));
         }
         return sentences.add(reason).toString();
+    }
+
+    private String overdueSentence() {
+        var interval = job.expectEveryMillis();
+        if (interval != null) {
+            return "The job should succeed every %s, and is overdue."
+                    .formatted(DurationText.of(Duration.ofMillis(interval)));
+        }
+        return job.expectCron() != null
+                ? "The job should succeed on the schedule '%s', and is overdue.".formatted(job.expectCron())
+                : "The job is still running, and at least three later runs have been skipped.";
     }
 
     private String action(boolean idle) {

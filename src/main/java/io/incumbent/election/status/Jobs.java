@@ -59,7 +59,9 @@ final class Jobs {
 
     private static String describeResult(JobRun run) {
         return switch (run.outcome()) {
-            case "exited" -> "exited with code " + run.exitCode();
+            case "exited" ->
+                "exited with code " + run.exitCode()
+                        + (run.leftoversKilled() ? ", and its remaining processes were killed" : "");
             case JobRun.RUNNING -> "exited with code %d and is being retried".formatted(run.exitCode());
             case "timed_out" -> "timed out";
             case "interrupted" -> "was interrupted";

@@ -27,8 +27,6 @@ public final class JobLifecycle implements Lifecycle {
     /** An invocation normally reads the runs within this time. */
     private static final Duration USUAL_WAIT = Duration.ofSeconds(2);
 
-    private static final RunResult SUCCESS = new RunResult.Exited(0);
-
     private final ProgramPolicy policy;
     private final Optional<Duration> timeout;
     private final Duration maxWait;
@@ -173,7 +171,9 @@ public final class JobLifecycle implements Lifecycle {
         var result = result(run, event, stopReason);
         return switch (step.state().phase()) {
             // Unlike a daemon, a job is restarted only after a failure.
-            case ProgramState.BackingOff _ when result.equals(SUCCESS) -> recordResult(run, result, step, goal, now);
+            case ProgramState.BackingOff _
+            when result instanceof RunResult.Exited exited && exited.exitCode() == 0 ->
+                recordResult(run, result, step, goal, now);
             case ProgramState.Starting _, ProgramState.BackingOff _ ->
                 stay(run, goal, step, run.timeoutAt(), Optional.empty());
             case ProgramState.Running _ -> {
@@ -226,9 +226,10 @@ public final class JobLifecycle implements Lifecycle {
         if (run.program() instanceof ProgramState.Starting starting && starting.failures() == 0) {
             return new RunResult.NotStarted();
         }
-        return event instanceof ProgramEvent.Exited(int exitCode, boolean deadlineExpired, boolean jobFinished)
-                        && (jobFinished || (run.program() instanceof ProgramState.Running && !deadlineExpired))
-                ? new RunResult.Exited(exitCode)
+        return event instanceof ProgramEvent.Exited exit
+                        && (exit.jobFinished()
+                                || (run.program() instanceof ProgramState.Running && !exit.deadlineExpired()))
+                ? new RunResult.Exited(exit.exitCode(), exit.leftoversKilled())
                 : stopReason;
     }
 

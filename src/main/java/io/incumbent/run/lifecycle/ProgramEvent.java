@@ -52,11 +52,13 @@ public sealed interface ProgramEvent {
      *
      * @param deadlineExpired whether the supervisor killed the program because the validity period ended
      * @param jobFinished whether a job's first process exited on its own, even if other processes were stopped later
+     * @param leftoversKilled whether such processes were stopped
      */
-    record Exited(int exitCode, boolean deadlineExpired, boolean jobFinished) implements ProgramEvent {
+    record Exited(int exitCode, boolean deadlineExpired, boolean jobFinished, boolean leftoversKilled)
+            implements ProgramEvent {
 
         public Exited(int exitCode, boolean deadlineExpired) {
-            this(exitCode, deadlineExpired, false);
+            this(exitCode, deadlineExpired, false, false);
         }
     }
 }

@@ -3,8 +3,17 @@ package io.incumbent.run.lifecycle;
 /** How a recorded run ended. */
 public sealed interface RunResult {
 
-    /** The job ended on its own. */
-    record Exited(int exitCode) implements RunResult {}
+    /**
+     * The job ended on its own.
+     *
+     * @param leftoversKilled whether processes outlived its first process and had to be stopped
+     */
+    record Exited(int exitCode, boolean leftoversKilled) implements RunResult {
+
+        public Exited(int exitCode) {
+            this(exitCode, false);
+        }
+    }
 
     /** The job was stopped because it ran for longer than {@code --timeout}. */
     record TimedOut() implements RunResult {}

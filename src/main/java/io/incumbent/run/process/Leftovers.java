@@ -6,10 +6,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 
 /** A snapshot of the processes that have outlived a job's first process. */
 public final class Leftovers {
+
+    /**
+     * Tools start these helpers on demand and leave them idle. They are recognized by name, because a detached process
+     * that is sleeping could also be unfinished work.
+     */
+    private static final Set<String> IDLE_HELPERS =
+            Set.of("gpg-agent", "dirmngr", "keyboxd", "scdaemon", "ssh-agent", "dbus-daemon", "dbus-launch");
 
     private final List<ProcessHandle> processes =
             ProcessHandle.current().descendants().toList();
@@ -37,9 +45,9 @@ public final class Leftovers {
         }
     }
 
-    /** Returns the line to log, or empty if there are no processes. */
+    /** Returns the line to log, or empty if there are no processes other than idle helpers. */
     public Optional<String> describe() {
-        if (processes.isEmpty()) {
+        if (processes.size() == names.size() && IDLE_HELPERS.containsAll(names)) {
             return Optional.empty();
         }
         var list = new StringJoiner(", ");

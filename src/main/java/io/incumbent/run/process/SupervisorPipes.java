@@ -14,7 +14,7 @@ import java.util.OptionalInt;
 
 /**
  * The pipes between Incumbent and one supervisor. The control pipe carries messages to the supervisor, and the result
- * pipe returns the exit code of a job's first process.
+ * pipe returns the exit code of a job's first process, and a second byte if its remaining processes were stopped.
  *
  * <p>Java passes only the three standard streams to a child process, and those belong to the program. The supervisor
  * therefore opens the pipes through {@code /proc}.
@@ -25,15 +25,25 @@ public final class SupervisorPipes {
     private final Pipe result;
     private final FileOutputStream messages;
     private OptionalInt jobExitCode = OptionalInt.empty();
+    private boolean leftoversKilled;
     private boolean closed;
 
     /** The supervisor's ends of the pipes. */
     public record Connection(InputStream messages, RandomAccessFile result) {
 
-        /** Never blocks, because this is the only byte that is written to the pipe. */
         public void reportJobExit(int exitCode) {
+            report(exitCode);
+        }
+
+        /** Must follow {@link #reportJobExit}. */
+        public void reportLeftoversKilled() {
+            report(1);
+        }
+
+        /** Never blocks, because at most two bytes are written to the pipe. */
+        private void report(int value) {
             try {
-                result.write(exitCode);
+                result.write(value);
             } catch (IOException _) {
                 // Incumbent falls back to the exit code of the supervisor.
             }
@@ -100,6 +110,12 @@ public final class SupervisorPipes {
         return jobExitCode;
     }
 
+    /** Returns whether the supervisor has stopped a job's remaining processes. The supervisor must have exited. */
+    public synchronized boolean leftoversKilled() {
+        close();
+        return leftoversKilled;
+    }
+
     /** Reads the result and closes the pipes. The supervisor must have exited. */
     public synchronized void close() {
         if (closed) {
@@ -112,6 +128,7 @@ public final class SupervisorPipes {
                     var in = new FileInputStream("/proc/self/fd/" + result.readEnd())) {
                 if (in.available() > 0) {
                     jobExitCode = OptionalInt.of(in.read());
+                    leftoversKilled = in.available() > 0;
                 }
             } catch (IOException _) {
                 // The caller falls back to the exit code of the supervisor.

@@ -65,6 +65,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.app.GroupsCommand",
                         "io.incumbent.app.HealthCommand",
                         "io.incumbent.app.MigrateCommand",
+                        "io.incumbent.app.StartFailureCommand",
                         "io.incumbent.app.ProxiedWork",
                         "io.incumbent.proxy.ProxyBeans",
                         "io.incumbent.proxy.ProxyService",

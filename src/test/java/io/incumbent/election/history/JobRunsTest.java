@@ -206,6 +206,43 @@ class JobRunsTest {
         assertThat(status().runbook()).isEqualTo("IncumbentJobFailed");
     }
 
+    /** The job succeeded 23 hours ago, and has been running again for 22 hours. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            expect_every = '1 h'                  | '23 h' | []
+            expect_every = '1 h'                  | '21 h' | [JOB_OVERDUE]
+            expect_cron = 'CRON_TZ=UTC @hourly'   | NULL   | [JOB_OVERDUE]
+            expect_cron = 'CRON_TZ=Mars @hourly'  | NULL   | []
+            blocking_term = 2, skipped_runs = 3   | NULL   | [JOB_OVERDUE]
+            blocking_term = 2, skipped_runs = 3   | '23 h' | []
+            blocking_term = 2, skipped_runs = 2   | NULL   | []
+            blocking_term = 1, skipped_runs = 3   | NULL   | []
+            """)
+    void reportsRunThatTakesTooLong(String job, String timeout, String problems) {
+        insertTerms("success killed");
+        PostgresServer.execute(
+                url,
+                "UPDATE leadership SET renewed_at = now(), expires_at = now() + ttl",
+                "UPDATE leadership_history SET run_timeout = " + timeout,
+                "INSERT INTO leadership_jobs (group_name) VALUES ('orders')",
+                "UPDATE leadership_jobs SET skipped_at = now() - interval '1 h', " + job);
+
+        assertThat(status().problems()).hasToString(problems);
+        assertThat(GroupList.read(runner).groups().getFirst().job()).isEqualTo(status().job());
+    }
+
+    @Test
+    void killedLeftoversAreShownButAreNoFailure() {
+        insertTerms("success");
+        PostgresServer.execute(url, "UPDATE leadership_history SET run_leftovers_killed = true");
+
+        assertThat(status().problems()).isEmpty();
+        assertThat(status().reason()).contains("remaining processes were killed");
+        assertThat(requireNonNull(queries.history(Filter.NONE, 2).getLast().run())
+                        .leftoversKilled())
+                .isTrue();
+    }
+
     @Test
     void runThatIsBeingRetriedHasFailed() {
         insertTerms("success killed");

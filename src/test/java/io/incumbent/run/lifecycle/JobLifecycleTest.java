@@ -155,14 +155,14 @@ class JobLifecycleTest {
         sleep();
 
         assertThat(on(LEADER)).endsWith(new Terminate(false));
-        assertEndsWith(on(new Exited(0, false, true)), new RunResult.Exited(0));
+        assertEndsWith(on(new Exited(0, false, true, true)), new RunResult.Exited(0, true));
     }
 
     @Test
     void deadlineAfterTheFirstProcessHasExitedDoesNotChangeTheOutcome() {
         start();
 
-        assertEndsWith(on(new Exited(3, true, true)), new RunResult.Exited(3));
+        assertEndsWith(on(new Exited(3, true, true, false)), new RunResult.Exited(3));
     }
 
     @Test

@@ -123,6 +123,13 @@ public final class DatabaseSetup implements DatabaseReadiness {
                 config.maxBackoff().toNanos()));
     }
 
+    /** Runs the setup without retries, and returns whether the database is ready. */
+    public boolean tryOnce() {
+        deadline = Optional.of(new Deadline(ticker.nanos()));
+        start(() -> {});
+        return awaitReady();
+    }
+
     /** Waits for the setup to finish and returns whether the database is ready. */
     public boolean awaitReady() {
         return outcome.join();

@@ -1,5 +1,6 @@
 package io.incumbent.webhook.intake.schedule;
 
+import io.incumbent.platform.time.CronTimes;
 import io.incumbent.webhook.intake.schedule.SchedulesConfig.Concurrency;
 import io.incumbent.webhook.intake.schedule.SchedulesConfig.Missed;
 import io.quarkus.runtime.configuration.ConfigurationException;

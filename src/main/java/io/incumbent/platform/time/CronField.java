@@ -1,4 +1,4 @@
-package io.incumbent.webhook.intake.schedule;
+package io.incumbent.platform.time;
 
 import java.util.BitSet;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.incumbent.webhook.intake.schedule;
+package io.incumbent.platform.time;
 
 import java.time.Instant;
 import java.time.LocalDate;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *     local time matches. Any other expression fires only once if a clock change repeats its time, and immediately
  *     after the change if its time is skipped.
  */
-record CronTimes(
+public record CronTimes(
         BitSet minutes,
         BitSet hours,
         BitSet daysOfMonth,
@@ -58,7 +58,7 @@ record CronTimes(
      *
      * @throws IllegalArgumentException if the expression is invalid or never matches
      */
-    static CronTimes parse(String expression, ZoneId zone) {
+    public static CronTimes parse(String expression, ZoneId zone) {
         var text = expression.strip();
         var fields = MACROS.getOrDefault(text, text).split("\\s+", -1);
         if (fields.length != 5) {
@@ -87,14 +87,14 @@ record CronTimes(
     }
 
     /** Returns the first occurrence after the given time, or empty if there is none. */
-    Optional<Instant> next(Instant after) {
+    public Optional<Instant> next(Instant after) {
         return occurrences(after, FORWARD, Comparator.naturalOrder())
                 .filter(time -> time.isAfter(after))
                 .findFirst();
     }
 
     /** Returns the occurrences up to and including the given time, most recent first. */
-    Stream<Instant> occurrencesUpTo(Instant last) {
+    public Stream<Instant> occurrencesUpTo(Instant last) {
         return occurrences(last, BACKWARD, Comparator.reverseOrder()).filter(time -> !time.isAfter(last));
     }
 

@@ -1,0 +1,88 @@
+package io.incumbent.election.status;
+
+import io.incumbent.election.history.JobRecord;
+import io.incumbent.election.history.JobRun;
+import io.incumbent.platform.time.Recurrence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Computes when a job becomes overdue.
+ *
+ * @param runs the most recent runs, newest first
+ */
+record JobDeadline(JobRecord job, List<JobRun> runs) {
+
+    /** Even a punctual job starts a little late, so it is allowed a tenth of the time between two runs. */
+    private static final int GRACE_DIVISOR = 10;
+
+    private static final Duration MIN_CRON_GRACE = Duration.ofMinutes(1);
+    private static final Duration MAX_CRON_GRACE = Duration.ofHours(1);
+
+    /** If a host's clock is ahead of the database's, its runs appear to start before their scheduled time. */
+    private static final Duration CLOCK_SKEW = Duration.ofSeconds(30);
+
+    Optional<Instant> lastSuccess() {
+        return latest(job.succeededAt(), successfulRun().map(JobRun::endedAt));
+    }
+
+    Optional<Instant> overdueAt() {
+        if (job.expectEvery().isEmpty()) {
+            return blockedSince();
+        }
+        return latest(lastSuccess(), job.expectedSince())
+                .map(since -> switch (job.expectEvery().get()) {
+                    case Recurrence.Interval(var length) -> {
+                        var due = since.plus(length).plus(length.dividedBy(GRACE_DIVISOR));
+                        yield allowForPunctualRun(due, due);
+                    }
+                    case Recurrence.Cron cron -> cronDeadline(cron, since);
+                });
+    }
+
+    private Instant cronDeadline(Recurrence.Cron cron, Instant since) {
+        var coveredUntil = successfulRun().map(run -> run.startedAt().plus(CLOCK_SKEW));
+        var scheduled = cron.next(coveredUntil.filter(since::isBefore).orElse(since));
+        var following = cron.next(scheduled);
+        long grace = Math.clamp(
+                Duration.between(scheduled, following).toSeconds() / GRACE_DIVISOR,
+                MIN_CRON_GRACE.toSeconds(),
+                MAX_CRON_GRACE.toSeconds());
+        return allowForPunctualRun(scheduled.plusSeconds(grace), following);
+    }
+
+    /** Postpones the deadline while a run that started before it is within its timeout. */
+    private Instant allowForPunctualRun(Instant due, Instant withoutTimeout) {
+        var run = currentRun().orElse(null);
+        if (run == null || run.startedAt().isAfter(due)) {
+            return due;
+        }
+        var limit = run.timeout().map(run.startedAt()::plus).orElse(withoutTimeout);
+        return limit.isAfter(due) ? limit : due;
+    }
+
+    /** Without a schedule or a timeout, only the skipped runs reveal that a job hangs. */
+    private Optional<Instant> blockedSince() {
+        var run = currentRun().orElse(null);
+        if (run == null || run.timeout().isPresent()) {
+            return Optional.empty();
+        }
+        return job.blocked().filter(blocked -> blocked.term() == run.term()).map(JobRecord.Blocked::since);
+    }
+
+    private Optional<JobRun> currentRun() {
+        return runs.stream().filter(run -> run.outcome().equals(JobRun.RUNNING)).findFirst();
+    }
+
+    private Optional<JobRun> successfulRun() {
+        return runs.stream().filter(JobRun::succeeded).findFirst();
+    }
+
+    private static Optional<Instant> latest(Optional<Instant> first, Optional<Instant> second) {
+        return Stream.concat(first.stream(), second.stream()).max(Comparator.naturalOrder());
+    }
+}
