@@ -12,13 +12,19 @@ import java.util.function.BooleanSupplier;
 public final class GatedMethod {
 
     /** The attributes of {@code @LeaderOnly}. */
-    public record Options(boolean fenced, boolean runOnElection, boolean concurrent) {}
+    public record Options(boolean fenced, boolean runOnElection, boolean concurrent, int failAfter) {
+
+        public Options(boolean fenced, boolean runOnElection, boolean concurrent) {
+            this(fenced, runOnElection, concurrent, 0);
+        }
+    }
 
     private final LeaderGate gate;
     private final Method method;
     private final Options options;
     private final MethodStatistics statistics;
     private final Optional<OverlapGuard> guard;
+    private final FailureStreak failures;
     private final AtomicBoolean hasReturned = new AtomicBoolean();
 
     /**
@@ -33,6 +39,7 @@ public final class GatedMethod {
         this.method = method;
         this.options = options;
         this.statistics = gate.statistics().ofMethod(type.getName() + "." + method.getName());
+        this.failures = new FailureStreak(statistics.name(), options.failAfter());
         var triggers = MethodTriggers.of(type, method);
         boolean scheduled = options.runOnElection() || triggers.isScheduled();
         this.guard = scheduled && !options.concurrent() ? Optional.of(new OverlapGuard()) : Optional.empty();
@@ -91,9 +98,10 @@ public final class GatedMethod {
 
     private <E extends Throwable> Optional<Object> run(Task<Optional<Object>, E> body) throws E {
         statistics.add(Outcome.RUN);
-        if (!options.fenced()) {
-            return body.run();
-        }
+        return failures.run(() -> options.fenced() ? runFenced(body) : body.run());
+    }
+
+    private <E extends Throwable> Optional<Object> runFenced(Task<Optional<Object>, E> body) throws E {
         var grant = Term.current().grant();
         var fence = Fence.current().orElseGet(() -> new Fence(grant, grant.schema()));
         long earlierUses = fence.uses();

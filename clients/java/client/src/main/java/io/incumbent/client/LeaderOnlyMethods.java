@@ -57,6 +57,10 @@ public final class LeaderOnlyMethods {
         if (options.runOnElection() && method.getParameterCount() > 0) {
             throw unsupported(method, "runOnElection has no arguments to pass to it. Remove its parameters.");
         }
+        if (options.failAfter() < 0) {
+            throw unsupported(
+                    method, "failAfter is " + options.failAfter() + ". Use a positive number, or 0 to turn it off.");
+        }
         if (options.fenced() && !hasTransactionManager) {
             throw unsupported(
                     method,

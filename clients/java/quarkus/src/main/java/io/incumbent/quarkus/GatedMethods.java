@@ -46,7 +46,8 @@ class GatedMethods {
     }
 
     GatedMethod get(Class<?> type, Method method, LeaderOnly annotation) {
-        var options = new GatedMethod.Options(annotation.fenced(), annotation.runOnElection(), annotation.concurrent());
+        var options = new GatedMethod.Options(
+                annotation.fenced(), annotation.runOnElection(), annotation.concurrent(), annotation.failAfter());
         return methods.computeIfAbsent(new Key(type, method), key -> new GatedMethod(gate, type, method, options));
     }
 

@@ -43,4 +43,12 @@ public @interface LeaderOnly {
      */
     @Nonbinding
     boolean concurrent() default false;
+
+    /**
+     * After how many consecutive exceptions of this method the session reports a failure, so that another replica can
+     * take over. The default, 0, means never. A normal return or a new term resets the count. Exceptions do not count
+     * after the stop has been signaled, or if the fence rejected a stale term. The caller receives every exception.
+     */
+    @Nonbinding
+    int failAfter() default 0;
 }

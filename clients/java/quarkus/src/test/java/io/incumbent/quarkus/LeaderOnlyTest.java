@@ -2,6 +2,7 @@ package io.incumbent.quarkus;
 
 import static io.incumbent.client.testing.RealInstance.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.client.Session;
@@ -45,6 +46,11 @@ class LeaderOnlyTest {
         @Scheduled(every = "1s")
         void run() {
             Optional.ofNullable(work.poll()).ifPresent(Runnable::run);
+        }
+
+        @LeaderOnly(failAfter = 2)
+        void fail() {
+            throw new UnsupportedOperationException();
         }
 
         @LeaderOnly
@@ -108,6 +114,18 @@ class LeaderOnlyTest {
 
     @Inject
     Purge purge;
+
+    @Test
+    void repeatedExceptionsFailTheTerm() {
+        long number = RealInstance.awaitTerm(session).number();
+        await().atMost(TIMEOUT).until(() -> EVENTS.contains("ran " + number));
+        var term = session.currentTerm().orElseThrow();
+        assertThatThrownBy(job::fail).isInstanceOf(UnsupportedOperationException.class);
+        assertThat(term.isActive()).isTrue();
+        assertThatThrownBy(job::fail).isInstanceOf(UnsupportedOperationException.class);
+        assertThat(term.isActive()).isFalse();
+        assertThat(RealInstance.awaitTerm(session).number()).isGreaterThan(number);
+    }
 
     @Test
     void jobThatIsSwitchedOffDoesNotRunOnElection() {

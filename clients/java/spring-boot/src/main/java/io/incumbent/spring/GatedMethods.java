@@ -42,7 +42,11 @@ final class GatedMethods {
                     gate,
                     type,
                     method,
-                    new GatedMethod.Options(annotation.fenced(), annotation.runOnElection(), annotation.concurrent()));
+                    new GatedMethod.Options(
+                            annotation.fenced(),
+                            annotation.runOnElection(),
+                            annotation.concurrent(),
+                            annotation.failAfter()));
         });
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.client.Term;
+import io.incumbent.client.TestTerm;
 import io.incumbent.client.testing.ClientLog;
 import io.incumbent.client.testing.ScriptedInstance;
 import java.nio.file.Path;
@@ -75,6 +76,11 @@ class LeaderOnlyTest {
     }
 
     static class Query {
+        @LeaderOnly(failAfter = 2)
+        void fail() {
+            throw new UnsupportedOperationException();
+        }
+
         @LeaderOnly
         Optional<Long> term() {
             return Optional.of(Term.current().number());
@@ -99,6 +105,19 @@ class LeaderOnlyTest {
         @LeaderOnly
         int run() {
             return 1;
+        }
+    }
+
+    @Test
+    void repeatedExceptionsFailTheTerm() {
+        try (var context = new SpringApplication(Application.class, Query.class).run();
+                var test = TestTerm.open(7)) {
+            var job = context.getBean(Query.class);
+            var term = test.term();
+            assertThatThrownBy(job::fail).isInstanceOf(UnsupportedOperationException.class);
+            assertThat(term.isActive()).isTrue();
+            assertThatThrownBy(job::fail).isInstanceOf(UnsupportedOperationException.class);
+            assertThat(term.isActive()).isFalse();
         }
     }
 
