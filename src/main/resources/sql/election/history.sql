@@ -163,6 +163,8 @@ SELECT term, instance, hostname, run_started_at, run_ended_at, run_outcome, run_
   FROM leadership_history h
  WHERE group_name = :group_name AND term BETWEEN :last_term::bigint - :searched_terms AND :last_term
    AND run_started_at IS NOT NULL
+   AND term > (SELECT coalesce(max(term), 0) FROM leadership_orders
+                WHERE group_name = :group_name AND action = 'retire')
  ORDER BY term DESC LIMIT :limit;
 
 -- name: select_jobs

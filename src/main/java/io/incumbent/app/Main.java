@@ -78,6 +78,12 @@ public final class Main {
                 allowReadOnlySessions();
                 queryDatabase(GroupsCommand.class, GroupsCommand.toParameters(options));
             }
+            case Action.Retire(var reason) -> {
+                prepareToStart();
+                useRunProfile();
+                checkInstanceSettings();
+                queryDatabase(RetireCommand.class, List.of(reason));
+            }
             case Action.Migrate() -> {
                 prepareToStart();
                 checkInstanceSettings();

@@ -25,6 +25,9 @@ public sealed interface Action {
      */
     record ListGroups(boolean json, boolean check) implements Action {}
 
+    /** Retires the selected group. The reason may be empty. */
+    record Retire(String reason) implements Action {}
+
     /** Applies the database migrations. */
     record Migrate() implements Action {}
 

@@ -43,6 +43,11 @@ enum Command {
             schema is owned by a separate PostgreSQL role, run the command as that role before the first start and \
             before each upgrade.""",
             "INCUMBENT_DATABASE_USERNAME=incumbent_owner incumbent migrate"),
+    RETIRE(Group.SETUP, "Stop monitoring a group that is no longer used.", """
+            Stop the group's instances first, and name it with --group. This command connects to PostgreSQL with the \
+            same settings as an instance. The history, terms and signals are kept, and the group is monitored again \
+            if it starts.""", """
+            incumbent retire --group backup --reason 'replaced by snapshots'"""),
     STATUS(Group.INSPECT, "Show the current leader, or why there is none.", """
             Repeat --url to check whether several instances agree on the leader.
 
@@ -261,6 +266,11 @@ enum Command {
             case CHECK -> Map.of(SUCCESS, "No check failed.", FAILURE, "A check failed.");
             case MIGRATE ->
                 Map.of(SUCCESS, "The schema is up to date.", FAILURE, "The migration failed, or a setting is invalid.");
+            case RETIRE ->
+                Map.of(
+                        SUCCESS, "The group is retired.",
+                        FAILURE, "The group is unknown or may still be running, or a setting is invalid.",
+                        UNREACHABLE, "PostgreSQL did not confirm the command. It is safe to repeat.");
             case STATUS ->
                 Map.of(
                         SUCCESS, "There is a leader.",

@@ -134,6 +134,7 @@ final class Dispatcher {
             case RUN -> new Action.Run(RunOptions.read(invocation));
             case CHECK -> new Action.Check(invocation.wantsJson(), invocation.has(Options.ALL));
             case MIGRATE -> new Action.Migrate();
+            case RETIRE -> retire(invocation);
             case GROUPS -> new Action.ListGroups(invocation.wantsJson(), invocation.has(Options.CHECK));
             case OBSERVE -> withPort(invocation.parsed(), new Action.Observe());
             case STATUS,
@@ -156,6 +157,13 @@ final class Dispatcher {
             case VERSION -> print(CommandTree.version());
             case HELP -> help(invocation);
         };
+    }
+
+    private static Action retire(Invocation invocation) {
+        if (invocation.group().isEmpty()) {
+            throw invocation.usageError("Specify the group to retire with --group.");
+        }
+        return new Action.Retire(invocation.option(Options.REASON, String.class).orElse(""));
     }
 
     /** Checks silently whether the local instance is a healthy leader or standby, for container health checks. */

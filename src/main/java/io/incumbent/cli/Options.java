@@ -104,7 +104,7 @@ final class Options {
                     crashes. The cooldown applies only once a successor has taken over. To end it early, run \
                     'incumbent uncordon'."""), term());
             case TRANSFER -> List.of(instance(), reason(), term());
-            case PAUSE, RESUME -> List.of(reason());
+            case PAUSE, RESUME, RETIRE -> List.of(reason());
             case CORDON, UNCORDON -> List.of(instance(), reason());
             case SIGNALS -> QueueOptions.signals();
             case QUEUE -> QueueOptions.queue();

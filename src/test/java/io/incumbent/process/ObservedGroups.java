@@ -53,7 +53,7 @@ final class ObservedGroups implements AutoCloseable {
                 "SELECT group_name FROM leadership_jobs WHERE succeeded_at + 2 * expect_every < now()", OVERDUE);
     }
 
-    private void runJob(String group, String interval, int exitCode) throws IOException {
+    void runJob(String group, String interval, int exitCode) throws IOException {
         cluster.execute(
                 Map.of(),
                 exitCode,

@@ -147,19 +147,24 @@ class ObserverTest {
                 .collect(Collectors.toSet());
     }
 
-    private static void checkRetirement(ObservedGroups groups, InstanceProcess observer) {
+    private static void checkRetirement(ObservedGroups groups, InstanceProcess observer) throws IOException {
         groups.execute(
-                "UPDATE instance_metadata SET stale_after = '1 ms' WHERE group_name = 'backup'",
-                ObservedGroups.MANUAL.blockStartingWith("DELETE FROM"));
+                "CREATE ROLE application LOGIN",
+                "SET incumbent.role_name = 'application';"
+                        + Files.readString(Path.of("deploy/postgresql/grants.sql")).replace("\\set", "--"));
+        groups.cluster.execute(Map.of("INCUMBENT_DATABASE_USERNAME", "application"), 0, "retire", "--group", OVERDUE);
 
         await("the group is gone").atMost(TIMEOUT).untilAsserted(() -> assertThat(scrape(observer))
                 .contains("group=\"billing\"")
                 .doesNotContain("group=\"backup\""));
         get(observer, "/groups/backup/status").then().statusCode(404);
+
+        groups.runJob(OVERDUE, "1d", 0);
+        assertThat(get(observer, "/groups/backup/status").jsonPath().getList("runs")).hasSize(1);
     }
 
     private static void checkStatementCount(ObservedGroups groups, InstanceProcess observer) {
-        groups.copySuccessfulJob(16, 996);
+        groups.copySuccessfulJob(16, 995);
         groups.execute("CREATE EXTENSION pg_stat_statements", "SELECT pg_stat_statements_reset()");
 
         // Scrapes that still return the previous reading run no statements.

@@ -67,6 +67,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.app.MigrateCommand",
                         "io.incumbent.app.StartFailureCommand",
                         "io.incumbent.app.ProxiedWork",
+                        "io.incumbent.app.RetireCommand",
                         "io.incumbent.proxy.ProxyBeans",
                         "io.incumbent.proxy.ProxyService",
                         "io.incumbent.app.ServiceLifecycle",

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.incumbent.api.observer.GroupList;
-import io.incumbent.documentation.Document;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.status.GroupStatus;
 import io.incumbent.election.status.GroupStatus.State;
@@ -20,7 +19,8 @@ import io.incumbent.stores.PostgresServer;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import jakarta.inject.Inject;
-import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -57,7 +57,9 @@ class JobRunsTest {
         database.awaitReady();
         url = ConfigProvider.getConfig().getValue("incumbent.database.url", String.class);
         PostgresServer.execute(
-                url, "TRUNCATE leadership, leadership_history, leadership_gap, instance_metadata, leadership_jobs");
+                url,
+                "TRUNCATE leadership, leadership_history, leadership_gap, instance_metadata, leadership_jobs",
+                "TRUNCATE leadership_orders");
     }
 
     /** The last column lists the gaps, oldest first. */
@@ -269,13 +271,16 @@ class JobRunsTest {
     }
 
     @Test
-    void retiredJobDoesNotAffectNextUseOfItsName() {
+    void retiredJobKeepsItsHistoryButDoesNotAffectNextUseOfItsName() throws SQLException {
         insertTerms("failure skip");
-        var statements = Document.read(Path.of("docs/monitoring.md")).blockStartingWith("DELETE FROM");
+        insertInstance("i2", "draining", "1 s");
 
-        PostgresServer.execute(url, statements.replace("backup", "orders"));
+        try (var connection = PostgresServer.connect(url)) {
+            new Retirement("orders", "h", "", false, Duration.ZERO).execute(connection);
+        }
 
         assertThat(status().problems()).containsExactly(GroupStatus.Problem.NO_LEADER);
+        assertThat(gaps()).isEqualTo("idle idle");
     }
 
     @Test
