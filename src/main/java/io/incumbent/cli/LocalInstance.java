@@ -144,6 +144,9 @@ final class LocalInstance {
         HttpResult response;
         try {
             response = http.get(url);
+            if (response.status() == HttpURLConnection.HTTP_NOT_FOUND) {
+                return observerHealth(http.get(url.resolve("/q/health/live")));
+            }
         } catch (IOException e) {
             // An instance that has just frozen still has a recent heartbeat in PostgreSQL.
             return HttpConnector.isTimeout(e) ? Optional.of(false) : Optional.empty();
@@ -159,6 +162,19 @@ final class LocalInstance {
                         data.has("group") ? !data.path("group").asText().equals(group) : isApiOfOtherGroup(group))
                 .isPresent();
         return isOtherGroup ? Optional.empty() : Optional.of(response.status() == HttpURLConnection.HTTP_OK);
+    }
+
+    /** Settings that select another group than the observer's own belong to an instance on the same host. */
+    private static Optional<Boolean> observerHealth(HttpResult liveness) {
+        var data = liveness.json().at("/checks/0/data");
+        if (!data.has("observer")) {
+            return Optional.empty();
+        }
+        var group = setting(GROUP_KEY);
+        if (group.isPresent() && !group.get().equals(data.path("group").asText())) {
+            return Optional.empty();
+        }
+        return Optional.of(liveness.status() == HttpURLConnection.HTTP_OK);
     }
 
     /** The health probe of an older instance does not name the group, but its HTTP API does. */

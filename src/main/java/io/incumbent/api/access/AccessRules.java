@@ -1,6 +1,9 @@
 package io.incumbent.api.access;
 
 import io.incumbent.api.http.Problem;
+import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig.Authentication;
 import io.micrometer.core.instrument.Counter;
@@ -45,12 +48,19 @@ class AccessRules {
     private final Counter rejections;
 
     @Inject
-    AccessRules(DispatchConfig config, BearerIdentityProvider identityProvider, MeterRegistry registry) {
+    AccessRules(
+            DispatchConfig config, RunMode runMode, BearerIdentityProvider identityProvider, MeterRegistry registry) {
         this(
                 config.authentication(),
                 identityProvider,
                 ConfigUtils.isProfileActive("prod"),
                 registry.counter("incumbent.authentications.refused", "api", "queue"));
+        // An observer serves only the status, so no token of any role has an effect unless the status requires one.
+        if (runMode == RunMode.OBSERVE && identityProvider.isConfigured() && !instancesRequireToken) {
+            Log.of(AccessRules.class)
+                    .warn(LogMessage.of("access tokens are configured, but the observer serves all groups without one."
+                            + " To require a token, set incumbent.dispatch.authentication=bearer"));
+        }
     }
 
     AccessRules(

@@ -38,6 +38,10 @@ class Probes {
     AsyncHealthCheck alive(RunMode runMode) {
         return () -> {
             var response = HealthCheckResponse.named("beat").status(runMode == RunMode.OBSERVE || health.isAlive());
+            if (runMode == RunMode.OBSERVE) {
+                response.withData("observer", true)
+                        .withData("group", leadership.state().group());
+            }
             var stuck = health.stuckLoops();
             if (!stuck.isEmpty()) {
                 response.withData("stuckLoops", String.join(",", stuck));

@@ -12,9 +12,11 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.incumbent.api.http.Problem;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.webhook.dispatch.delivery.http.CertificateFiles;
+import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig.Authentication;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -57,6 +59,24 @@ class AccessRulesTest {
     static void generateKeys() throws JoseException {
         firstTemplate = RsaJwkGenerator.generateJwk(2048);
         secondTemplate = RsaJwkGenerator.generateJwk(2048);
+    }
+
+    @Test
+    void observerWarnsAboutTokensThatItDoesNotRequire(@TempDir Path directory) throws IOException {
+        var viewers = Map.of(
+                "incumbent.access.viewers-file",
+                Files.writeString(directory.resolve("v"), TOKEN).toString());
+        var tokens = configure(Optional.empty(), List.of(), viewers).identities();
+        var open = TestConfig.of(DispatchConfig.class, Map.of());
+        var bearer = TestConfig.of(DispatchConfig.class, Map.of("incumbent.dispatch.authentication", "bearer"));
+        try (var log = new LogCapture(AccessRules.class)) {
+            var _ = new AccessRules(bearer, RunMode.OBSERVE, tokens, new SimpleMeterRegistry());
+            var _ = new AccessRules(open, RunMode.RUN, tokens, new SimpleMeterRegistry());
+            assertThat(log.lines()).isEmpty();
+
+            var _ = new AccessRules(open, RunMode.OBSERVE, tokens, new SimpleMeterRegistry());
+            assertThat(log.lines()).singleElement().asString().contains("WARN", "dispatch.authentication=bearer");
+        }
     }
 
     @Test
