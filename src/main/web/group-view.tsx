@@ -3,6 +3,7 @@ import {serverTime} from "./clock";
 import {Failures} from "./failures";
 import {Instances} from "./instances";
 import {Message, setTitle, Unavailable, useObserved} from "./observed";
+import {Rejections} from "./rejections";
 import {Runs} from "./runs";
 import {StatusPanel} from "./status";
 import {Timeline} from "./timeline";
@@ -24,6 +25,7 @@ export function GroupView({group}: {group: string}) {
     <>
       <StatusPanel summary={status} status={status} canManage={false} now={now} />
       <Failures failures={status.work?.failures} />
+      <Rejections entries={status.deliveries?.rejected} />
       <Runs runs={status.runs} />
       <Timeline path={`${path}/leadership/history`} now={now} latestOutage={status.outage} />
       <Instances members={status.instances} canManage={false} />

@@ -14,6 +14,7 @@ import {serverTime, useTicks} from "./clock";
 import {ConfirmDialog} from "./controls";
 import {Failures} from "./failures";
 import {Instances} from "./instances";
+import {Rejections} from "./rejections";
 import {Runs} from "./runs";
 import {SignInButton} from "./sign-in";
 import {Signals} from "./signals";
@@ -80,6 +81,7 @@ function Page() {
           now={now}
         />
         <Failures failures={status?.work?.failures} />
+        <Rejections entries={status?.deliveries?.rejected} />
         <Runs runs={status?.runs} />
         <Timeline path="leadership/history" now={now} latestOutage={status?.outage} />
         <Instances

@@ -32,7 +32,7 @@ export interface GroupStatus {
   /** Missing if the response comes from a release that does not record runs. */
   runs?: JobRun[] | null;
   /** Missing if the response comes from a release that cannot pause delivery. */
-  deliveries?: {pauses: DeliveryPause[]} | null;
+  deliveries?: {pauses: DeliveryPause[]; rejected?: RejectedWebhooks[]} | null;
   /** Missing if the response comes from a release that does not report the work. */
   work?: Work | null;
   /** Like `job`, missing if the response comes from a release that does not monitor jobs. */
@@ -176,4 +176,12 @@ export interface Access {
   mayRead: boolean;
   mayRetry: boolean;
   maySteer: boolean;
+}
+
+export interface RejectedWebhooks {
+  source: string;
+  reason: string;
+  count: number;
+  firstAt: string;
+  lastAt: string;
 }

@@ -337,7 +337,7 @@ paths:
                            cause: exited, exitCode: 3, quick: true}
                     job: null
                     problems: []
-                    deliveries: {dead: 0, oldestWaitingSeconds: 0.4, failing: false, pauses: []}
+                    deliveries: {dead: 0, oldestWaitingSeconds: 0.4, failing: false, pauses: [], rejected: []}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
@@ -1560,7 +1560,7 @@ paths:
                     job: {expectEveryMillis: 86400000, lastSuccessAt: "2026-01-02T02:10:00Z",
                           expectCron: null, overdueAt: "2026-01-03T04:34:00Z", failed: false, overdue: false}
                     problems: []
-                    deliveries: {dead: 0, oldestWaitingSeconds: 0.0, failing: false, pauses: []}
+                    deliveries: {dead: 0, oldestWaitingSeconds: 0.0, failing: false, pauses: [], rejected: []}
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "404": {$ref: "#/components/responses/NoSuchGroup"}
@@ -2482,7 +2482,7 @@ components:
     DeliveryHealth:
       description: The state of the group's deliveries.
       type: object
-      required: [dead, oldestWaitingSeconds, failing, pauses]
+      required: [dead, oldestWaitingSeconds, failing, pauses, rejected]
       properties:
         dead: {type: integer, format: int32, examples: [0], description: "The number of dead letters, capped at 10,000."}
         oldestWaitingSeconds: {type: number, format: double, examples: [0.04],
@@ -2490,6 +2490,18 @@ components:
         failing: {type: boolean, examples: [false],
           description: "Whether every attempt has failed for a minute, or five times in a row."}
         pauses: {type: array, items: {$ref: "#/components/schemas/DeliveryPause"}, description: "The pauses, oldest first."}
+        rejected: {type: array, items: {$ref: "#/components/schemas/RejectedWebhooks"},
+          description: "Up to 20 entries whose last rejection was within 24 hours, newest first."}
+    RejectedWebhooks:
+      description: The webhooks of one source that were authenticated but not stored, for one reason.
+      type: object
+      required: [source, reason, count, firstAt, lastAt]
+      properties:
+        source: {type: string, examples: [shop], description: "The source, or `(invalid)` if its name was invalid."}
+        reason: {type: string, examples: [malformed], description: "The reason, as in the log and the metrics."}
+        count: {type: integer, format: int64, examples: [3], description: The number of webhooks on all instances.}
+        firstAt: {type: string, $ref: "#/components/schemas/Instant", description: When the first one was rejected.}
+        lastAt: {type: string, $ref: "#/components/schemas/Instant", description: When the last one was rejected.}
     Replay:
       description: A filter that selects the completed signals to replay.
       type: object

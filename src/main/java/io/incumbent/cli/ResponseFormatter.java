@@ -35,6 +35,7 @@ final class ResponseFormatter {
                 ? ""
                 : lines
                         + System.lineSeparator()
+                        + SignalFormatter.rejected(model.path("deliveries").path("rejected"))
                         + runs(model.path("runs"))
                         + failures(model.path("work").path("failures"));
     }

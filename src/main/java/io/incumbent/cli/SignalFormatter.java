@@ -94,6 +94,20 @@ final class SignalFormatter {
                         : "");
     }
 
+    /** Formats the rejected webhooks, followed by a blank line. Returns nothing if there are none. */
+    static String rejected(JsonNode entries) {
+        var table = new TextTable("SOURCE", "REASON", "COUNT", "FIRST", "LAST");
+        for (var entry : entries) {
+            table.addRow(
+                    text(entry, "source"),
+                    text(entry, "reason"),
+                    text(entry, "count"),
+                    time(entry, "firstAt"),
+                    time(entry, "lastAt"));
+        }
+        return entries.isEmpty() ? "" : "Rejected webhooks:%n%s%n".formatted(table);
+    }
+
     static String queue(JsonNode counts) {
         long oldestDueMillis = Math.round(counts.path("oldestDueSeconds").asDouble() * 1000);
         return new TextTable("QUEUED", "PROCESSING", "FAILED", "DEAD", "HELD", "EXPIRED CLAIMS", "OLDEST DUE")

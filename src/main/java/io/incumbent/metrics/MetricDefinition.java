@@ -179,6 +179,7 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric("incumbent.signals.buffered", "Webhooks that are kept in memory until PostgreSQL is available"),
             metric("incumbent.signals.group", "Number of signals stored per transaction")
                     .withBuckets(1, 2, 5, 10, 20, 50, 100, 200),
+            metric("incumbent.signals.lost", "Webhooks that were authenticated but not stored, by reason"),
             metric(
                     "incumbent.signals.refused",
                     "Webhooks that were not stored and that the sender is unlikely to retry, by reason"),

@@ -151,7 +151,8 @@ class ObserverTest {
         groups.execute(
                 "CREATE ROLE application LOGIN",
                 "SET incumbent.role_name = 'application';"
-                        + Files.readString(Path.of("deploy/postgresql/grants.sql")).replace("\\set", "--"));
+                        + Files.readString(Path.of("deploy/postgresql/grants.sql"))
+                                .replace("\\set", "--"));
         groups.cluster.execute(Map.of("INCUMBENT_DATABASE_USERNAME", "application"), 0, "retire", "--group", OVERDUE);
 
         await("the group is gone").atMost(TIMEOUT).untilAsserted(() -> assertThat(scrape(observer))
@@ -160,7 +161,8 @@ class ObserverTest {
         get(observer, "/groups/backup/status").then().statusCode(404);
 
         groups.runJob(OVERDUE, "1d", 0);
-        assertThat(get(observer, "/groups/backup/status").jsonPath().getList("runs")).hasSize(1);
+        assertThat(get(observer, "/groups/backup/status").jsonPath().getList("runs"))
+                .hasSize(1);
     }
 
     private static void checkStatementCount(ObservedGroups groups, InstanceProcess observer) {
@@ -178,7 +180,7 @@ class ObserverTest {
 
         assertThat(groups.cluster.rows("SELECT sum(calls) FROM pg_stat_statements"
                         + " WHERE userid = 'incumbent_observer'::regrole AND query ~ 'group_name'"))
-                .containsExactly("8");
+                .containsExactly("9");
     }
 
     private static void checkDatabaseOutage(ObservedGroups groups, InstanceProcess observer) throws IOException {

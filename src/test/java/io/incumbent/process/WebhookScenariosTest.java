@@ -4,6 +4,7 @@ import static io.incumbent.api.http.Requests.at;
 import static io.restassured.RestAssured.given;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 import static org.hamcrest.Matchers.is;
 import static org.hamcrest.Matchers.startsWith;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,6 +104,37 @@ class WebhookScenariosTest {
                 .toList();
         assertThat(orders).extracting(order -> order.getString("side")).containsExactly("buy", "sell", "buy");
         assertThat(orders.getFirst().getMap()).containsEntry("note", SECRET).doesNotContainEntry("secret", SECRET);
+    }
+
+    @Test
+    void statusShowsOnlyAuthenticatedRejectionsOfAllInstances() throws IOException {
+        var alert = "{\"price\": NaN, \"secret\": \"%s\"}";
+        request(alert.formatted("wrong")).post("/signals/bot").then().statusCode(400);
+        request("NaN").post("/signals/job").then().statusCode(400);
+        request("{}")
+                .header("Content-Encoding", "gzip")
+                .post("/signals/bot")
+                .then()
+                .statusCode(415);
+        request("{}")
+                .header("Content-Encoding", "gzip")
+                .header("X-Gitlab-Token", SECRET)
+                .post("/signals/gitlab");
+        for (var instance : List.of(leader, cluster.others(leader).getFirst())) {
+            given(at(instance.httpPort()))
+                    .body(alert.formatted(SECRET))
+                    .post("/signals/bot")
+                    .then()
+                    .statusCode(400);
+        }
+
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
+                        given(at(leader.httpPort())).get("/status").jsonPath().getList("deliveries.rejected"))
+                .extracting("source", "reason", "count")
+                .containsExactlyInAnyOrder(tuple("bot", "malformed", 2), tuple("gitlab", "encoded", 1)));
+        assertThat(cluster.execute(Map.of(), 0, "status", "--url", "127.0.0.1:" + leader.httpPort()))
+                .contains("(webhooks rejected)")
+                .containsPattern("bot +malformed +2");
     }
 
     @Test

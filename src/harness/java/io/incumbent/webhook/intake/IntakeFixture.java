@@ -76,7 +76,13 @@ final class IntakeFixture {
                 fence);
 
         flusher = new BufferFlusher(
-                writer, recovery, new RejectedSignals(meters, ticker), intakeMeters, config, ticker, loops);
+                writer,
+                recovery,
+                new RejectedSignals(meters, ticker, (_, _) -> {}),
+                intakeMeters,
+                config,
+                ticker,
+                loops);
         var buffered = new BufferedIntake(flusher, config, sources, ticker);
         intake = new IntakePipeline(
                 parser,

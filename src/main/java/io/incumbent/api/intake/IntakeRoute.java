@@ -129,6 +129,7 @@ class IntakeRoute {
 
     private void receive(RoutingContext context) {
         var head = readHead(context);
+        RejectionRecorder.recordHead(context, head);
         var rejection = intake.rejectEarly(head);
         var problem = rejection.flatMap(responses::toProblem);
         if (problem.isPresent()) {

@@ -1,6 +1,7 @@
 package io.incumbent.api.intake;
 
 import io.incumbent.api.http.Problem;
+import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.RejectedSignals;
 import io.incumbent.webhook.intake.RejectedSignals.Rejection;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges challenges) {
 
     private static final String REJECTION_CONTEXT_KEY = "incumbent.rejection";
+    private static final String HEAD_CONTEXT_KEY = "incumbent.head";
     private static final String FORWARDED_FOR = "X-Forwarded-For";
 
     /**
@@ -35,6 +37,11 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
     /** Records why the request is being rejected before its body was read. */
     static void recordReason(RoutingContext context, Problem problem) {
         context.put(REJECTION_CONTEXT_KEY, Rejection.of(problem.status(), problem.detail()));
+    }
+
+    /** Keeps the head, which later shows whether the sender was authenticated. */
+    static void recordHead(RoutingContext context, IntakeRequest.Head head) {
+        context.put(HEAD_CONTEXT_KEY, head);
     }
 
     private void beforeResponse(RoutingContext context) {
@@ -62,9 +69,11 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
 
     private static Sender sender(RoutingContext context) {
         var request = context.request();
+        IntakeRequest.@Nullable Head head = context.get(HEAD_CONTEXT_KEY);
         return new Sender(
                 IntakeRoute.sourceNames(context),
                 String.valueOf(request.remoteAddress().hostAddress()),
-                Optional.ofNullable(request.getHeader(FORWARDED_FOR)));
+                Optional.ofNullable(request.getHeader(FORWARDED_FOR)),
+                head != null && head.authenticated().get());
     }
 }

@@ -10,6 +10,7 @@ import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.webhook.query.DeliveryHealth;
 import io.incumbent.webhook.query.DeliveryPause;
 import io.incumbent.webhook.query.DeliveryState;
+import io.incumbent.webhook.query.RejectedWebhooks;
 import io.incumbent.webhook.query.SignalQueries;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
@@ -33,7 +34,7 @@ public record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<Deliv
     }
 
     static StatusResponse of(GroupStatus election, DeliveryHealth deliveries) {
-        var state = new DeliveryState(deliveries.failing(), deliveries.pauses());
+        var state = new DeliveryState(deliveries.failing(), deliveries.pauses(), deliveries.rejected());
         return new StatusResponse(withDeliveries(election, state), Optional.of(deliveries));
     }
 
@@ -57,6 +58,17 @@ public record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<Deliv
                     "Every recent delivery has failed.",
                     "Check the target. To see the errors, run 'incumbent signals --status failed' or '--status dead'.",
                     List.of(GroupStatus.Problem.DELIVERIES_FAILING));
+        }
+        if (deliveries.rejected().stream().anyMatch(RejectedWebhooks::recent)) {
+            var latest = deliveries.rejected().getFirst();
+            status = amend(
+                    status,
+                    status.state(),
+                    "webhooks rejected",
+                    "Authenticated webhooks were rejected within the last hour, most recently from source %s (%s)."
+                            .formatted(latest.source(), latest.reason()),
+                    "Search the logs of the instances for 'signal not taken' to see the cause.",
+                    List.of());
         }
         return status;
     }

@@ -66,7 +66,7 @@ final class BodyParser {
         var body = request.body();
         try {
             var secret = source.flatMap(Source::secretInBody);
-            var content = secret.isPresent() ? verifyAndRedact(body, secret.get()) : body;
+            var content = secret.isPresent() ? verifyAndRedact(request, secret.get()) : body;
             return new ParsedBody(content, Optional.of(jsonReader.readDocument(content.bytes())));
         } catch (JsonSyntaxException e) {
             if (source.filter(Source::acceptsAnyBody).isPresent()) {
@@ -88,8 +88,10 @@ final class BodyParser {
         }
     }
 
-    private SignalBody verifyAndRedact(SignalBody body, BodySecret secret) throws JsonSyntaxException {
+    private SignalBody verifyAndRedact(IntakeRequest request, BodySecret secret) throws JsonSyntaxException {
+        var body = request.body();
         var redacted = secret.verifyAndRedact(body);
+        request.head().authenticated().set(redacted.isPresent() || secret.appearsIn(body));
         if (redacted.isPresent()) {
             return redacted.get();
         }

@@ -40,7 +40,7 @@ class BufferFlusher {
             new Rejection(Reason.BUFFER_SHUTDOWN, "The instance shut down before PostgreSQL confirmed the write.");
 
     /** A webhook in the buffer. */
-    record Request(SignalRow row, Ticket ticket) {}
+    record Request(SignalRow row, Ticket ticket, boolean authenticated) {}
 
     private final SignalWriter writer;
     private final RecoveryDelay recovery;
@@ -147,12 +147,13 @@ class BufferFlusher {
         // The HTTP layer records only the rejections that it sends. A duplicate of itself is an earlier attempt.
         boolean sent = request.ticket().response.join().equals(result);
         if (!sent && !storedId.equals(Optional.of(entry.id()))) {
-            Rejection.of(result).ifPresent(rejection -> rejections.recordDropped(rejection, entry));
+            Rejection.of(result)
+                    .ifPresent(rejection -> rejections.recordDropped(rejection, entry, request.authenticated()));
         }
     }
 
     private void drop(BufferEntry<Request> entry, Rejection rejection, IntakeResult response) {
-        rejections.recordDropped(rejection, entry);
+        rejections.recordDropped(rejection, entry, entry.request().authenticated());
 
         entry.request().ticket().complete(response);
     }

@@ -57,13 +57,13 @@ class BufferedIntake {
     }
 
     /** Submits an authenticated signal without blocking. */
-    void add(UUID id, NewSignal signal, long arrivalNanos, Ticket ticket) {
+    void add(UUID id, NewSignal signal, long arrivalNanos, Ticket ticket, boolean authenticated) {
         Supplier<Duration> age = () -> Duration.ofNanos(ticker.nanos() - arrivalNanos);
         var row = new SignalRow(id, signal, new SignalRow.Arrival(arrivalNanos, true));
         var digest = signal.key().isDerivedFromBody()
                 ? Optional.<String>empty()
                 : Optional.of(HexFormat.of().formatHex(signal.bodyDigest()));
-        var request = new BufferFlusher.Request(row, ticket);
+        var request = new BufferFlusher.Request(row, ticket, authenticated);
         flusher.add(
                 new BufferEntry<>(id, signal.source(), signal.key().text(), digest, heapBytes(signal), age, request));
     }

@@ -186,7 +186,12 @@ public class IntakePipeline implements Intake {
                 var _ = request.successSent().thenRun(() -> confirmations.add(key));
             }
             if (buffered.covers(request.head())) {
-                buffered.add(ids.next(), signal, arrivalNanos(ticket), ticket);
+                buffered.add(
+                        ids.next(),
+                        signal,
+                        arrivalNanos(ticket),
+                        ticket,
+                        request.head().authenticated().get());
             } else if (signal.standbyMayStore() || storesAllSignals()) {
                 var row = mayBeResend
                         ? new SignalRow(ids.next(), signal, new SignalRow.Arrival(arrivalNanos(ticket), false))

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +31,24 @@ public record IntakeRequest(Head head, SignalBody body, CompletableFuture<@Nulla
      * @param query returns all values of a query parameter, as described in {@link RequestValues}
      * @param contentType the Content-Type header, or empty if it is absent
      * @param allHeaders supplies all headers as they were received
+     * @param authenticated set once a token, secret or signature has been verified, so never for an open source
      */
     public record Head(
             List<String> sourceNames,
             Function<String, List<String>> headers,
             Function<String, List<String>> query,
             Optional<String> contentType,
-            Supplier<List<Map.Entry<String, String>>> allHeaders) {
+            Supplier<List<Map.Entry<String, String>>> allHeaders,
+            AtomicBoolean authenticated) {
+
+        public Head(
+                List<String> sourceNames,
+                Function<String, List<String>> headers,
+                Function<String, List<String>> query,
+                Optional<String> contentType,
+                Supplier<List<Map.Entry<String, String>>> allHeaders) {
+            this(sourceNames, headers, query, contentType, allHeaders, new AtomicBoolean());
+        }
 
         /** Returns a lookup for the headers and query parameters of the request. */
         public RequestValues values() {

@@ -7,6 +7,7 @@ import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
 import io.incumbent.webhook.intake.buffer.BufferEntry;
+import io.incumbent.webhook.intake.source.Source;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
@@ -37,6 +38,15 @@ public class RejectedSignals {
         BUFFER_FULL,
         BUFFER_EXPIRED,
         BUFFER_SHUTDOWN;
+
+        /** Returns whether this reason means that an authenticated sender's event is not stored anywhere. */
+        private boolean isLoss() {
+            return switch (this) {
+                case UNAUTHENTICATED, CLOSED, EQUAL_BODY, REJECTED -> false;
+                case MALFORMED, TOO_SLOW, TOO_LARGE, ENCODED, CONFLICT, BUFFER_FULL, BUFFER_EXPIRED, BUFFER_SHUTDOWN ->
+                    true;
+            };
+        }
 
         private String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -96,19 +106,36 @@ public class RejectedSignals {
      * @param sourceNames every source name that the request specified
      * @param address the remote address of the connection
      * @param forwardedFor the unverified client address reported by a proxy, or empty if there is none
+     * @param authenticated whether the request had a valid token, secret or signature
      */
-    public record Sender(List<String> sourceNames, String address, Optional<String> forwardedFor) {}
+    public record Sender(
+            List<String> sourceNames, String address, Optional<String> forwardedFor, boolean authenticated) {
+
+        private String source() {
+            return sourceNames.isEmpty() ? "default" : String.join(",", sourceNames);
+        }
+    }
+
+    /** Is notified of each webhook that was authenticated and then lost. It must not block. */
+    public interface LossListener {
+        void onLoss(String source, String reason);
+    }
 
     private static final Log LOG = Log.of(RejectedSignals.class);
 
     private final RateLimitedLog log;
     private final MeterRegistry registry;
+    private final LossListener losses;
 
-    RejectedSignals(MeterRegistry registry, Ticker ticker) {
+    RejectedSignals(MeterRegistry registry, Ticker ticker, LossListener losses) {
+        this.losses = losses;
         this.registry = registry;
         this.log = new RateLimitedLog(LOG, ticker::nanos);
         for (var reason : Reason.values()) {
             counter(reason); // Register the counter now, so that the first rejection counts as an increase.
+            if (reason.isLoss()) {
+                lossCounter(reason);
+            }
         }
     }
 
@@ -116,18 +143,30 @@ public class RejectedSignals {
         return registry.counter("incumbent.signals.refused", "reason", reason.label());
     }
 
+    private Counter lossCounter(Reason reason) {
+        return registry.counter("incumbent.signals.lost", "reason", reason.label());
+    }
+
+    private void count(Reason reason, String source, boolean authenticated) {
+        counter(reason).increment();
+        if (authenticated && reason.isLoss()) {
+            lossCounter(reason).increment();
+            losses.onLoss(Source.VALID_NAME.matcher(source).matches() ? source : "(invalid)", reason.label());
+        }
+    }
+
     public void record(Rejection rejection, Sender sender) {
         var reason = rejection.reason();
-        counter(reason).increment();
+        count(reason, sender.source(), sender.authenticated());
         // A standby with the reject policy is expected to reject every webhook, so log that at INFO level.
         var level = reason == Reason.REJECTED ? Level.INFO : Level.WARN;
         log.log(level, reason.label(), describe(rejection, sender), null);
     }
 
     /** Records a webhook that the outage buffer has dropped. Its key is logged, so that it can be requested again. */
-    void recordDropped(Rejection rejection, BufferEntry<?> entry) {
+    void recordDropped(Rejection rejection, BufferEntry<?> entry, boolean authenticated) {
         var reason = rejection.reason();
-        counter(reason).increment();
+        count(reason, entry.source(), authenticated);
         var message = LogMessage.of("signal not taken")
                 .with("reason", reason.label())
                 .withQuoted("source", entry.source())
@@ -143,10 +182,9 @@ public class RejectedSignals {
     }
 
     private static LogMessage describe(Rejection rejection, Sender sender) {
-        var source = sender.sourceNames().isEmpty() ? "default" : String.join(",", sender.sourceNames());
         var message = LogMessage.of("signal not taken")
                 .with("reason", rejection.reason().label())
-                .withQuoted("source", sanitize(source))
+                .withQuoted("source", sanitize(sender.source()))
                 .with("address", sender.address());
         if (sender.forwardedFor().isPresent()) {
             message = message.withQuoted(

@@ -111,6 +111,7 @@ sealed interface SenderAuthentication {
                     : request.head().values();
             verifier.verify(values, request.body().bytes(), clock.instant(), tolerance)
                     .ifPresent(Signature::reject);
+            request.head().authenticated().set(true);
         }
 
         @Override
@@ -133,6 +134,7 @@ sealed interface SenderAuthentication {
                                 : "The Authorization header does not contain a valid token.")
                         + " Send exactly one header of the form 'Authorization: Bearer <token>'.");
             }
+            head.authenticated().set(true);
         }
     }
 
@@ -178,6 +180,7 @@ sealed interface SenderAuthentication {
             if (!matched) {
                 throw InvalidRequestException.unauthenticated(SignatureErrors.invalidSecret(locations));
             }
+            head.authenticated().set(true);
         }
 
         /** Converts the scheme of an Authorization header to lowercase, because it is case-insensitive. */

@@ -11,7 +11,12 @@ import java.util.List;
  * @param failing whether every attempt has failed for a minute, or {@link #FAILURE_THRESHOLD} times in a row
  */
 @RegisterForReflection
-public record DeliveryHealth(int dead, double oldestWaitingSeconds, boolean failing, List<DeliveryPause> pauses) {
+public record DeliveryHealth(
+        int dead,
+        double oldestWaitingSeconds,
+        boolean failing,
+        List<DeliveryPause> pauses,
+        List<RejectedWebhooks> rejected) {
 
     public static final int FAILURE_THRESHOLD = 5;
 }

@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.function.Function;
 
 /** The part of {@link DeliveryHealth} that affects the status of a group. */
-public record DeliveryState(boolean failing, List<DeliveryPause> pauses) {
+public record DeliveryState(boolean failing, List<DeliveryPause> pauses, List<RejectedWebhooks> rejected) {
 
     private static final SqlStatement SELECT_RECENT_FAILURES =
             SqlStatement.load("webhook/queries.sql", "select_recent_failures");
 
     static DeliveryState read(QueryRunner runner) {
         var failing = runner.query(SELECT_RECENT_FAILURES.with("group_name", runner.group()), DeliveryState::isFailing);
+        var rejected = RejectedWebhooks.readEach(runner, EachGroup.named(List.of(runner.group())));
         return new DeliveryState(
-                failing.getFirst(), runner.query(DeliveryPause.statement(runner.group()), DeliveryPause::fromRow));
+                failing.getFirst(),
+                runner.query(DeliveryPause.statement(runner.group()), DeliveryPause::fromRow),
+                rejected.apply(runner.group()));
     }
 
     /** Reads the state of many groups at once, and returns a lookup by group name. */
@@ -26,7 +29,8 @@ public record DeliveryState(boolean failing, List<DeliveryPause> pauses) {
         var failing =
                 runner.queryEach(groups, SELECT_RECENT_FAILURES.with("group_name", group), DeliveryState::isFailing);
         var pauses = runner.queryEach(groups, DeliveryPause.statement(group), DeliveryPause::fromRow);
-        return name -> new DeliveryState(failing.apply(name).getFirst(), pauses.apply(name));
+        var rejected = RejectedWebhooks.readEach(runner, groups);
+        return name -> new DeliveryState(failing.apply(name).getFirst(), pauses.apply(name), rejected.apply(name));
     }
 
     private static boolean isFailing(ResultSet row) throws SQLException {

@@ -87,7 +87,7 @@ public class PostgresSignalQueries implements SignalQueries {
         double oldestSeconds = runner.query(
                         SELECT_OLDEST_WAITING.with("group_name", runner.group()), row -> row.getLong(1) / 1e3)
                 .getFirst();
-        return new DeliveryHealth(counts().dead(), oldestSeconds, state.failing(), state.pauses());
+        return new DeliveryHealth(counts().dead(), oldestSeconds, state.failing(), state.pauses(), state.rejected());
     }
 
     @Override

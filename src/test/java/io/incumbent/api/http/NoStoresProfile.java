@@ -102,6 +102,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.webhook.intake.BatchTransaction",
                         "io.incumbent.webhook.intake.arrival.*",
                         "io.incumbent.webhook.intake.resend.*",
+                        "io.incumbent.webhook.intake.RejectionTotals",
                         "io.incumbent.webhook.intake.Retention",
                         "io.incumbent.webhook.intake.ScheduledSignals",
                         "io.incumbent.webhook.intake.ScheduledSignalsLoop",

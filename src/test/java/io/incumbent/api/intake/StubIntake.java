@@ -3,6 +3,7 @@ package io.incumbent.api.intake;
 import io.incumbent.webhook.intake.Intake;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
+import io.incumbent.webhook.intake.RejectedSignals;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 /** A stub intake that returns a configured result and records the last request. */
 @Alternative
 @Singleton
-public class StubIntake implements Intake {
+public class StubIntake implements Intake, RejectedSignals.LossListener {
 
     private volatile CompletionStage<IntakeResult> nextResult = new CompletableFuture<>();
     private volatile Optional<IntakeRequest> lastRequest = Optional.empty();
@@ -41,4 +42,7 @@ public class StubIntake implements Intake {
         lastRequest = Optional.of(request);
         return nextResult;
     }
+
+    @Override
+    public void onLoss(String source, String reason) {}
 }

@@ -245,7 +245,7 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
 
     @Override
     public DeliveryHealth health() {
-        return new DeliveryHealth(0, 0.4, false, List.of());
+        return new DeliveryHealth(0, 0.4, false, List.of(), List.of());
     }
 
     @Override

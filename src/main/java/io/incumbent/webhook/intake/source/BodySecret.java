@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A secret that a provider sends in the body because it cannot set headers. It is replaced with an empty string before
@@ -74,6 +75,28 @@ public final class BodySecret {
         }
     }
 
+    /**
+     * Returns whether the first field with the secret's name has a correct secret, even if the body is not valid JSON.
+     * This only identifies the sender of a rejected request. Later fields are ignored, so a request is a single guess.
+     */
+    public boolean appearsIn(SignalBody body) {
+        if (pointer.tokens().isEmpty()) {
+            return false;
+        }
+        var text = new String(body.bytes(), UTF_8);
+        var field = Pattern.compile(Pattern.quote('"' + pointer.tokens().getLast() + '"') + "\\s*+:")
+                .matcher(text);
+        if (!field.find()) {
+            return false;
+        }
+        try (var parser = factory.createParser(text.substring(field.end()))) {
+            parser.nextToken();
+            return isAtSecret(parser);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /** A byte order mark and very deeply nested content become spaces, which keeps all other offsets. */
     private JsonParser parserFor(SignalBody body) throws IOException, JsonSyntaxException {
         var text = StrictJsonReader.decode(body.bytes());
@@ -81,8 +104,11 @@ public final class BodySecret {
         return factory.createParser(text.array(), 0, text.limit());
     }
 
-    private boolean isAccepted(String candidate) {
-        var hash = Sha256.of(candidate.getBytes(UTF_8));
+    private boolean isAtSecret(JsonParser parser) throws IOException {
+        if (parser.currentToken() != JsonToken.VALUE_STRING || parser.getTextLength() > MAX_SECRET_LENGTH) {
+            return false;
+        }
+        var hash = Sha256.of(parser.getText().getBytes(UTF_8));
         return acceptedHashes.stream().anyMatch(accepted -> MessageDigest.isEqual(accepted, hash));
     }
 
@@ -136,9 +162,7 @@ public final class BodySecret {
         }
 
         private boolean redactSecret() throws IOException {
-            if (parser.currentToken() != JsonToken.VALUE_STRING
-                    || parser.getTextLength() > MAX_SECRET_LENGTH
-                    || !isAccepted(parser.getText())) {
+            if (!isAtSecret(parser)) {
                 return false;
             }
             int start = bytePosition;
