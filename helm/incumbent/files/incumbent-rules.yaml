@@ -175,8 +175,39 @@ groups:
         annotations:
           summary: The work of group {{ $labels.group }} keeps failing.
           description: >-
-            The program or application has failed within a minute of starting at least {{ $value }} times in a row.
+            The program or application has failed at least {{ $value }} times in a row.
           runbook_url: docs/runbooks.md#incumbentworkfailing
+
+      # An unhealthy leader hands over if it can, so one that remains has no healthy standby. The subquery keeps the
+      # latest value while the group is between leaders or the program is restarting.
+      - alert: IncumbentApplicationUnhealthy
+        expr: |
+          last_over_time((max by (cluster, namespace, group) (incumbent_application_healthy >= 0 and incumbent_leader == 1))[1m:15s]) == 0
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: The application on the leader of group {{ $labels.group }} is unhealthy.
+          description: "It fails its health check (healthy = {{ $value }}), and no healthy standby has taken over."
+          runbook_url: docs/runbooks.md#incumbentapplicationunhealthy
+
+      # Covers the groups that only an observer reports, unless a more specific alert applies.
+      - alert: IncumbentGroupDegraded
+        expr: |
+          max by (cluster, namespace, group) (last_over_time(incumbent_group_state{state="degraded"}[2m]))
+          unless on (cluster, namespace, group) incumbent_group_needs_attention == 0
+          unless on (cluster, namespace, group) last_over_time(incumbent_job_failed[2m])
+          unless on (cluster, namespace, group) last_over_time(incumbent_work_consecutive_failures[2m]) >= 3
+          unless on (cluster, group) incumbent_leader
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: Group {{ $labels.group }} is degraded.
+          description: >-
+            It has a leader, but its work may not be running (degraded = {{ $value }}).
+            Run "incumbent status --group {{ $labels.group }}" to see why.
+          runbook_url: docs/runbooks.md#incumbentgroupdegraded
 
   - name: incumbent-jobs
     rules:
@@ -244,6 +275,25 @@ groups:
 
   - name: incumbent-signals
     rules:
+      # Unlike IncumbentSignalsRefused, this cannot be triggered by a bad request from an unknown client. The second
+      # clause covers a loss before an instance's first scrape. The third one covers the outage buffer for sources
+      # without authentication, and for earlier releases.
+      - alert: IncumbentSignalsLost
+        expr: |
+          sum by (cluster, namespace, group, reason) (
+            increase(incumbent_signals_lost_total[10m]) > 0
+            or (incumbent_signals_lost_total > 0 unless last_over_time(incumbent_signals_lost_total[1d] offset 10m))
+            or increase(incumbent_signals_refused_total{reason=~"buffer_.+"}[10m]) > 0
+          )
+        labels:
+          severity: critical
+        annotations:
+          summary: Group {{ $labels.group }} is losing webhooks.
+          description: >-
+            About {{ $value | humanize }} webhooks from accepted senders were not stored in the last 10 minutes
+            (reason: {{ $labels.reason }}).
+          runbook_url: docs/runbooks.md#incumbentsignalslost
+
       # The reason "rejected" is excluded, because it is normal on every standby when the standby policy is "reject".
       - alert: IncumbentSignalsRefused
         expr: sum by (cluster, namespace, group, reason) (increase(incumbent_signals_refused_total{reason!="rejected"}[10m])) > 0
@@ -287,7 +337,7 @@ groups:
       - alert: IncumbentSignalsDead
         expr: max by (cluster, namespace, group, target) (incumbent_queue_signals{state="dead"}) > 0
         labels:
-          severity: warning
+          severity: critical
         annotations:
           summary: Group {{ $labels.group }} has dead-lettered signals.
           description: "{{ $value }} signals are DEAD (count capped at 10,000) and will not be retried automatically."
