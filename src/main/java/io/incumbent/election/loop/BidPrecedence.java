@@ -137,7 +137,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
             case Event.LeaseResponded(var _, var _, LeaseResponse.Failed _),
                     Event.TermResponded(var _, var _, TermResponse.Failed _),
                     Event.TermRead _ -> onFailure(now);
-            case Event.ReleaseNotified(boolean reservedForSelf) -> isSuccessor |= reservedForSelf;
+            case Event.ReleaseNotified(boolean reservedForSelf, var _) -> isSuccessor |= reservedForSelf;
             case Event _ -> {}
         }
         outage = outage.filter(

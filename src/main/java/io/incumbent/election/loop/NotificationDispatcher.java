@@ -1,5 +1,6 @@
 package io.incumbent.election.loop;
 
+import io.incumbent.election.Bid;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.store.Notification;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -30,11 +31,17 @@ public final class NotificationDispatcher {
         var notification = Notification.parse(text);
         notification.ifPresent(parsed -> listeners.forEach(listener -> listener.onNotification(parsed)));
         if (notification.isEmpty()) {
-            boolean isSuccessor = text.endsWith(" " + identity.instance());
-            inbox.accept(new Event.ReleaseNotified(isSuccessor));
+            inbox.accept(parseRelease(text));
         } else if (notification.get() instanceof Notification.ConsentRequested) {
             inbox.accept(new Event.ConsentRequested());
         }
+    }
+
+    /** A release notification consists of the bid, followed by the successor if there is one. */
+    private Event parseRelease(String text) {
+        return text.contains(" ")
+                ? new Event.ReleaseNotified(text.endsWith(" " + identity.instance()))
+                : new Event.ReleaseNotified(Bid.parse(text));
     }
 
     /**

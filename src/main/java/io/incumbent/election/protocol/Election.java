@@ -77,10 +77,12 @@ public final class Election {
                                 role.failedVerifications()),
                         shouldBid ? new AcquireLease(bid, Optional.empty(), timeout) : new ProbeLease(bid, timeout));
             }
-            case Event.ReleaseNotified(var isSuccessor) -> {
-                // The successor bids immediately, because the lease is reserved for it. Skipping the rate limit cannot
-                // flood Redis, because each leader names a successor only once.
-                var bidAt = isSuccessor
+            case Event.ReleaseNotified(var isSuccessor, var released) -> {
+                // The other standbys may be waiting for this one, because it is the successor or has the best rank.
+                // Skipping the rate limit cannot flood the store, because each leader releases its lease only once.
+                boolean leaderReleased = released.isPresent()
+                        && released.equals(role.leader().map(it -> it.record().bid()));
+                var bidAt = isSuccessor || leaderReleased
                         ? new Deadline(now)
                         : deadlines.bidAfter(Duration.ZERO, now).later(role.notBefore());
                 yield Step.to(new Standby(

@@ -29,8 +29,17 @@ public sealed interface Event {
      * A notification reported that the lease is free. This is only a hint, because notifications can be wrong or lost.
      *
      * @param isSuccessor whether the lease is reserved for this instance
+     * @param released the bid that was released, if the notification names one and no successor
      */
-    record ReleaseNotified(boolean isSuccessor) implements Event {
+    record ReleaseNotified(boolean isSuccessor, Optional<Bid> released) implements Event {
+
+        public ReleaseNotified(boolean isSuccessor) {
+            this(isSuccessor, Optional.empty());
+        }
+
+        public ReleaseNotified(Bid released) {
+            this(false, Optional.of(released));
+        }
 
         public ReleaseNotified() {
             this(false);

@@ -169,10 +169,13 @@
  *
  * <h2>Rate limits</h2>
  *
- * <p>After a rejected bid, an instance waits at least 125 ms, or 50 ms if a release notification arrives. So that this
+ * <p>After a rejected bid, an instance waits at least 125 ms, or 60 ms if a release notification arrives. So that this
  * wait does not delay a failover, a standby avoids bidding during the last 250 ms of a lease, and then bids 1 to 1.5 ms
  * after the reported expiry. A claim that is rejected because the predecessor's term is about to expire is retried as
  * soon as that term expires. Any other retry of a claim waits at least 250 ms.
+ *
+ * <p>A standby does not wait if the notification names it as the successor, or reports that the leader it knows has
+ * released the lease without a successor. Either happens only once per term.
  *
  * <p>A failed candidacy is followed by a longer backoff. Because every term adds a row to the history, the backoff
  * doubles, up to the TTL, with each consecutive candidacy that was granted a term but could not verify it. No response

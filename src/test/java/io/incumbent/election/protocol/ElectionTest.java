@@ -1,6 +1,8 @@
 package io.incumbent.election.protocol;
 
 import static io.incumbent.election.protocol.SampleRoles.*;
+import static io.incumbent.election.protocol.SampleRoles.HIGHER_TERM_RECORD;
+import static io.incumbent.election.protocol.SampleRoles.OTHER_BID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.election.EndReason;
@@ -272,6 +274,22 @@ class ElectionTest {
         var standby = ELECTION.next(rejected, new ReleaseNotified(true), NOW).role();
 
         assertThat(ELECTION.next(standby, new Tick(), NOW).role()).isInstanceOf(Bidding.class);
+    }
+
+    @Test
+    void onlyReleaseByKnownLeaderSkipsRateLimit() {
+        var leader = new LeaseHolder(OTHER_BID, Optional.of(HIGHER_TERM_RECORD));
+        var rejected =
+                ELECTION.next(BIDDING, leaseRejected(OUR_BID, leader, 8), NOW).role();
+
+        var released =
+                ELECTION.next(rejected, new ReleaseNotified(OTHER_BID), NOW).role();
+        var unrelated =
+                ELECTION.next(rejected, new ReleaseNotified(OLD_BID), NOW).role();
+
+        assertThat(ELECTION.next(released, new Tick(), NOW).commands()).hasExactlyElementsOfTypes(AcquireLease.class);
+        assertThat(ELECTION.next(unrelated, new Tick(), after("0.05s")).commands())
+                .isEmpty();
     }
 
     @Test

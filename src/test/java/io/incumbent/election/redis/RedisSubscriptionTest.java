@@ -94,7 +94,8 @@ class RedisSubscriptionTest {
         publish("ours/1 b-2");
 
         await().until(() -> events.size() == 2);
-        assertThat(events).containsExactly(new Event.ReleaseNotified(false), new Event.ReleaseNotified(true));
+        assertThat(events)
+                .containsExactly(new Event.ReleaseNotified(new Bid("ours", 1)), new Event.ReleaseNotified(true));
     }
 
     @Test

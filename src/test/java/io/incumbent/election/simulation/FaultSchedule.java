@@ -47,7 +47,7 @@ final class FaultSchedule {
             case POSTGRESQL_OUTAGE -> takeDown(Store.POSTGRESQL);
             case SLOW_LINK -> slowDown(victim);
             case SLOW_LINK_THEN_PARTITION -> slowDownThenPartition(victim);
-            case SPURIOUS_NOTIFICATION -> simulation.publishRelease(victim.leaseStore(), Optional.empty());
+            case SPURIOUS_NOTIFICATION -> simulation.publishRelease(victim.leaseStore(), "released");
             case STORE_CLOCK_BACK -> stores.moveClockBack(randomStore(), randomDuration(1_000));
             case STORE_CLOCK_FORWARD ->
                 stores.moveClockForward(

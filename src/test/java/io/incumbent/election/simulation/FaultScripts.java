@@ -53,7 +53,7 @@ final class FaultScripts {
     void loseLeaseOfIsolatedLeader() {
         isolateLeaders(() -> {
             stores.lease(Store.REDIS).deleteLeaseKey();
-            simulation.publishRelease(Store.REDIS, Optional.empty());
+            simulation.publishRelease(Store.REDIS, "released");
         });
     }
 

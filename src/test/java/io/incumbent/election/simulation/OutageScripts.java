@@ -11,7 +11,6 @@ import io.incumbent.election.store.StoreCalls.CallKind;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
@@ -189,7 +188,7 @@ final class OutageScripts {
         outages.isolate(
                 simulation.instances().stream().filter(it -> it != outsider).toList(), ttl.multipliedBy(4));
         simulation.network().setDown(Store.POSTGRESQL, false);
-        simulation.publishRelease(Store.REDIS, Optional.empty());
+        simulation.publishRelease(Store.REDIS, "released");
         leader.pause(); // The leader reads the consents late.
         simulation.runFor(randomDuration(leader.timing().trust().dividedBy(2)));
         leader.resume(true);

@@ -128,7 +128,7 @@ final class SimulatedStores {
         lastReleasedBids.put(store, bid);
         if (freed) {
             leaseReleaseTimes.put(store, now());
-            simulation.publishRelease(store, successor);
+            simulation.publishRelease(store, bid + successor.map(" "::concat).orElse(""));
         }
         return freed;
     }

@@ -287,8 +287,7 @@ final class Simulation implements AutoCloseable {
      * Notifies the instances that the lease was released. An instance that misses the notification detects the release
      * on its next bid.
      */
-    void publishRelease(Store store, Optional<String> successor) {
-        var text = "released" + successor.map(" "::concat).orElse("");
+    void publishRelease(Store store, String text) {
         for (var instance : instances) {
             if (healed || random.nextInt(4) > 0) {
                 leaseModes.sendNotification(store, instance, () -> instance.onMessage(text));
@@ -302,7 +301,7 @@ final class Simulation implements AutoCloseable {
      */
     void publish(Store store, Notification notification) {
         if (Notification.parse(notification.text()).isEmpty()) {
-            publishRelease(store, Optional.empty());
+            publishRelease(store, notification.text());
             return;
         }
         for (var instance : instances) {
