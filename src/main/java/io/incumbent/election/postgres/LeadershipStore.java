@@ -98,6 +98,14 @@ public final class LeadershipStore implements TermStore {
     }
 
     @Override
+    public void logInEarly() {
+        connections.call(() -> {
+            readBackConnection.openIfAbsent(leadershipTable::readBack);
+            return true;
+        });
+    }
+
+    @Override
     public boolean isRowLocked() {
         return connections.run(leadershipTable::isRowLocked);
     }

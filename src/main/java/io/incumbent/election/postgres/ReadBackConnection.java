@@ -9,6 +9,7 @@ import io.incumbent.platform.time.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,10 @@ final class ReadBackConnection {
 
     private final FreshConnections freshConnections;
     private final Ticker ticker;
+
+    /** Makes a bid wait for the login of {@link #openIfAbsent}, instead of starting another one. */
+    private final ReentrantLock loginLock = new ReentrantLock();
+
     private @Nullable Opened stored;
     private long highestClosedBid;
 
@@ -65,13 +70,38 @@ final class ReadBackConnection {
         }
     }
 
+    /** Like {@link #open}, but for the next bid, which may begin at any moment. */
+    void openIfAbsent(ConnectionPool.Work<?> warmUp) throws SQLException {
+        if (!loginLock.tryLock()) {
+            return;
+        }
+        try {
+            if (isVacant()) {
+                var opened = connect(null);
+                startInBackground(warmUp, opened.connection());
+                closeQuietly(storeIfVacant(opened) ? null : opened);
+            }
+        } finally {
+            loginLock.unlock();
+        }
+    }
+
     /**
      * Opens the connection for a bid, unless it is already open.
      *
      * @param warmUp runs on a new connection while the claim is in progress. The first query of a server process has to
      *     load the catalog, which takes as long as the claim. Its result is ignored.
      */
-    void open(Bid bid, ConnectionPool.Work<?> warmUp) throws SQLException {
+    void open(Bid bid, ConnectionPool.Work<?> warmUp) throws SQLException, InterruptedException {
+        loginLock.lockInterruptibly();
+        try {
+            assign(bid, warmUp);
+        } finally {
+            loginLock.unlock();
+        }
+    }
+
+    private void assign(Bid bid, ConnectionPool.Work<?> warmUp) throws SQLException {
         var opened = remove(candidate -> bid.equals(candidate.bid()));
         if (opened == null) {
             opened = removeUnassigned(LIFETIME);
@@ -136,8 +166,12 @@ final class ReadBackConnection {
         return removed;
     }
 
+    private synchronized boolean isVacant() {
+        return stored == null;
+    }
+
     private synchronized boolean storeIfVacant(Opened opened) {
-        boolean vacant = stored == null;
+        boolean vacant = isVacant();
         if (vacant) {
             stored = opened;
         }

@@ -2,6 +2,8 @@ package io.incumbent.election.store;
 
 import io.incumbent.election.store.StoreCalls.CallKind;
 import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -22,8 +24,17 @@ public final class ClaimPreparation {
 
     /** Starts a preparation. The callback receives whether this instance could claim and verify a term. */
     public void start(Consumer<Boolean> onComplete) {
+        submit(stores.terms()::prepareClaim, onComplete);
+    }
+
+    /** Only opens the connection for the read-back. A complete preparation would delay a bid that is imminent. */
+    public void startLogin() {
+        submit(Executors.callable(stores.terms()::logInEarly, true), _ -> {});
+    }
+
+    private void submit(Callable<Boolean> preparation, Consumer<Boolean> onComplete) {
         long current = latest.incrementAndGet();
-        stores.submit(CallKind.READ_BACK, stores.terms()::prepareClaim, result -> {
+        stores.submit(CallKind.READ_BACK, preparation, result -> {
             // A call that has failed or timed out may have opened the connection anyway.
             threads.schedule(LIFETIME, () -> {
                 if (latest.get() == current) {

@@ -16,6 +16,9 @@ public sealed interface Notification {
     /** The leader is about to step down and asks the standbys to confirm that they are available. */
     record StepDownAnnounced(Bid bid) implements Notification {}
 
+    /** The leader has begun to release its term without a successor, so an election is about to follow. */
+    record ReleaseAnnounced() implements Notification {}
+
     /** An operator has issued a command. */
     record CommandIssued() implements Notification {}
 
@@ -65,6 +68,9 @@ public sealed interface Notification {
     String COMMAND_ISSUED_TEXT = "ordered by an operator";
     String CONSENT_REQUESTED_TEXT = "consent requested by the leader";
 
+    /** Earlier versions ignore this text as a request to another instance. An unknown one would make them bid. */
+    String RELEASE_ANNOUNCED_TEXT = "prepare - 0";
+
     /**
      * Returns the text that is published on the channel. It always has several words, which distinguishes it from
      * a release notification.
@@ -72,6 +78,7 @@ public sealed interface Notification {
     default String text() {
         return switch (this) {
             case StepDownAnnounced(var bid) -> "leaving " + bid;
+            case ReleaseAnnounced() -> RELEASE_ANNOUNCED_TEXT;
             case CommandIssued() -> COMMAND_ISSUED_TEXT;
             case ConsentRequested() -> CONSENT_REQUESTED_TEXT;
             case HandoverMessage(var kind, var successor, var term, long number) ->
@@ -88,6 +95,9 @@ public sealed interface Notification {
         }
         if (text.equals(CONSENT_REQUESTED_TEXT)) {
             return Optional.of(new ConsentRequested());
+        }
+        if (text.equals(RELEASE_ANNOUNCED_TEXT)) {
+            return Optional.of(new ReleaseAnnounced());
         }
         var matcher = HANDOVER_PATTERN.matcher(text);
         if (!matcher.matches()) {

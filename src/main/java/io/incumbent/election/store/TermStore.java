@@ -37,10 +37,13 @@ public interface TermStore {
      */
     boolean prepareClaim();
 
+    /** Opens the connection for the next claim's read-back, unless one is open or being opened. */
+    void logInEarly();
+
     /** Returns whether a claim would have to wait for the group's row. It neither waits nor keeps the lock. */
     boolean isRowLocked();
 
-    /** Closes the connection that {@link #prepareClaim} has opened, unless a bid is using it. Does not block. */
+    /** Closes the connection that was opened for the next claim, unless a bid is using it. Does not block. */
     void discardPreparedClaim();
 
     /**

@@ -20,6 +20,7 @@ import io.incumbent.election.loop.ClockJumpWatch;
 import io.incumbent.election.loop.CommandExecutor;
 import io.incumbent.election.loop.CrashRelease;
 import io.incumbent.election.loop.CurrentRole;
+import io.incumbent.election.loop.EarlyLogin;
 import io.incumbent.election.loop.ElectionDriver;
 import io.incumbent.election.loop.HealthCheckTask;
 import io.incumbent.election.loop.InstanceHeartbeat;
@@ -109,7 +110,8 @@ public final class ElectionFactory {
         var outlook = backend.consents().map(it -> new RideThroughOutlook(timing, it.replicas(), calls, advertisement));
         outlook.ifPresent(pollListeners::add);
         var poller = new GroupPoller(identity, timing, ticker, inbox, stores, handover, operators, pollListeners);
-        var dispatcher = new NotificationDispatcher(identity, inbox, List.of(handover, poller));
+        var earlyLogin = new EarlyLogin(stores, preparation);
+        var dispatcher = new NotificationDispatcher(identity, inbox, List.of(handover, poller, earlyLogin));
         var subscription = backend.subscribe().apply(stores, dispatcher);
         BooleanSupplier canTakeOver = () -> eligibility.forElection().isEmpty()
                 && operators.pause().isEmpty()
@@ -124,6 +126,10 @@ public final class ElectionFactory {
 
         // The notifier precedes the logs, so that slow console output cannot delay the reaction to a lost leadership.
         var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence));
+        // In PostgreSQL, an announcement would delay the release, because both use the same connection.
+        if (settings.leaseStore() == LeaseStoreType.REDIS) {
+            listeners.add(earlyLogin);
+        }
         sessions.ifPresent(listeners::add);
         if (sessions.isEmpty()
                 && application.isPresent()

@@ -2,6 +2,7 @@ package io.incumbent.election.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.store.ClaimPreparation;
@@ -11,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -25,11 +27,13 @@ class ReadBackConnectionTest {
 
     private final AtomicLong clock = new AtomicLong();
     private final List<Connection> openedConnections = new ArrayList<>();
+    private Runnable duringLogin = () -> {};
     private final ReadBackConnection readBack = new ReadBackConnection(
             () -> {
                 assertThat(openedConnections)
                         .as("earlier connections are closed")
                         .allMatch(ReadBackConnectionTest::isClosed);
+                duringLogin.run();
                 var connection = PostgresServer.connect(PostgresServer.shared().url());
                 openedConnections.add(connection);
                 return connection;
@@ -37,7 +41,7 @@ class ReadBackConnectionTest {
             clock::get);
 
     @Test
-    void opensOneConnectionPerBidAndUsesItOnce() throws SQLException {
+    void opensOneConnectionPerBidAndUsesItOnce() throws Exception {
         readBack.open(FIRST_BID, _ -> true);
         readBack.open(FIRST_BID, _ -> true);
 
@@ -50,7 +54,7 @@ class ReadBackConnectionTest {
     }
 
     @Test
-    void usesPreopenedConnectionOnlyForNextBid() throws SQLException {
+    void usesPreopenedConnectionOnlyForNextBid() throws Exception {
         readBack.openInAdvance(_ -> true);
         readBack.open(FIRST_BID, _ -> true);
         readBack.open(SECOND_BID, _ -> true);
@@ -60,7 +64,28 @@ class ReadBackConnectionTest {
     }
 
     @Test
-    void closesConnectionOfEarlierBid() throws SQLException {
+    void bidWaitsForEarlyLoginInsteadOfStartingAnother() throws Exception {
+        var bid = new FutureTask<>(() -> {
+            readBack.open(FIRST_BID, _ -> true);
+            return true;
+        });
+        duringLogin = () -> {
+            duringLogin = () -> {};
+            var bidder = Thread.ofPlatform().start(bid);
+            await().until(() -> bidder.getState() == Thread.State.WAITING || bid.isDone());
+        };
+
+        readBack.openIfAbsent(_ -> true);
+        bid.get();
+        readBack.openIfAbsent(_ -> true);
+
+        try (var taken = readBack.take(FIRST_BID)) {
+            assertThat(openedConnections).containsExactly(taken);
+        }
+    }
+
+    @Test
+    void closesConnectionOfEarlierBid() throws Exception {
         readBack.open(FIRST_BID, _ -> true);
         readBack.open(SECOND_BID, _ -> true);
 
@@ -84,7 +109,7 @@ class ReadBackConnectionTest {
     }
 
     @Test
-    void replacesPreopenedConnectionThatIsTooOldOrBroken() throws SQLException {
+    void replacesPreopenedConnectionThatIsTooOldOrBroken() throws Exception {
         readBack.openInAdvance(_ -> true);
         readBack.openInAdvance(_ -> true);
         assertThat(openedConnections).hasSize(1);
@@ -97,7 +122,7 @@ class ReadBackConnectionTest {
     }
 
     @Test
-    void closesConnectionsThatNoBidWillUse() throws SQLException {
+    void closesConnectionsThatNoBidWillUse() throws Exception {
         readBack.openInAdvance(_ -> false);
         readBack.openInAdvance(_ -> true);
         readBack.closeUnassigned();

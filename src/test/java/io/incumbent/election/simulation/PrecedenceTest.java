@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.Extended;
+import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.simulation.LeaseModes.Mode;
@@ -52,6 +53,19 @@ class PrecedenceTest {
             preferred.resume(true);
             group.runFor(Duration.ofSeconds(3));
             assertThat(leaderOf(group)).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void onlyPreferredStandbyLogsInEarlyWhenSessionEnds() {
+        simulate(Setup.of(Mode.REDIS, 0, 0, 5), group -> {
+            group.runFor(FAILOVER);
+            group.instances().getFirst().handle(new Event.StepDownRequested(EndReason.DETACHED));
+            group.runFor(Duration.ofMillis(100));
+            assertThat(leaderOf(group)).isEqualTo(2);
+            assertThat(group.instances())
+                    .map(it -> it.login().preparedAt() >= 0)
+                    .containsExactly(false, false, true);
         });
     }
 

@@ -38,6 +38,11 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     }
 
     @Override
+    public void logInEarly() {
+        self.login().openInAdvance();
+    }
+
+    @Override
     public boolean isRowLocked() {
         return simulation.outages().isRowLocked();
     }

@@ -1,0 +1,55 @@
+package io.incumbent.election.loop;
+
+import io.incumbent.election.EndReason;
+import io.incumbent.election.protocol.Command;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
+import io.incumbent.election.store.ClaimPreparation;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.Notification;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Shortens the failover after a session has ended, when no successor has been prepared. The leader announces its
+ * release, so that the next leader logs in to PostgreSQL for its read-back while the release is still in progress.
+ */
+public final class EarlyLogin implements TransitionListener, NotificationListener {
+
+    private final ElectionStores stores;
+    private final ClaimPreparation preparation;
+
+    /** Whether this standby's latest request was a bid. One that is ineligible or outranked only probes the lease. */
+    private final AtomicBoolean bidsFirst = new AtomicBoolean();
+
+    public EarlyLogin(ElectionStores stores, ClaimPreparation preparation) {
+        this.stores = stores;
+        this.preparation = preparation;
+    }
+
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        switch (step.role()) {
+            case Role.Bidding _
+            when before instanceof Role.Standby ->
+                bidsFirst.set(step.commands().getFirst() instanceof Command.AcquireLease);
+            case Role.SteppingDown role
+            when before instanceof Role.Leader && isUnprepared(role) ->
+                stores.publish(new Notification.ReleaseAnnounced());
+            case Role.Standby _, Role.Bidding _ -> {}
+            case Role _ -> bidsFirst.set(false);
+        }
+    }
+
+    private static boolean isUnprepared(Role.SteppingDown role) {
+        return role.successor().isEmpty() && (role.reason() == EndReason.DETACHED || role.reason() == EndReason.FAILED);
+    }
+
+    /** Logs in at most once per bid, because a process that resumes after a pause may receive many announcements. */
+    @Override
+    public void onNotification(Notification notification) {
+        if (notification instanceof Notification.ReleaseAnnounced && bidsFirst.getAndSet(false)) {
+            preparation.startLogin();
+        }
+    }
+}
