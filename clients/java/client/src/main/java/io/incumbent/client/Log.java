@@ -30,7 +30,9 @@ final class Log {
             infoEnabled = logger.isLoggable(Level.INFO);
         } else if (level.compareTo(infoEnabled ? Level.INFO : Level.WARNING) >= 0 && hasLostItsHandlers(logger)) {
             System.err.println(String.join(" ", level.getName(), NAME, "-", message));
-            cause.ifPresent(Throwable::printStackTrace);
+            if (cause.isPresent()) { // Linking a method reference here would delay the failover.
+                cause.get().printStackTrace();
+            }
         }
     }
 

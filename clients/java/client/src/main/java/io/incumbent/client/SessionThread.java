@@ -95,7 +95,8 @@ abstract sealed class SessionThread permits Connector, AlwaysActive {
     /** Loads and links the code that starts and stops the work. This work is never started. */
     final void warmUp() {
         var expired = new Term(Grant.simulated(0), Moment.now(), Duration.ZERO, Moment.CLOCK);
-        new Work(expired, callbacks, onWorkChange).term().awaitStop();
+        new Work(expired, callbacks, onWorkChange).includesCurrentThread();
+        expired.awaitStop();
         var unused = expired.toString();
         JvmShutdown.isSelfInitiated();
     }
