@@ -164,7 +164,7 @@ groups:
           runbook_url: docs/runbooks.md#incumbentnotakeover
 
       # Every instance and observer reports the group's value. The subquery keeps the latest one while all of them are
-      # restarting, and ">= 0" drops NaN. The wait lets the work move to another instance and run for a minute, which
+      # restarting, and ">= 0" drops NaN. The wait lets the work move to another instance and recover, which
       # resets the value.
       - alert: IncumbentWorkFailing
         expr: |

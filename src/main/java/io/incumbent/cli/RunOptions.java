@@ -6,8 +6,8 @@ import static io.incumbent.cli.Options.flag;
 import static io.incumbent.cli.Options.option;
 import static io.incumbent.cli.Options.positionals;
 
-import io.incumbent.run.DaemonOptions;
 import io.incumbent.platform.time.Recurrence;
+import io.incumbent.run.DaemonOptions;
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.lifecycle.ExitZero;

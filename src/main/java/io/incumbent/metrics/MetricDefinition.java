@@ -229,7 +229,7 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
                     .withUnit(SECONDS),
             metric(
                     "incumbent.work.consecutive.failures",
-                    "Consecutive times that the group's work has failed within a minute of starting, capped at 20"));
+                    "Consecutive times that the group's work has failed, capped at 20. From 3, it keeps failing"));
 
     private static MetricDefinition metric(String name, String description) {
         return new MetricDefinition(name, description, Optional.empty(), List.of());

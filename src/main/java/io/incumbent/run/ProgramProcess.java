@@ -159,6 +159,10 @@ final class ProgramProcess {
         return pipes.leftoversKilled() || (hadOrphans && hasJobFinished());
     }
 
+    long supervisorPid() {
+        return supervisor.pid();
+    }
+
     boolean isAlive() {
         return supervisor.isAlive();
     }

@@ -52,7 +52,7 @@ class ProgramHealthTest {
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             int port = Ports.free();
             var first = startPrometheus(group, port);
-            group.awaitLeadership(first);
+            awaitLeadership(group, first);
             var replicas = List.of(first, startPrometheus(group, Ports.free()));
             var sending = new AtomicBoolean(true);
             var client = threads.submit(() -> {
@@ -79,10 +79,14 @@ class ProgramHealthTest {
                             .waitFor())
                     .isZero();
 
-            group.awaitLeadership(replicas.getLast());
+            awaitLeadership(group, replicas.getLast());
             query(port);
             assertThat(group.endReasons()).endsWith("stepped_down", "unhealthy", "null");
         }
+    }
+
+    private static void awaitLeadership(OperatedGroup group, InstanceProcess instance) {
+        await("the instance is the leader").atMost(OperatedGroup.TIMEOUT).until(() -> group.cluster.isLeader(instance));
     }
 
     private InstanceProcess startPrometheus(OperatedGroup group, int proxyPort) throws IOException {
@@ -157,7 +161,7 @@ class ProgramHealthTest {
             awaitRunning(group);
             assertThat(group.rows("SELECT cause FROM work_failures")).containsExactly("unhealthy");
             assertThat(group.endReasons()).containsExactly("null");
-            assertThat(group.cluster.execute(Map.of(), 1, "groups", "--check")).contains("degraded");
+            assertThat(group.cluster.execute(Map.of(), 2, "groups", "--check")).contains("degraded");
         }
     }
 

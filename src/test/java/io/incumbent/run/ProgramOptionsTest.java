@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.cli.TestCli;
-import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.platform.time.Recurrence;
+import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.protocol.KillMode;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -32,7 +32,7 @@ final class GroupMetrics {
                     "incumbent_group_standbys", "Instances that can take over", group -> Optional.of(group.standbys())),
             new Metric(
                     "incumbent_work_consecutive_failures",
-                    "Consecutive times that the group's work has failed within a minute of starting, capped at 20",
+                    "Consecutive times that the group's work has failed, capped at 20. From 3, it keeps failing",
                     group -> Optional.of(group.consecutiveFailures())),
             new Metric(
                     "incumbent_job_failed",

@@ -111,7 +111,8 @@ public final class JobLifecycle implements Lifecycle {
             case ProgramEvent.RunsChecked(RunDecision.TooLate _) ->
                 end(goal, new JobEnding.Unconfirmed(maxWait, "PostgreSQL responded only after the deadline"));
             case ProgramEvent.CheckFailed(var cause) -> to(waiting.withCheck(nextCheck, Optional.of(cause)), goal);
-            case ProgramEvent.Requested _, ProgramEvent.FailuresCounted _, ProgramEvent.Unhealthy _ -> to(waiting, goal);
+            case ProgramEvent.Requested _, ProgramEvent.FailuresCounted _, ProgramEvent.Unhealthy _ ->
+                to(waiting, goal);
             case ProgramEvent.Exited _, ProgramEvent.ResultRecorded _ -> to(waiting, goal);
         };
     }
