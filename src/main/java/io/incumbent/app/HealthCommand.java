@@ -4,6 +4,7 @@ import io.incumbent.api.status.DatabaseOnlyStatus;
 import io.incumbent.cli.ExitCode;
 import io.incumbent.election.status.InstanceStatus.Role;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.quarkus.runtime.QuarkusApplication;
 import jakarta.inject.Singleton;
@@ -13,6 +14,7 @@ import java.util.Optional;
 /**
  * Implements {@code incumbent status --quiet} through PostgreSQL, for {@code incumbent run} without {@code --http}. The
  * local instance is the one with the hostname and the instance name that this process derives from the same settings.
+ * If there is no such instance, the command checks the local observer instead.
  */
 @Singleton
 public class HealthCommand implements QuarkusApplication {
@@ -27,13 +29,17 @@ public class HealthCommand implements QuarkusApplication {
 
     @Override
     public int run(String... arguments) {
+        boolean observerResponds =
+                Boolean.parseBoolean(RunMode.parameters(arguments).getFirst());
         try {
-            boolean healthy = database.instances(Optional.empty())
+            var roles = database.instances(Optional.empty())
                     .valueStream()
                     .filter(instance -> instance.path("hostname").asText().equals(identity.hostname())
                             && instance.path("name").asText().equals(identity.name()))
                     .map(instance -> Role.valueOf(instance.path("role").asText().toUpperCase(Locale.ROOT)))
-                    .anyMatch(HealthCommand::isHealthy);
+                    .toList();
+            boolean healthy =
+                    roles.isEmpty() ? observerResponds : roles.stream().anyMatch(HealthCommand::isHealthy);
             return healthy ? ExitCode.SUCCESS : ExitCode.FAILURE;
         } catch (DatabaseUnavailableException _) {
             return ExitCode.FAILURE;

@@ -101,10 +101,13 @@ public final class Main {
                 useRunProfile();
                 queryDatabase(VerifyInstanceCommand.class, arguments);
             }
-            case Action.QueryHealth() -> {
+            case Action.QueryHealth(boolean observerResponds) -> {
                 discardOutput();
                 useRunSettings();
-                queryDatabase(HealthCommand.class, List.of());
+                if (observerResponds) {
+                    allowReadOnlySessions();
+                }
+                queryDatabase(HealthCommand.class, List.of(Boolean.toString(observerResponds)));
             }
         }
     }

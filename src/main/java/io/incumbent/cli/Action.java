@@ -53,5 +53,5 @@ public sealed interface Action {
     record VerifyInstance(List<String> arguments) implements Action {}
 
     /** Looks up the health of the local instance in PostgreSQL, because it does not serve the health probes. */
-    record QueryHealth() implements Action {}
+    record QueryHealth(boolean observerResponds) implements Action {}
 }

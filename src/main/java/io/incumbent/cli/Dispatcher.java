@@ -172,11 +172,18 @@ final class Dispatcher {
                 "--quiet, which checks only the local instance and prints nothing",
                 List.of(Options.URL, Options.TOKEN_FILE, Options.CA_FILE, Options.JSON, Options.OUTPUT));
         try {
-            return LocalInstance.probeHealth()
-                    .<Action>map(healthy -> new Action.Exit(healthy ? ExitCode.SUCCESS : ExitCode.FAILURE))
-                    .orElseGet(() -> LocalInstance.hasInstanceSettings()
-                            ? new Action.QueryHealth()
-                            : new Action.Exit(ExitCode.FAILURE));
+            return switch (LocalInstance.probeHealth()) {
+                case HEALTHY -> new Action.Exit(ExitCode.SUCCESS);
+                case UNHEALTHY -> new Action.Exit(ExitCode.FAILURE);
+                case OBSERVER ->
+                    LocalInstance.hasInstanceSettings()
+                            ? new Action.QueryHealth(true)
+                            : new Action.Exit(ExitCode.SUCCESS);
+                case NOTHING_OF_THIS_GROUP ->
+                    LocalInstance.hasInstanceSettings()
+                            ? new Action.QueryHealth(false)
+                            : new Action.Exit(ExitCode.FAILURE);
+            };
         } catch (IOException | RuntimeException e) {
             return new Action.Exit(ExitCode.FAILURE); // The configuration is invalid.
         }

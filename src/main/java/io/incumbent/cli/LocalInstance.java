@@ -137,8 +137,15 @@ final class LocalInstance {
                         .anyMatch(key -> setting(key).isPresent());
     }
 
-    /** Returns the result of the health probe, or empty if no instance of the group listens on the management port. */
-    static Optional<Boolean> probeHealth() throws IOException {
+    /** What listens on the management port. */
+    enum ProbeResult {
+        HEALTHY,
+        UNHEALTHY,
+        OBSERVER,
+        NOTHING_OF_THIS_GROUP
+    }
+
+    static ProbeResult probeHealth() throws IOException {
         var url = managementUrl().resolve("/q/health/group/instance");
         var http = new HttpConnector(HEALTH_CHECK_TIMEOUT, InstanceTls.forLocalInstance(url));
         HttpResult response;
@@ -149,11 +156,13 @@ final class LocalInstance {
             }
         } catch (IOException e) {
             // An instance that has just frozen still has a recent heartbeat in PostgreSQL.
-            return HttpConnector.isTimeout(e) ? Optional.of(false) : Optional.empty();
+            return HttpConnector.isTimeout(e) ? ProbeResult.UNHEALTHY : ProbeResult.NOTHING_OF_THIS_GROUP;
         }
         var health = Listener.healthData(response);
         if (health.isEmpty()) {
-            return response.isAccessDenied() || response.isIncumbentProblem() ? Optional.of(false) : Optional.empty();
+            return response.isAccessDenied() || response.isIncumbentProblem()
+                    ? ProbeResult.UNHEALTHY
+                    : ProbeResult.NOTHING_OF_THIS_GROUP;
         }
         var data = health.get();
         // Compare only a configured group, because a container's health check lacks the instance's --group option.
@@ -161,20 +170,23 @@ final class LocalInstance {
                 .filter(group ->
                         data.has("group") ? !data.path("group").asText().equals(group) : isApiOfOtherGroup(group))
                 .isPresent();
-        return isOtherGroup ? Optional.empty() : Optional.of(response.status() == HttpURLConnection.HTTP_OK);
+        if (isOtherGroup) {
+            return ProbeResult.NOTHING_OF_THIS_GROUP;
+        }
+        return response.status() == HttpURLConnection.HTTP_OK ? ProbeResult.HEALTHY : ProbeResult.UNHEALTHY;
     }
 
     /** Settings that select another group than the observer's own belong to an instance on the same host. */
-    private static Optional<Boolean> observerHealth(HttpResult liveness) {
+    private static ProbeResult observerHealth(HttpResult liveness) {
         var data = liveness.json().at("/checks/0/data");
         if (!data.has("observer")) {
-            return Optional.empty();
+            return ProbeResult.NOTHING_OF_THIS_GROUP;
         }
         var group = setting(GROUP_KEY);
         if (group.isPresent() && !group.get().equals(data.path("group").asText())) {
-            return Optional.empty();
+            return ProbeResult.NOTHING_OF_THIS_GROUP;
         }
-        return Optional.of(liveness.status() == HttpURLConnection.HTTP_OK);
+        return ProbeResult.OBSERVER;
     }
 
     /** The health probe of an older instance does not name the group, but its HTTP API does. */

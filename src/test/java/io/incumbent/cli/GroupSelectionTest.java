@@ -166,7 +166,7 @@ class GroupSelectionTest {
     void quietStatusIgnoresHealthOfOthers(String data) throws IOException {
         listener.respond(HEALTH, "{\"checks\":[{\"data\":{" + data + "}}]}");
 
-        assertThat(run("payroll", "status --quiet").action()).isEqualTo(new Action.QueryHealth());
+        assertThat(run("payroll", "status --quiet").action()).isEqualTo(new Action.QueryHealth(false));
     }
 
     @Test

@@ -191,14 +191,19 @@ class ObserverTest {
                 .doesNotContain("group="));
         get(observer, "/groups").then().statusCode(503);
         given(at(observer.managementPort())).get("/q/health/live").then().statusCode(200);
-        var managementPort = Map.of("QUARKUS_MANAGEMENT_PORT", String.valueOf(observer.managementPort()));
-        groups.cluster.execute(managementPort, 0, "status", "--quiet");
+
         assertThat(groups.cluster.execute(Map.of(), 3, "groups", "--check")).contains("cannot read the groups");
 
         groups.postgres.startAgain();
         await("the observer recovers")
                 .atMost(TIMEOUT)
                 .until(() -> get(observer, "/groups").statusCode() == 200);
+        var managementPort = Map.of("QUARKUS_MANAGEMENT_PORT", String.valueOf(observer.managementPort()));
+        groups.cluster.execute(
+                InstanceCluster.withOverrides(ObservedGroups.observerSettings(), managementPort),
+                0,
+                "status",
+                "--quiet");
     }
 
     private static Response get(InstanceProcess observer, String path) {
