@@ -6,7 +6,7 @@ import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.run.JobMonitoring;
 import io.incumbent.run.JobOptions;
-import io.incumbent.run.ProcessAge;
+import io.incumbent.run.process.ProcessAge;
 import io.quarkus.runtime.QuarkusApplication;
 import jakarta.inject.Singleton;
 import java.util.List;

@@ -19,6 +19,7 @@ import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.run.lifecycle.ProgramPolicy;
+import io.incumbent.run.process.ProcessAge;
 import io.quarkus.runtime.annotations.CommandLineArguments;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;

@@ -5,6 +5,7 @@ import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.OpenFileLimit;
 import io.incumbent.platform.os.Processes;
 import io.incumbent.platform.os.SystemCallException;
+import io.incumbent.run.process.DeadManSwitch;
 import io.incumbent.run.process.Leftovers;
 import io.incumbent.run.process.ProcessTree;
 import io.incumbent.run.process.SupervisorPipes;

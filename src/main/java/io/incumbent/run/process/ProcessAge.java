@@ -1,4 +1,4 @@
-package io.incumbent.run;
+package io.incumbent.run.process;
 
 import io.incumbent.platform.os.Kernel;
 import java.time.Duration;

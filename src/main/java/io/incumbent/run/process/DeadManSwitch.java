@@ -1,4 +1,4 @@
-package io.incumbent.run;
+package io.incumbent.run.process;
 
 import io.incumbent.platform.os.KillPipe;
 import io.incumbent.platform.os.OpenFileLimit;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Makes the kernel kill the program's process groups when the supervisor exits, even if Incumbent is killed at the same
  * time. It holds one {@link KillPipe} for each group. This class is not thread-safe.
  */
-final class DeadManSwitch {
+public final class DeadManSwitch {
 
     private static final int MAX_GROUPS = 1024;
 
@@ -29,7 +29,7 @@ final class DeadManSwitch {
     private boolean reportedLimit;
     private boolean reportedFailure;
 
-    DeadManSwitch(Consumer<String> warnings) {
+    public DeadManSwitch(Consumer<String> warnings) {
         this.warnings = warnings;
         this.maxGroups = Math.clamp((OpenFileLimit.current().hard() - RESERVED_DESCRIPTORS) / 2, 1, MAX_GROUPS);
     }
@@ -40,7 +40,7 @@ final class DeadManSwitch {
      *
      * @param groups in order of priority, in case there are too many
      */
-    void arm(List<Integer> groups) {
+    public void arm(List<Integer> groups) {
         for (int group : List.copyOf(pipesByGroup.keySet())) {
             if (!groups.contains(group) && !Processes.canSignalGroup(group)) {
                 pipesByGroup.remove(group).close();
