@@ -76,6 +76,13 @@ final class AlertInstances {
     /** Ends the faults of an instance, and waits until it has stored everything. */
     void recover(String name) {
         var instance = name.equals("a") ? a : b;
+        // An attempt that read the clock before advance() must still fail, or it would store the wrong time of arrival.
+        var earlierAttempts =
+                """
+                SELECT pid FROM pg_stat_activity
+                 WHERE datname = current_database() AND application_name = '%s' AND xact_start < '%s'
+                """.formatted(name, leader.rows("SELECT clock_timestamp()").getFirst());
+        await().until(() -> leader.rows(earlierAttempts).isEmpty());
         leader.execute("DELETE FROM faults WHERE instance = '" + name + "'");
         await().until(() -> instance.pendingRequests() == 0
                 && instance.flusher.retainedBytes() == 0
