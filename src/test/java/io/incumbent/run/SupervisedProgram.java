@@ -3,6 +3,7 @@ package io.incumbent.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.process.DiscardedInput;
 import io.incumbent.run.protocol.KillMode;
 import io.incumbent.run.protocol.Supervision;
@@ -105,6 +106,7 @@ final class SupervisedProgram implements AutoCloseable {
                 Supervisor.class,
                 Supervision.class,
                 DiscardedInput.class,
+                ExitZero.class,
                 Kernel.class,
                 SupervisedProgram.class,
                 ImageMode.class,

@@ -177,10 +177,20 @@ final class StatusChecker {
                 names(status, leader)
                         && listsAll
                         && listsNoOthers
-                        && status.state() == (standbys.isEmpty() ? State.NO_STANDBY : State.HEALTHY),
+                        && (status.state() == (standbys.isEmpty() ? State.NO_STANDBY : State.HEALTHY)
+                                || isWorkRecovering(status)),
                 Invariant.STATUS_RECOVERS,
                 "the leader is " + leader + " and the standbys are " + running,
                 status);
+    }
+
+    /** Work must run for up to ten minutes to recover from injected failures. {@link WorkMatrixTest} checks that. */
+    private boolean isWorkRecovering(GroupStatus status) {
+        var work = status.work();
+        return simulation.applicationFaults().isEnabled()
+                && status.problems().equals(List.of(GroupStatus.Problem.WORK_FAILING))
+                && work != null
+                && "running".equals(work.state());
     }
 
     private static boolean names(GroupStatus status, SimulatedInstance leader) {
