@@ -10,6 +10,7 @@ import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -57,8 +58,7 @@ final class HealthCommandRunner {
     private Optional<String> run(Probe probe) throws IOException, InterruptedException {
         var checked = target;
         if (checked.isPresent() && checked.get().program().isAlive()) {
-            reapLeftovers();
-            var problem = execute(probe, checked.get().variables());
+            var problem = execute(probe, checked.get());
             // The cleanup after the program kills and reaps the shell too, which Java then reports as exit code 0.
             if (checked.get().program().isAlive()) {
                 return problem;
@@ -67,16 +67,16 @@ final class HealthCommandRunner {
         return Optional.of("the program is not running");
     }
 
-    private static Optional<String> execute(Probe probe, Map<String, String> variables)
-            throws IOException, InterruptedException {
+    private static Optional<String> execute(Probe probe, Target target) throws IOException, InterruptedException {
         var builder = new ProcessBuilder("/bin/sh")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectErrorStream(true);
         if (!probe.passSettings()) {
             builder.environment().keySet().removeIf(Launch::isSetting);
         }
-        builder.environment().putAll(variables);
+        builder.environment().putAll(target.variables());
         var shell = builder.start();
+        var startedAt = shell.info().startInstant().orElse(Instant.MAX);
         try {
             // As an argument, the command would be encoded in the host's locale, which may be unable to represent it.
             try (var input = shell.outputWriter(StandardCharsets.UTF_8)) {
@@ -86,11 +86,8 @@ final class HealthCommandRunner {
                     ? describe(shell.exitValue())
                     : Optional.of("no result within " + DurationText.of(probe.timeout()));
         } finally {
-            if (shell.isAlive()) {
-                var descendants = shell.descendants().toList();
-                shell.destroyForcibly();
-                descendants.forEach(ProcessHandle::destroyForcibly);
-            }
+            removeLeftovers(target.program(), startedAt);
+            shell.destroyForcibly();
         }
     }
 
@@ -103,12 +100,28 @@ final class HealthCommandRunner {
         };
     }
 
-    /** This process adopts the processes that outlive a check's shell. Java must reap the supervisor itself. */
-    private void reapLeftovers() {
-        for (var child : ProcessHandle.current().children().toList()) {
-            if (child.pid() != target.orElseThrow().program().supervisorPid()) {
-                var _ = Processes.reap(child.pid());
+    /**
+     * Kills what remains of a check, and reaps what earlier checks have left. This process adopts the processes that
+     * outlive the shell. A daemon that has left the session, such as a shared SSH connection, ends with the program.
+     */
+    private static void removeLeftovers(ProgramProcess program, Instant checkStartedAt) {
+        var self = ProcessHandle.current();
+        var children = self.children()
+                .filter(child -> child.pid() != program.supervisorPid())
+                .toList();
+        if (!program.isAlive()) {
+            return; // The list may include the next supervisor, and the cleanup after the program kills the check.
+        }
+        for (var child : children) {
+            boolean belongsToCheck =
+                    !child.info().startInstant().orElse(Instant.MIN).isBefore(checkStartedAt)
+                            && Processes.sessionOf(child.pid()).equals(Processes.sessionOf(self.pid()));
+            if (belongsToCheck) {
+                var descendants = child.descendants().toList();
+                child.destroyForcibly();
+                descendants.forEach(ProcessHandle::destroyForcibly);
             }
+            var _ = Processes.reap(child.pid());
         }
     }
 }

@@ -141,7 +141,8 @@ class ProgramHealthTest {
                         "2s",
                         "HUNG",
                         directory.resolve("hung").toString()));
-        var check = "if test -e \"$HUNG\"; then sleep 601; fi; test \"$INCUMBENT_TERM$INCUMBENT_DATABASE_URL\" = '1'";
+        var check = "sleep 602 & echo $! >>\"$HUNG.pids\";"
+                + " if test -e \"$HUNG\"; then sleep 601; fi; test \"$INCUMBENT_TERM$INCUMBENT_DATABASE_URL\" = '1'";
         try (var group = new OperatedGroup(directory, "postgresql", settings)) {
             var instance = group.cluster.run(
                     Map.of(),
@@ -154,6 +155,12 @@ class ProgramHealthTest {
                     "rm -f \"$HUNG\"; echo began; exec sleep 600");
             instance.awaitLog("stop-timeout does not apply");
             awaitRunning(group);
+
+            long leftover = Long.parseLong(
+                    Files.readAllLines(directory.resolve("hung.pids")).getFirst());
+            await("the first check's background process is gone")
+                    .atMost(OperatedGroup.TIMEOUT)
+                    .until(() -> ProcessHandle.of(leftover).isEmpty());
 
             Files.createFile(directory.resolve("hung"));
 
