@@ -69,6 +69,7 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
     public JsonNode status() {
         var status = query(database::status);
         if (status.path("instances").isEmpty()
+                && !status.hasNonNull("job")
                 && query(() -> database.history(Filter.NONE, 1)).path("history").isEmpty()) {
             throw new CommandFailure(
                     ExitCode.UNREACHABLE,
