@@ -29,7 +29,7 @@ final class ProgramLog {
             case ProgramCommand.ReportOverrun _ -> LOG.warn("the program did not exit within its stop timeout");
             case ProgramCommand.ReportDelayedStart(int failures, var delay) -> {
                 wasDelayed = true;
-                LOG.warn(LogMessage.of("program failed shortly after startup in recent terms; delaying its start")
+                LOG.warn(LogMessage.of("program has recently failed shortly after startup; delaying its start")
                         .with("terms", failures)
                         .with("pauseMs", delay.toMillis()));
             }

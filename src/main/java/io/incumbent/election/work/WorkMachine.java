@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param failedChecks the health checks that have failed in a row
  * @param failureCount how many failures and early exits this process has recorded
  * @param progress the latest run that was ready for at least {@link WorkFailure#EARLY_EXIT_TIME}
- * @param failedTerm the term to hand over. Once the work has restarted, it keeps the term until it fails again.
+ * @param failedTerm the term to hand over. Once the work is ready again, it keeps the term until it fails again.
  */
 public record WorkMachine(
         long asOf,

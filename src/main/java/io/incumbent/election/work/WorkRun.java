@@ -28,6 +28,8 @@ public record WorkRun(
     /** Whether the run has failed. Each run fails at most once. */
     public enum Verdict {
         NONE,
+        /** The program has recycled itself before it was ready, so its start continues in the next run. */
+        RECYCLED_WHILE_STARTING,
         /** The work has failed, and is ending on its own. */
         ENDING,
         /** The work has failed its health checks, and the leader is looking for a standby. */
@@ -65,7 +67,8 @@ public record WorkRun(
     }
 
     WorkRun next(Term nextTerm, WorkState state, boolean needsCheck) {
-        return new WorkRun(number + 1, nextTerm, state, Duration.ZERO, Duration.ZERO, needsCheck, Verdict.NONE);
+        var startingFor = verdict == Verdict.RECYCLED_WHILE_STARTING && nextTerm.equals(term) ? age : Duration.ZERO;
+        return new WorkRun(number + 1, nextTerm, state, startingFor, Duration.ZERO, needsCheck, Verdict.NONE);
     }
 
     WorkRun after(Duration elapsed) {

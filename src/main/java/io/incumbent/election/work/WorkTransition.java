@@ -74,6 +74,8 @@ final class WorkTransition {
         boolean continuesRun = isStartingOrRunning(run.reported()) && run.term().equals(term);
         if (isStartingOrRunning(state) && !continuesRun) {
             beginRun(term, state);
+        } else if (state == WorkState.STOPPED && run.reported().isActive() && run.awaitsCheck() && canFail()) {
+            run = run.with(state).with(WorkRun.Verdict.RECYCLED_WHILE_STARTING);
         } else {
             run = run.with(state);
         }
@@ -85,9 +87,10 @@ final class WorkTransition {
 
     private void beginRun(Term term, WorkState state) {
         run = run.next(term, state, before.checksProgram());
-        failedTerm = Optional.empty();
         if (run.awaitsCheck()) {
             failedChecks = health.orElseThrow().failureThreshold();
+        } else {
+            failedTerm = Optional.empty();
         }
     }
 
@@ -102,6 +105,9 @@ final class WorkTransition {
         }
         if (run.isUnhealthy()) {
             beginRun(run.term(), run.reported());
+        }
+        if (run.awaitsCheck() && run.verdict() == WorkRun.Verdict.NONE) {
+            failedTerm = Optional.empty();
         }
         failedChecks = 0;
         run = run.afterPassedCheck();

@@ -135,6 +135,34 @@ class WorkTrackerTest {
     }
 
     @Test
+    void restartedProgramStillHandsOverUntilItIsReady() {
+        checkProgram();
+        var failed = hang();
+        work.reportState(WorkState.STOPPED, Term.NONE);
+        long run = start();
+        assertThat(work.current().failedTerm()).contains(failed);
+
+        work.apply(new WorkEvent.Checked(run, true));
+        assertThat(work.current().failedTerm()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RUNNING, FAILED", "STOPPING, STARTING"})
+    void onlyARequestedStopResetsTheStartTimeout(WorkState beforeExit, WorkState expected) {
+        checkProgram();
+        start();
+        now += ofMinutes(3).toNanos();
+        work.reportState(beforeExit, TERM);
+        work.reportState(WorkState.STOPPED, Term.NONE);
+        long run = start();
+        now += ofMinutes(3).toNanos();
+
+        work.apply(new WorkEvent.Checked(run, false));
+
+        assertThat(work.state()).contains(expected);
+    }
+
+    @Test
     void programThatExitsBeforeItIsReadyHasExitedEarly() {
         checkProgram();
         start();
