@@ -59,6 +59,7 @@ final class ObservedGroups implements AutoCloseable {
                 exitCode,
                 "run",
                 "--once",
+                "--window=100ms",
                 "--group=" + group,
                 "--expect-every=" + interval,
                 "sh",
