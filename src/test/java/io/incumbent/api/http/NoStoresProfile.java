@@ -6,6 +6,8 @@ import io.incumbent.api.queue.TestQueue;
 import io.incumbent.api.queue.TestQueueOperations;
 import io.incumbent.api.status.TestLeadershipQueries;
 import io.incumbent.election.TestLeadership;
+import io.incumbent.election.WorkMonitor;
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.protocol.Timing;
@@ -187,6 +189,13 @@ public class NoStoresProfile implements QuarkusTestProfile {
         @Singleton
         Ticker ticker() {
             return System::nanoTime;
+        }
+
+        @Produces
+        @Alternative
+        @Singleton
+        WorkMonitor work(Ticker ticker) {
+            return new Eligibility(ticker, _ -> {}, true).work();
         }
     }
 }

@@ -63,7 +63,7 @@ class LeadershipApiTest {
         json.remove("signalsGivenUp"); // This counter is shared by all tests in the process.
         assertThat(json).isEqualTo(new JsonObject("""
                         {"group": "default", "instance": "web-0-1c9e04ab", "role": "leader", "term": 7,
-                         "trustedForMillis": 8412,
+                         "trustedForMillis": 8412, "work": null,
                          "leader": {"instance": "web-0-1c9e04ab", "hostname": "web-0", "address": null, "term": 7,
                                     "since": "2026-01-02T03:04:05.678901Z"},
                          "revision": 4, "waitingFor": null,
