@@ -2155,8 +2155,8 @@ components:
     Leadership:
       description: The leadership status as seen by this instance at the time of the request.
       type: object
-      required: [group, instance, role, term, trustedForMillis, leader, revision, waitingFor, stores, application, paused, pause, asOf,
-                worstCaseFailoverMillis, signalsGivenUp, databaseFingerprint, work]
+      required: [group, instance, role, term, trustedForMillis, leader, revision, waitingFor, stores, application, work, paused, pause, asOf,
+                worstCaseFailoverMillis, signalsGivenUp, databaseFingerprint]
       properties:
         group: {type: string, examples: [default], description: The name of the election group.}
         instance: {type: string, examples: [web-0-1c9e04ab],
@@ -2918,7 +2918,7 @@ components:
               revision: 4, waitingFor: null,
               stores: {redis: {reachable: true, since: "2026-01-02T03:04:05.123Z", code: null, lastError: null},
                        postgresql: {reachable: true, since: "2026-01-02T03:04:05.101Z", code: null, lastError: null}},
-              application: null, paused: false, pause: null, asOf: "2026-01-02T03:05:10.123Z", worstCaseFailoverMillis: 9500, signalsGivenUp: null,
+              application: null, work: null, paused: false, pause: null, asOf: "2026-01-02T03:05:10.123Z", worstCaseFailoverMillis: 9500, signalsGivenUp: null,
               databaseFingerprint: 5d41402a-7c211433-0b9c2625}
     follower:
       summary: Response from a standby
@@ -2927,5 +2927,5 @@ components:
               revision: 2, waitingFor: null,
               stores: {redis: {reachable: true, since: "2026-01-02T03:04:05.123Z", code: null, lastError: null},
                        postgresql: {reachable: true, since: "2026-01-02T03:04:05.101Z", code: null, lastError: null}},
-              application: null, paused: false, pause: null, asOf: "2026-01-02T03:05:10.123Z", worstCaseFailoverMillis: 9500, signalsGivenUp: null,
+              application: null, work: null, paused: false, pause: null, asOf: "2026-01-02T03:05:10.123Z", worstCaseFailoverMillis: 9500, signalsGivenUp: null,
               databaseFingerprint: 5d41402a-7c211433-0b9c2625}
