@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Failures occurred on web-0, and are given in seconds as {@code AGE:READY_FOR:READY_AFTERWARD:CAUSE}. Those of an
- * earlier release have only an age, and are quick unless marked as slow.
+ * Each failure occurred on web-0, and has the format {@code AGE:READY_FOR:READY_AFTERWARD:CAUSE}, in seconds.
+ * A failure that an earlier release recorded has only an age, and is quick unless it is marked as slow.
  */
 class WorkHealthTest {
 
