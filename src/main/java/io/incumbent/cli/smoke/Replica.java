@@ -60,7 +60,7 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
 
     /** An instance that reports no work has an application that is active for the whole term. */
     private String workState() {
-        return status.at("/work/state").asText(WorkState.RUNNING.key());
+        return status.path("work").path("state").asText(WorkState.RUNNING.key());
     }
 
     /** Returns whether the leader's program is about to run, for example after it has recycled itself. */
@@ -70,12 +70,12 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
     }
 
     long failureCount() {
-        return status.at("/work/failureCount").asLong();
+        return status.path("work").path("failureCount").asLong();
     }
 
     /** Returns whether the status of the group says that its work is failing. */
     boolean reportsFailingWork() {
-        return status.at("/work/failing").asBoolean();
+        return status.path("work").path("failing").asBoolean();
     }
 
     /** A Ready pod counts even if it cannot take over, because an operator may have made its instance ineligible. */
