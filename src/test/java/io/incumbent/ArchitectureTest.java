@@ -148,6 +148,7 @@ class ArchitectureTest {
                         "Exchange.java",
                         "Exchanges.java",
                         "OpenConnection.java",
+                        "ProxyMetrics.java",
                         "ProxyServer.java",
                         "Retention.java",
                         "Routes.java",

@@ -31,6 +31,7 @@ record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<Program
     }
 
     private void drainTrafficAndProgram() throws InterruptedException {
+        proxy.awaitOpenRequests(); // Deliveries and new requests continue meanwhile.
         if (program.isPresent() && program.get().isUnhealthy()) {
             program.get().drain(); // A hung program would make each of the following waits last until its timeout.
         }

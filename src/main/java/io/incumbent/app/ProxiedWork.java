@@ -45,6 +45,11 @@ final class ProxiedWork implements ProxyTarget {
     }
 
     @Override
+    public boolean hasFailed() {
+        return work.hasFailed();
+    }
+
+    @Override
     public Duration stopTimeout() {
         return stopTimeout;
     }

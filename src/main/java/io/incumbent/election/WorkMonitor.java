@@ -26,6 +26,9 @@ public interface WorkMonitor {
      */
     void reportFailure(WorkFailure failure, boolean restarts);
 
+    /** Returns whether the work, or an application that has only a health check, has failed but not ended. */
+    boolean hasFailed();
+
     /** Returns whether the running program is unhealthy, and no standby has taken over. */
     boolean needsRestart();
 

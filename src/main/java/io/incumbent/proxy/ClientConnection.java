@@ -1,94 +1,212 @@
 package io.incumbent.proxy;
 
-import io.netty.channel.Channel;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
-/** A connection from a client or from another proxy. */
+/** A connection from a client or from another proxy. It runs one {@link Exchange} at a time. */
 final class ClientConnection {
 
-    private final Channel channel;
-    private final BooleanSupplier shedding;
-    private final InputMeter meter;
+    private final ClientConnections connections;
+    private final Exchange.Listener listener;
+    private final EventLoop loop;
+    private final ProxyMemory memory;
+    private final HttpChannel channel;
+    private final String address;
 
-    /** A pipelined request begins before the previous response has been flushed, so there can be several. */
-    private final List<Exchange> exchanges = new ArrayList<>(1);
-
-    private long idleSince = System.nanoTime();
+    private @Nullable Exchange exchange;
+    private @Nullable Upstream upstream;
+    private long activeAt = System.nanoTime();
+    private long memoryBytes;
+    private boolean advancing;
+    private boolean changed;
     private boolean closing;
+    private boolean closed;
 
-    /** @param shedding whether connections are to be closed after their next response */
-    ClientConnection(Channel channel, BooleanSupplier shedding, LongConsumer onInputChanged) {
-        this.channel = channel;
-        this.shedding = shedding;
-        this.meter = new InputMeter(
-                channel, () -> exchanges.isEmpty() || exchanges.getLast().isBodyFlowing(), onInputChanged);
+    ClientConnection(
+            SocketChannel socket, ClientConnections connections, ProxyMemory memory, Exchange.Listener listener) {
+        this.connections = connections;
+        this.listener = listener;
+        this.loop = socket.eventLoop();
+        this.memory = memory;
+        this.address = socket.remoteAddress().getAddress().getHostAddress();
+        this.channel = new HttpChannel(socket, new HttpResponseEncoder(), memory, this::advance);
     }
 
-    void onStarted(Exchange exchange) {
-        exchanges.add(exchange);
-    }
-
-    /** @param last whether the response must be the last one, even if the proxy is not shedding connections */
-    void beforeResponse(HttpServerResponse response, boolean last) {
-        if (last || shedding.getAsBoolean()) {
-            closing = true;
-            response.putHeader("Connection", "close");
+    /** Does whatever is now possible on both sockets. A nested call only schedules another iteration. */
+    void advance() {
+        changed = true;
+        if (advancing || closed) {
+            return;
+        }
+        advancing = true;
+        try {
+            while (changed && !closed) {
+                changed = false;
+                step();
+            }
+        } catch (RuntimeException e) {
+            listener.onError(e);
+            abort();
+        } finally {
+            advancing = false;
+        }
+        if (!closed) {
+            updateFlowControl();
         }
     }
 
-    /** Discards the rest of the body. Closing a connection with unread data could destroy the response. */
-    void onFinished(Exchange exchange, HttpServerRequest request) {
-        exchanges.remove(exchange);
-        idleSince = System.nanoTime();
-        meter.onRequestFinished();
-        if (request.isEnded()) {
-            closeIfDone();
+    private void step() {
+        var current = exchange;
+        if (channel.isBroken()) {
+            abort();
+        } else if (current != null) {
+            activeAt = System.nanoTime();
+            current.advance();
+            channel.flushOutput();
+            if (current.isAnswered() && channel.isWritable() && !channel.isBroken()) {
+                exchange = null;
+                closing = !current.response().complete();
+                changed = true;
+                listener.onFinished(current);
+            }
+        } else if (closing) {
+            linger();
         } else {
-            request.handler(null).endHandler(_ -> closeIfDone()).resume();
+            readRequest();
         }
     }
 
-    private void closeIfDone() {
-        if (closing && exchanges.isEmpty()) {
-            var _ = channel.close();
+    private void readRequest() {
+        var part = channel.reader().next();
+        while (part instanceof HttpContent && part.decoderResult().isSuccess()) {
+            activeAt = System.nanoTime();
+            part = channel.reader().next(); // Skips the rest of a request that got an early response.
+        }
+        if (part instanceof HttpRequest head) {
+            var request = new ProxiedRequest(head, channel.reader().latestBytes(), address);
+            exchange = new Exchange(request, this, listener);
+            changed = true;
+            listener.onStarted(exchange);
+        } else if (part != null || channel.hasInputEnded()) {
+            closing = true;
+            changed = true;
         }
     }
 
-    void onClosed() {
-        List.copyOf(exchanges).forEach(Exchange::finish);
+    /** Closes in stages, because closing a socket with unread data could destroy the response (RFC 9112, 9.6). */
+    private void linger() {
+        closeUpstream();
+        if (channel.hasInputEnded()) {
+            abort();
+        } else {
+            activeAt = System.nanoTime();
+            channel.reader().clear();
+            channel.shutDownOutput();
+        }
+    }
+
+    private void updateFlowControl() {
+        closeStaleUpstream(activeAt);
+        long bytes = channel.memoryBytes()
+                + (exchange == null ? 0 : exchange.request().memoryBytes());
+        channel.updateReading(upstream == null || upstream.channel().isWritable());
+        if (upstream != null) {
+            upstream.channel().updateReading(channel.isWritable());
+            bytes += upstream.channel().memoryBytes();
+        }
+        memory.add(bytes - memoryBytes);
+        memoryBytes = bytes;
+        connections.enforceMemoryLimit();
+    }
+
+    /** Returns a connection to the next hop, which may not be established yet. */
+    Upstream connect(Route route) throws UnknownHostException {
+        if (upstream == null || !upstream.tryReuse(route, System.nanoTime())) {
+            closeUpstream();
+            upstream = new Upstream(route, loop, memory, this::advance);
+        }
+        return upstream;
+    }
+
+    void closeStaleUpstream(long now) {
+        if (upstream != null && upstream.isStale(now)) {
+            closeUpstream();
+        }
+    }
+
+    void closeUpstream() {
+        var previous = upstream;
+        upstream = null;
+        if (previous != null) {
+            previous.close();
+        }
     }
 
     /** Frees the connection's memory. */
     void evict() {
-        closing = true;
-        List.copyOf(exchanges).forEach(exchange -> exchange.fail(Rejection.OVERLOADED));
-        channel.flush();
+        advancing = true; // No further request may start.
+        var detail = "the memory for headers and bodies is full";
+        if (exchange == null || exchange.isAnswered()) {
+            listener.onRejected(Rejection.OVERLOADED, detail);
+        } else {
+            exchange.fail(Rejection.OVERLOADED, detail);
+        }
         abort();
     }
 
+    /** Closes both sockets without waiting for the client to read. */
     void abort() {
-        ProxyTransport.abort(channel);
+        if (closed) {
+            return;
+        }
+        closed = true;
+        var aborted = exchange;
+        exchange = null;
+        if (aborted != null) {
+            aborted.request().discardHead();
+            listener.onFinished(aborted);
+        }
+        closeUpstream();
+        channel.flushOutput();
+        channel.abort();
+        memory.add(-memoryBytes);
+        connections.remove(this);
+    }
+
+    HttpChannel channel() {
+        return channel;
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     boolean isClosing() {
         return closing;
     }
 
+    /** Returns whether the next response has to be the last one. */
+    boolean isShedding() {
+        return connections.isShedding();
+    }
+
+    /** A request does not count as activity if its client may have left. */
     boolean isIdleFor(Duration duration, long now) {
-        return exchanges.isEmpty() && now - idleSince >= duration.toNanos();
+        return (exchange == null || (channel.hasInputEnded() && channel.isWritable()))
+                && now - activeAt >= duration.toNanos();
     }
 
-    boolean isWritable() {
-        return channel.isWritable();
-    }
-
-    long inputBytes() {
-        return meter.bytes();
+    /** Counts headers several times, so that they are evicted before an ordinary transfer that has stalled. */
+    long evictionScore() {
+        long headers = channel.reader().decoderBytes()
+                + (exchange == null ? 0 : exchange.request().memoryBytes())
+                + (upstream == null ? 0 : upstream.channel().reader().decoderBytes());
+        return memoryBytes + 3 * headers;
     }
 }

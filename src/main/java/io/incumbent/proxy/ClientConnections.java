@@ -1,19 +1,24 @@
 package io.incumbent.proxy;
 
+import io.incumbent.platform.network.ServerAddress;
 import io.netty.channel.Channel;
-import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.HttpServerRequest;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
-/** Tracks the accepted connections, and keeps them within the {@link Limits}. */
-final class ClientConnections {
+/** Accepts connections, and keeps them within the {@link Limits}. */
+final class ClientConnections extends ChannelInboundHandlerAdapter {
 
     /**
      * How long a connection must have been idle before the proxy closes it. A busy client sends another request sooner,
@@ -21,92 +26,78 @@ final class ClientConnections {
      */
     private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
-    private static final int RECLAIM_MILLIS = 5;
+    /** A half-close looks like a client that has left, and some applications never react to either. */
+    private static final Duration HALF_CLOSED_IDLE_TIME = Duration.ofMinutes(1);
 
+    private final Channel listener = new NioServerSocketChannel();
+    private final Set<ClientConnection> open = new HashSet<>();
     private final Limits limits;
-    private final Map<HttpConnection, ClientConnection> open = new HashMap<>();
-    private @Nullable Channel listener;
-    private long inputBytes;
-    private long unreclaimedBytes;
+    private final ProxyMemory memory;
+    private final Exchange.Listener exchanges;
     private boolean stopping;
-    private boolean accepting = true;
 
-    ClientConnections(Limits limits) {
+    ClientConnections(Limits limits, ProxyMemory memory, Exchange.Listener exchanges) {
         this.limits = limits;
+        this.memory = memory;
+        this.exchanges = exchanges;
     }
 
-    void add(HttpConnection http) {
-        var channel = ProxyTransport.channelOf(http);
-        listener = channel.parent();
-        http.exceptionHandler(_ -> {}); // The connection is closed afterward.
-        open.put(http, new ClientConnection(channel, this::isShedding, change -> onInputChanged(http, change)));
-        var _ = channel.closeFuture().addListener(_ -> remove(http));
+    ChannelFuture listen(EventLoop loop, ServerAddress address) {
+        listener.pipeline().addLast(this);
+        var _ = loop.register(listener);
+        return listener.bind(new InetSocketAddress(address.host(), address.port()));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+        var socket = (SocketChannel) accepted;
+        var _ = listener.eventLoop().register(socket);
+        try {
+            open.add(new ClientConnection(socket, this, memory, exchanges));
+        } catch (ChannelException _) { // Some systems reject options for a socket that has already been reset.
+            var _ = socket.close();
+        }
         updateListener();
     }
 
-    /** Returns the connection, or empty if it accepts no further request. */
-    Optional<ClientConnection> of(HttpServerRequest request) {
-        return Optional.ofNullable(open.get(request.connection())).filter(connection -> !connection.isClosing());
+    /** Suspends accepting until the next sweep, because the process has probably run out of file descriptors. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        listener.config().setAutoRead(false);
+        exchanges.onError(cause);
     }
 
-    private void remove(HttpConnection http) {
-        var connection = open.remove(http);
-        if (connection != null) {
-            long bytes = connection.inputBytes();
-            inputBytes -= bytes;
-            if (bytes > 0) {
-                unreclaimedBytes += bytes;
-                var _ = ProxyTransport.channelOf(http)
-                        .eventLoop()
-                        .schedule(() -> unreclaimedBytes -= bytes, RECLAIM_MILLIS, TimeUnit.MILLISECONDS);
-            }
-            connection.onClosed();
-            updateListener();
-        }
+    void remove(ClientConnection connection) {
+        open.remove(connection);
+        updateListener();
     }
 
     /** Beyond the limit, new connections wait in the kernel's backlog. */
     private void updateListener() {
-        if (listener != null && accepting) {
-            listener.config().setAutoRead(open.size() < limits.connections());
-        } else if (listener != null) {
-            var _ = listener.close();
+        listener.config().setAutoRead(listener.isOpen() && open.size() < limits.connections());
+    }
+
+    void enforceMemoryLimit() {
+        while (memory.isExceeded()) {
+            Collections.max(open, Comparator.comparingLong(ClientConnection::evictionScore))
+                    .evict();
         }
     }
 
-    private void onInputChanged(HttpConnection http, long change) {
-        if (open.containsKey(http)) {
-            inputBytes += change;
-        }
-        while (change > 0 && inputBytes > limits.inputBytes()) {
-            var largest = Collections.max(open.entrySet(), Comparator.comparingLong(it -> it.getValue()
-                    .inputBytes()));
-            var evicted = largest.getKey();
-            largest.getValue().evict();
-            remove(evicted);
-        }
-    }
-
-    /** Returns whether another upload would risk the eviction of a request that has already been accepted. */
-    boolean isLowOnMemory() {
-        return inputBytes > limits.inputBytes() / 4 * 3;
-    }
-
-    /** Netty releases a closed connection only after it has read from all others, which could fill the heap first. */
-    boolean isReclaimingMemory() {
-        return unreclaimedBytes > limits.inputBytes() / 4;
-    }
-
-    private boolean isShedding() {
+    boolean isShedding() {
         return stopping || open.size() > limits.requests();
     }
 
     void closeIdle(long now) {
-        boolean closeAll = !accepting || open.size() > limits.requests();
-        open.values().stream()
-                .filter(connection -> (closeAll || connection.isClosing()) && connection.isIdleFor(IDLE_TIME, now))
-                .toList()
-                .forEach(ClientConnection::abort);
+        boolean closeAll = !listener.isOpen() || open.size() > limits.requests();
+        for (var connection : List.copyOf(open)) {
+            connection.closeStaleUpstream(now);
+            if (((closeAll || connection.isClosing()) && connection.isIdleFor(IDLE_TIME, now))
+                    || (connection.channel().hasInputEnded() && connection.isIdleFor(HALF_CLOSED_IDLE_TIME, now))) {
+                connection.abort();
+            }
+        }
+        updateListener();
     }
 
     /** Makes every response the last one on its connection. */
@@ -115,8 +106,7 @@ final class ClientConnections {
     }
 
     void stopAccepting() {
-        accepting = false;
-        updateListener();
+        var _ = listener.close();
     }
 
     boolean isEmpty() {

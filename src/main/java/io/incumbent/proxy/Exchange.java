@@ -1,236 +1,272 @@
 package io.incumbent.proxy;
 
-import io.netty.util.AttributeKey;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpVersion;
-import io.vertx.httpproxy.ProxyRequest;
+import io.incumbent.platform.logging.Causes;
+import io.incumbent.proxy.HttpChannel.Transfer;
+import io.incumbent.proxy.MessageReader.Format;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** One request and its response. It performs the I/O, and {@link Exchanges} decides when. */
+/** Relays one request and its response. {@link Exchanges} decides when, and to where. */
 final class Exchange {
 
-    private static final int SWITCHING_PROTOCOLS = 101;
-    private static final int OK = 200;
-    private static final int NOT_MODIFIED = 304;
-
-    /** Vert.x reuses a connection as soon as a response has arrived, which can be before its exchange has ended. */
-    private static final AttributeKey<Integer> CURRENT_STREAM = AttributeKey.valueOf("incumbent.proxy.stream");
-
     interface Listener {
+
+        void onStarted(Exchange exchange);
+
         /** The leader's proxy has returned the request without passing it on, so it can be sent again. */
         void onReturned(Exchange exchange);
 
-        void onRejected(Rejection rejection);
+        /** The client has either left or half-closed its connection. This may be reported more than once. */
+        void onHalfClosed(Exchange exchange);
+
+        void onRejected(Rejection rejection, String detail);
 
         void onFinished(Exchange exchange);
+
+        void onError(Throwable error);
+
+        /** Returns false if the application may have closed a connection only because it was being stopped. */
+        boolean isServing(Route route);
     }
 
-    private final HttpServerRequest request;
+    private enum Upload {
+        HELD,
+        FLOWING,
+        COMPLETE,
+        TRUNCATED
+    }
+
+    private final ProxiedRequest request;
+    private final ProxiedResponse response;
     private final ClientConnection connection;
+    private final HttpChannel client;
     private final Listener listener;
     private final long arrivedAt = System.nanoTime();
 
-    /** The request to the next hop, from the moment at which it may have reached an application. */
-    private @Nullable HttpClientRequest outbound;
+    /** The next hop, from the moment at which the request may have reached an application. */
+    private @Nullable Upstream upstream;
 
-    private boolean responding;
-    private boolean bodyHeldBack;
-    private boolean stream;
-    private boolean finished;
+    private Upload upload;
+    private boolean bodyBegan;
+    private boolean responseEnded;
+    private boolean needsWholeUpload;
+    private boolean keepsUpstream;
 
-    Exchange(HttpServerRequest request, ClientConnection connection, Listener listener) {
+    Exchange(ProxiedRequest request, ClientConnection connection, Listener listener) {
         this.request = request;
         this.connection = connection;
+        this.client = connection.channel();
+        this.response = new ProxiedResponse(request, client);
         this.listener = listener;
-        this.bodyHeldBack = Headers.hasBody(request);
-        if (bodyHeldBack) {
-            request.pause();
-        }
-        request.response().headersEndHandler(_ -> beforeResponse());
-        connection.onStarted(this);
+        this.upload = request.hasBody() ? Upload.HELD : Upload.COMPLETE;
     }
 
-    void send(HttpClientRequest next, Route route) {
-        outbound = next;
-        var channel = ProxyTransport.channelOf(next.connection());
-        channel.attr(CURRENT_STREAM).set(next.streamId());
-        var proxied = ProxyRequest.reverseProxy(request).setURI(Headers.requestTarget(request));
-        Headers.prepare(proxied, next, route);
-        if (bodyHeldBack) {
-            next.continueHandler(_ -> releaseBody());
-        } else {
-            proxied.setBody(null);
-            request.resume();
+    void send(Upstream next, boolean queueHalfFull) {
+        upstream = next;
+        next.channel()
+                .reader()
+                .expect(request.hasMethod(HttpMethod.HEAD) ? Format.RESPONSES_TO_HEAD : Format.RESPONSES);
+        next.channel().send(request.headFor(next.route(), queueHalfFull));
+        if (!request.hasBody()) {
+            next.channel().send(LastHttpContent.EMPTY_LAST_CONTENT);
         }
-        var _ = proxied.send(next);
-        request.response().exceptionHandler(null); // See relay for why the library does not handle the response.
-        next.response()
-                .andThen(result -> {
-                    if (result.succeeded() && !isAnswered()) {
-                        onResponse(result.result(), route);
-                    }
-                })
-                .onFailure(_ -> fail(Rejection.NO_RESPONSE));
-        if (bodyHeldBack && route instanceof Route.Remote) {
-            request.pause();
-            next.sendHead();
-        } else if (bodyHeldBack) {
-            releaseBody();
-            channel.eventLoop().execute(this::sendHeadUnlessSent);
+        if (next.route() instanceof Route.Local) {
+            onAccepted();
         }
+        connection.advance();
     }
 
-    /** Vert.x writes the headers together with the first chunk, which saves a packet unless that chunk is late. */
-    private void sendHeadUnlessSent() {
-        if (outbound != null && request.bytesRead() == 0 && !request.isEnded()) {
-            outbound.sendHead();
-        }
-    }
-
-    private void releaseBody() {
-        if (bodyHeldBack && !isAnswered()) {
-            bodyHeldBack = false;
-            if (request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)
-                    && request.version() == HttpVersion.HTTP_1_1) {
-                request.response().writeContinue();
+    /** The request has been passed to an application. */
+    private void onAccepted() {
+        request.discardHead();
+        if (upload == Upload.HELD) {
+            upload = Upload.FLOWING;
+            if (request.isForwarded()) {
+                response.sendAccepted();
             }
-            request.resume();
         }
     }
 
-    private void onResponse(HttpClientResponse response, Route route) {
-        response.pause().exceptionHandler(_ -> {});
-        // Vert.x would otherwise keep the connection until the very moment at which the application closes it.
-        response.headers().remove(HttpHeaders.KEEP_ALIVE);
-        if (route instanceof Route.Remote && response.headers().contains(Headers.RETURNED)) {
+    /** Relays whatever has arrived from either side. Only the connection calls this. */
+    void advance() {
+        if (upstream != null && !responseEnded) {
+            relayResponse(upstream);
+        }
+        if (upstream != null && !connection.isClosed()) {
+            relayRequest(upstream.channel());
+        }
+        if (upstream != null && responseEnded && !isUploading(upstream.channel())) {
+            upstream.release(request.mayBeLarge(), System.nanoTime());
+            upstream = null;
+            if (!keepsUpstream || upload != Upload.COMPLETE) {
+                connection.closeUpstream();
+            }
+        }
+        if (client.hasInputEnded() && !isAnswered()) {
+            listener.onHalfClosed(this);
+        }
+    }
+
+    private boolean isUploading(HttpChannel next) {
+        return needsWholeUpload
+                && !next.isBroken()
+                && !next.hasInputEnded()
+                && (upload == Upload.FLOWING || !next.isWritable());
+    }
+
+    private void relayRequest(HttpChannel next) {
+        bodyBegan |= !client.reader().isEmpty();
+        var transfer = upload == Upload.FLOWING ? client.relayBodyTo(next) : Transfer.PENDING;
+        next.flushOutput();
+        switch (transfer) {
+            case PENDING -> {}
+            case COMPLETE -> upload = Upload.COMPLETE;
+            case CLOSED -> upload = Upload.TRUNCATED;
+            case MALFORMED -> fail(Rejection.MALFORMED, "");
+        }
+        if (upload == Upload.TRUNCATED
+                || (upload == Upload.COMPLETE
+                        && client.hasInputEnded()
+                        && client.reader().isEmpty())) {
+            next.shutDownOutput(); // As without a proxy, the application decides whether this cancels the request.
+        }
+    }
+
+    private void relayResponse(Upstream from) {
+        var channel = from.channel();
+        while (upstream != null && !response.hasStarted()) {
+            var part = channel.reader().next();
+            if (part instanceof HttpResponse head) {
+                onHead(head, from);
+            } else if (part == null && channel.hasInputEnded()) {
+                fail(Rejection.NO_RESPONSE, "the connection was closed");
+            } else if (part == null) {
+                return;
+            }
+        }
+        var transfer = upstream == null ? Transfer.PENDING : channel.relayBodyTo(client);
+        if (transfer == Transfer.CLOSED || transfer == Transfer.MALFORMED) {
+            keepsUpstream = false;
+            needsWholeUpload = false;
+            if (!response.endAtClose(!channel.isBroken() && listener.isServing(from.route()))) {
+                connection.abort();
+                return;
+            }
+        }
+        responseEnded |= transfer != Transfer.PENDING;
+    }
+
+    private void onHead(HttpResponse head, Upstream from) {
+        boolean returned =
+                from.route() instanceof Route.Remote && head.headers().contains(Headers.RETURNED);
+        var headers = head.headers().remove(Headers.RETURNED);
+        if (head.decoderResult().isFailure()) {
+            ReferenceCountUtil.release(head);
+            fail(Rejection.INVALID_RESPONSE, Causes.message(head.decoderResult().cause()));
+        } else if (!Headers.hasSupportedCoding(headers)) {
+            fail(Rejection.INVALID_RESPONSE, "Transfer-Encoding is not chunked");
+        } else if (returned) {
             onReturned();
-            return;
-        }
-        response.headers().remove(Headers.RETURNED);
-        if (response.statusCode() >= OK) {
-            relay(response);
-        } else if (response.statusCode() == SWITCHING_PROTOCOLS && Headers.isWebSocket(request)) {
-            responding = true;
-            stream = true;
-            Tunnel.open(request, response);
+        } else if (head.status().code() >= HttpResponseStatus.OK.code()) {
+            // Some applications mistakenly send a body after the response to HEAD.
+            keepsUpstream = HttpUtil.isKeepAlive(head) && !request.hasMethod(HttpMethod.HEAD);
+            needsWholeUpload = head.status().codeClass() == HttpStatusClass.SUCCESS
+                    && (!response.isContinuePending() || bodyBegan);
+            startResponse(head);
         } else {
-            fail(Rejection.NO_RESPONSE);
+            onInterimResponse(head, from.channel());
         }
     }
 
-    /**
-     * Streams the response. The library's own method is not used, because it fails on common headers such as {@code
-     * Expires: 0}, buffers whole bodies for HTTP/1.0 clients, and can close a connection that is already being reused.
-     */
-    private void relay(HttpClientResponse from) {
-        responding = true;
-        stream = Headers.isEventStream(from);
-        var to = request.response().setStatusCode(from.statusCode());
-        if (from.statusCode() != NOT_MODIFIED) { // With a custom message, Vert.x would expect a body.
-            to.setStatusMessage(from.statusMessage());
+    private void onInterimResponse(HttpResponse head, HttpChannel from) {
+        var status = head.status();
+        if (status.equals(HttpResponseStatus.CONTINUE) && request.hasBody()) {
+            onAccepted();
+            if (!head.headers().contains(Headers.ACCEPTED)) {
+                response.sendContinue();
+            }
+        } else if (status.equals(HttpResponseStatus.SWITCHING_PROTOCOLS) && request.isWebSocket()) {
+            request.discardHead();
+            response.switchProtocols(head);
+            from.switchProtocols();
+            upload = Upload.FLOWING;
+        } else if (status.equals(HttpResponseStatus.SWITCHING_PROTOCOLS)
+                || status.codeClass() != HttpStatusClass.INFORMATIONAL) {
+            fail(Rejection.INVALID_RESPONSE, "unexpected status " + status.code());
         }
-        var headers = to.headers().addAll(from.headers());
-        Headers.removeHopByHop(headers);
-        if (request.version() == HttpVersion.HTTP_1_0) {
-            headers.remove(HttpHeaders.TRANSFER_ENCODING);
-        } else if (!headers.contains(HttpHeaders.CONTENT_LENGTH) && !headers.contains(HttpHeaders.TRANSFER_ENCODING)) {
-            to.setChunked(true);
-        }
-        if (stream) {
-            to.write(Buffer.buffer()); // Sends the headers, because the first event may take a long time.
-        }
-        from.pipe().endOnFailure(false).to(to).onComplete(_ -> onRelayed(), _ -> connection.abort());
+    }
+
+    private void startResponse(HttpResponse head) {
+        boolean bodyMayNotFollow = upload != Upload.COMPLETE
+                && (upstream == null || upload == Upload.HELD || response.isContinuePending());
+        request.discardHead();
+        response.start(head, bodyMayNotFollow || connection.isShedding());
     }
 
     private void onReturned() {
-        abortOutbound();
-        if (bodyHeldBack || !Headers.hasBody(request)) {
+        upstream = null;
+        connection.closeUpstream();
+        if (upload == Upload.HELD || !request.hasBody()) {
             listener.onReturned(this);
         } else {
-            fail(Rejection.LEADER_UNREACHABLE); // Something between the proxies has asked for the body.
+            fail(Rejection.LEADER_UNREACHABLE, "an intermediary between the proxies responded with HTTP 100");
         }
     }
 
-    private void beforeResponse() {
-        boolean endsAtClose = request.version() == HttpVersion.HTTP_1_0
-                && !request.response().headers().contains(HttpHeaders.CONTENT_LENGTH);
-        connection.beforeResponse(request.response(), bodyHeldBack || endsAtClose);
-    }
-
-    private void onRelayed() {
-        if (request.isEnded() || !Headers.hasBody(request)) {
-            outbound = null; // The connection is back in the pool.
+    /** Responds with HTTP 100 on behalf of an application that ignores the Expect header. */
+    void requestBody() {
+        if (upload == Upload.FLOWING && response.isContinuePending()) {
+            response.sendContinue();
+            connection.advance();
         }
-        finish();
     }
 
     /**
-     * Ends the exchange early. The client receives the given response only if no application can have seen the request.
-     * If a response has begun, the connection is closed, so that the client does not mistake it for a complete one.
+     * Ends the exchange early. If a response has begun, the connection is closed instead of sending another.
+     *
+     * @param detail the cause, for the log, or an empty string
      */
-    void fail(Rejection rejection) {
+    void fail(Rejection rejection, String detail) {
         if (isAnswered()) {
             return;
         }
-        var effective = outbound == null ? rejection : Rejection.NO_RESPONSE;
-        if (responding) {
+        if (!client.hasInputEnded() && (!response.hasStarted() || rejection == Rejection.OVERLOADED)) {
+            listener.onRejected(rejection, detail);
+        }
+        if (response.hasStarted()) {
             connection.abort();
-        } else {
-            listener.onRejected(effective);
-            effective.send(request.response()).onComplete(_ -> finish());
-            abortOutbound();
-        }
-    }
-
-    void finish() {
-        if (!finished) {
-            finished = true;
-            abortOutbound();
-            listener.onFinished(this);
-            connection.onFinished(this, request);
-        }
-    }
-
-    private void abortOutbound() {
-        var aborted = outbound;
-        outbound = null;
-        if (aborted == null) {
             return;
         }
-        var channel = ProxyTransport.channelOf(aborted.connection());
-        if (channel.attr(CURRENT_STREAM).get() == aborted.streamId()) {
-            aborted.connection().close(); // Removes the connection from the pool.
-            ProxyTransport.abort(channel);
-        }
+        var effective = upstream != null && rejection.isSafeToRetry() ? Rejection.NO_RESPONSE : rejection;
+        upstream = null;
+        responseEnded = true;
+        startResponse(effective.toResponse(!request.hasMethod(HttpMethod.HEAD)));
+        connection.closeUpstream();
+        connection.advance();
     }
 
-    /** Returns whether the exchange has ended, or only its last bytes remain to be written. */
+    /** Returns whether the exchange has ended, or only its last bytes remain to be written to the client. */
     boolean isAnswered() {
-        return finished || (request.response().ended() && !stream);
+        return connection.isClosed() || (responseEnded && upstream == null);
     }
 
-    /** Returns whether this is a WebSocket or an event stream, which does not end on its own. */
-    boolean isStream() {
-        return stream;
+    ProxiedRequest request() {
+        return request;
     }
 
-    boolean isForwarded() {
-        return request.headers().contains(Headers.FORWARDED);
+    ProxiedResponse response() {
+        return response;
     }
 
-    boolean isBodyFlowing() {
-        return outbound != null
-                && !bodyHeldBack
-                && ProxyTransport.channelOf(outbound.connection()).isWritable();
-    }
-
-    boolean isClientReading() {
-        return connection.isWritable();
+    ClientConnection connection() {
+        return connection;
     }
 
     boolean isOlderThan(Duration age) {

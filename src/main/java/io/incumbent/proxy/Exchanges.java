@@ -2,20 +2,16 @@ package io.incumbent.proxy;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.Causes;
-import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogMessage;
-import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.time.Deadline;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ConnectTimeoutException;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.RequestOptions;
+import io.netty.channel.EventLoop;
 import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Optional;
-import org.jboss.logging.Logger.Level;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Dispatches incoming requests, and queues them while no route is available. A request is retried only if the proxy
@@ -27,79 +23,86 @@ final class Exchanges implements Exchange.Listener {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(25);
 
-    /** The leader returns a forwarded request after this time, so that the sender can enforce its wait timeout. */
-    private static final Duration MAX_FORWARDED_WAIT = Duration.ofSeconds(1);
+    /** The leader returns a forwarded request after this time, so that the sender counts it as waiting. */
+    private static final Duration MAX_FORWARDED_WAIT = Duration.ofMillis(250);
 
-    /** Requests up to this size are admitted even while stalled uploads hold most of the memory. */
-    private static final int SMALL_BODY_BYTES = 4096;
+    /** A client that has closed its side has probably given up, so its request must not be executed much later. */
+    private static final Duration MAX_HALF_CLOSED_WAIT = Duration.ofSeconds(1);
 
-    private final Vertx vertx;
-    private final HttpClient client;
+    /** How long another proxy's report of a half-full queue counts. It is repeated with every attempt. */
+    private static final Duration REPORT_LIFETIME = Duration.ofSeconds(1);
+
+    private final EventLoop loop;
     private final Routes routes;
     private final SentRequests sent;
-    private final ClientConnections connections;
+    private final ProxyMemory memory;
+    private final ProxyMetrics metrics;
     private final InstanceIdentity identity;
     private final Limits limits;
-    private final RateLimitedLog log = new RateLimitedLog(Log.of(ProxyService.class), System::nanoTime);
-
     private final WaitQueue<Exchange> queue = new WaitQueue<>();
+    private final LinkedHashSet<Exchange> halfClosed = new LinkedHashSet<>();
     private Duration waitTimeout;
     private int open;
     private boolean pollScheduled;
     private long lastArrival = System.nanoTime() - Duration.ofDays(1).toNanos();
     private Optional<Route> failedRoute = Optional.empty();
     private Deadline retryAt = new Deadline(System.nanoTime());
+    private Deadline standbyHalfFullUntil = new Deadline(System.nanoTime());
     private String lastError = "";
 
     Exchanges(
-            Vertx vertx,
-            HttpClient client,
+            EventLoop loop,
             Routes routes,
             SentRequests sent,
-            ClientConnections connections,
+            ProxyMemory memory,
+            ProxyMetrics metrics,
             InstanceIdentity identity,
             Limits limits,
             Duration waitTimeout) {
-        this.vertx = vertx;
-        this.client = client;
+        this.loop = loop;
         this.routes = routes;
         this.sent = sent;
-        this.connections = connections;
+        this.memory = memory;
+        this.metrics = metrics;
         this.identity = identity;
         this.limits = limits;
         this.waitTimeout = waitTimeout;
     }
 
-    void handle(HttpServerRequest request) {
+    @Override
+    public void onStarted(Exchange exchange) {
         lastArrival = System.nanoTime();
-        connections.of(request).ifPresent(connection -> {
-            var exchange = new Exchange(request, connection, this);
-            open++;
-            // Responding from a separate task keeps pipelined requests from nesting on the stack.
-            rejectionOf(request)
-                    .ifPresentOrElse(
-                            rejection -> vertx.runOnContext(_ -> exchange.fail(rejection)),
-                            () -> connectOrWait(exchange));
-        });
-    }
-
-    private Optional<Rejection> rejectionOf(HttpServerRequest request) {
-        var nonce = request.getHeader(Headers.FORWARDED);
-        if (!Headers.isSupported(request)) {
-            return Optional.of(Rejection.UNSUPPORTED);
-        } else if (nonce != null && !nonce.endsWith(identity.nonce())) {
-            return Optional.of(Rejection.RETURNED);
-        } else if (request.headers().contains(Headers.PROXY, identity.instance(), false)) {
-            return Optional.of(Rejection.LOOP);
+        metrics.setLoad(++open, queue.size());
+        var request = exchange.request();
+        var rejection = request.rejectionBy(identity);
+        if (rejection != null) {
+            exchange.fail(rejection, "");
+            return;
         }
-        return open > limits.requests() || (connections.isLowOnMemory() && Headers.mayExceed(request, SMALL_BODY_BYTES))
-                ? Optional.of(Rejection.OVERLOADED)
-                : Optional.empty();
+        if (request.isFromHalfFullQueue()) {
+            standbyHalfFullUntil = Deadline.after(REPORT_LIFETIME, lastArrival);
+        }
+        if (open > limits.requests() && !halfClosed.isEmpty()) {
+            halfClosed.getFirst().connection().abort();
+        }
+        if (open <= limits.requests()
+                && !memory.isTooLowFor(
+                        request.memoryBytes() + exchange.connection().channel().memoryBytes())) {
+            connectOrWait(exchange);
+        } else if (request.isForwarded() && (!queue.isEmpty() || !routes.isLocal())) {
+            exchange.fail(Rejection.RETURNED, ""); // The sender has room for it until the leader has changed.
+        } else {
+            exchange.fail(Rejection.OVERLOADED, "");
+        }
     }
 
     private void connectOrWait(Exchange exchange) {
+        if (exchange.isAnswered()) {
+            return;
+        }
         usableRoute()
-                .filter(route -> route instanceof Route.Local || !exchange.isForwarded())
+                .filter(route ->
+                        route instanceof Route.Local || !exchange.request().isForwarded())
                 .ifPresentOrElse(route -> connect(exchange, route), () -> await(exchange));
     }
 
@@ -109,14 +112,21 @@ final class Exchanges implements Exchange.Listener {
     }
 
     private void connect(Exchange exchange, Route route) {
-        var address = route.address();
-        client.request(new RequestOptions()
-                        .setServer(address)
-                        .setHost(address.host())
-                        .setPort(address.port()))
-                .onComplete(
-                        outbound -> onConnected(exchange, route, outbound),
-                        error -> onConnectFailed(exchange, route, error));
+        try {
+            var upstream = exchange.connection().connect(route);
+            var _ = upstream.connected().addListener(result -> {
+                if (exchange.isAnswered()) {
+                    return;
+                }
+                if (result.isSuccess()) {
+                    onConnected(exchange, upstream);
+                } else {
+                    onConnectFailed(exchange, route, result.cause());
+                }
+            });
+        } catch (UnknownHostException | ChannelException e) {
+            onConnectFailed(exchange, route, e);
+        }
     }
 
     private void onConnectFailed(Exchange exchange, Route route, Throwable error) {
@@ -129,20 +139,12 @@ final class Exchanges implements Exchange.Listener {
     }
 
     /** Checks the route again, because the term may have ended or a handover may have begun in the meantime. */
-    private void onConnected(Exchange exchange, Route route, HttpClientRequest outbound) {
-        outbound.exceptionHandler(_ -> {}); // The response reports the same errors.
-        if (exchange.isAnswered()
-                || !routes.current().equals(Optional.of(route))
-                || !ProxyTransport.channelOf(outbound.connection()).isActive()) {
-            outbound.reset();
+    private void onConnected(Exchange exchange, Upstream upstream) {
+        if (routes.current().equals(Optional.of(upstream.route()))) {
+            sent.add(exchange, upstream.route(), System.nanoTime());
+            exchange.send(upstream, isQueueHalfFull());
+        } else {
             await(exchange);
-            return;
-        }
-        sent.add(exchange, route);
-        try {
-            exchange.send(outbound, route);
-        } catch (RuntimeException _) { // Netty accepts some request lines and headers that it refuses to send.
-            exchange.fail(Rejection.NO_RESPONSE);
         }
     }
 
@@ -161,27 +163,31 @@ final class Exchanges implements Exchange.Listener {
 
     private void await(Exchange exchange) {
         if (!exchange.isAnswered()) {
+            exchange.connection().closeUpstream();
             queue.add(exchange);
             schedulePoll();
         }
     }
 
     private void schedulePoll() {
+        metrics.setLoad(open, queue.size());
         if (!pollScheduled && !queue.isEmpty()) {
             pollScheduled = true;
-            vertx.setTimer(POLL_INTERVAL.toMillis(), _ -> poll());
+            var _ = loop.schedule(this::poll, POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
     private void poll() {
         pollScheduled = false;
 
-        routes.refresh();
+        routes.refresh(loop);
         for (var exchange : queue.waiting()) {
-            if (exchange.isForwarded() && (!routes.isLeader() || exchange.isOlderThan(MAX_FORWARDED_WAIT))) {
-                exchange.fail(Rejection.RETURNED);
+            if (exchange.request().isForwarded() && (!routes.isLeader() || exchange.isOlderThan(MAX_FORWARDED_WAIT))) {
+                exchange.fail(Rejection.RETURNED, "");
+            } else if (halfClosed.contains(exchange) && exchange.isOlderThan(MAX_HALF_CLOSED_WAIT)) {
+                exchange.fail(Rejection.HALF_CLOSED, "");
             } else if (exchange.isOlderThan(waitTimeout)) {
-                exchange.fail(reasonForTimeout());
+                exchange.fail(reasonForTimeout(), routes.current().isPresent() ? lastError : "");
             }
         }
         release();
@@ -203,22 +209,43 @@ final class Exchanges implements Exchange.Listener {
     }
 
     @Override
-    public void onRejected(Rejection rejection) {
-        var message = LogMessage.of("the proxy failed a request because " + rejection.reason());
-        if (rejection == Rejection.APPLICATION_UNREACHABLE || rejection == Rejection.LEADER_UNREACHABLE) {
-            log.log(Level.WARN, rejection.name(), message.with("error", lastError), null);
-        } else if (rejection != Rejection.RETURNED) {
-            log.log(Level.WARN, rejection.name(), message, null);
-        }
+    public void onHalfClosed(Exchange exchange) {
+        halfClosed.add(exchange);
+    }
+
+    @Override
+    public void onRejected(Rejection rejection, String detail) {
+        metrics.recordRejection(rejection, detail);
+    }
+
+    @Override
+    public void onError(Throwable error) {
+        metrics.recordError(error);
+    }
+
+    @Override
+    public boolean isServing(Route route) {
+        return routes.isServing(route);
     }
 
     @Override
     public void onFinished(Exchange exchange) {
-        open--;
+        halfClosed.remove(exchange);
         if (queue.remove(exchange)) {
-            vertx.runOnContext(_ -> release());
+            loop.execute(this::release);
         }
         var _ = sent.remove(exchange);
+        metrics.setLoad(--open, queue.size());
+    }
+
+    /** The queue can use the capacity and the memory that the requests in progress do not. */
+    private boolean isQueueHalfFull() {
+        return !queue.isEmpty() && (queue.size() >= limits.requests() - open || memory.isHalfFull());
+    }
+
+    /** Returns whether the queue of this proxy, or of one that forwards to it, is at least half full. */
+    boolean isAnyQueueHalfFull(long now) {
+        return isQueueHalfFull() || !standbyHalfFullUntil.hasPassed(now);
     }
 
     /** Returns whether no request is waiting, and none has arrived for the given time. */

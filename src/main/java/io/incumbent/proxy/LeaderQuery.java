@@ -3,10 +3,9 @@ package io.incumbent.proxy;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.SqlStatement;
-import io.vertx.core.net.SocketAddress;
+import io.incumbent.platform.network.ServerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -30,10 +29,9 @@ record LeaderQuery(ConnectionPool pool, InstanceIdentity identity) implements Ro
         var row = found.get();
         var address = ProxySettings.parseUrl(row.address())
                 .orElseThrow(() -> new IOException("invalid address " + row.address()));
-        var resolved =
-                new InetSocketAddress(InetAddress.getByName(address.host()).getHostAddress(), address.port());
-        return Optional.of(new Routes.Registration(
-                row.term(), new Route.Remote(SocketAddress.inetSocketAddress(resolved), row.instance(), row.nonce())));
+        var resolved = new ServerAddress(InetAddress.getByName(address.host()).getHostAddress(), address.port());
+        return Optional.of(
+                new Routes.Registration(row.term(), new Route.Remote(resolved, row.instance(), row.nonce())));
     }
 
     private Optional<Row> select(Connection connection) throws SQLException {

@@ -6,9 +6,9 @@ import io.incumbent.platform.os.OpenFileLimit;
  * Keeps the proxy's load from exhausting the memory or the file descriptors that the election needs.
  *
  * @param requests the number of requests, waiting or in progress, including WebSockets and event streams
- * @param inputBytes the memory for headers, and for the parts of bodies that have been read but not sent
+ * @param memoryBytes the memory for headers, and for the parts of bodies that have been read but not sent
  */
-record Limits(int requests, long inputBytes) {
+record Limits(int requests, long memoryBytes) {
 
     private static final int HEAP_BYTES_PER_REQUEST = 64 * 1024;
     private static final int MAX_REQUESTS = 16_384;

@@ -7,6 +7,7 @@ import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ public final class ProxyService implements TermWork {
     private final LeadershipEvents events;
     private final InstanceIdentity identity;
     private final ConnectionPool pool;
+    private final MeterRegistry registry;
     private volatile Optional<ProxyServer> server = Optional.empty();
 
     ProxyService(
@@ -28,12 +30,14 @@ public final class ProxyService implements TermWork {
             Leadership leadership,
             LeadershipEvents events,
             InstanceIdentity identity,
-            ConnectionPool pool) {
+            ConnectionPool pool,
+            MeterRegistry registry) {
         this.settings = beans.settings();
         this.leadership = leadership;
         this.events = events;
         this.identity = identity;
         this.pool = pool;
+        this.registry = registry;
     }
 
     public boolean isEnabled() {
@@ -45,7 +49,7 @@ public final class ProxyService implements TermWork {
         settings.ifPresent(it -> {
             var limits = Limits.ofThisProcess();
             var routes = new Routes(leadership, identity, target, it.target(), new LeaderQuery(pool, identity));
-            var started = new ProxyServer(it, limits, identity, target, routes);
+            var started = new ProxyServer(it, limits, identity, target, routes, registry);
             started.listen();
             server = Optional.of(started);
             events.subscribe(() -> server.ifPresent(ProxyServer::onLeadershipChanged));
@@ -54,6 +58,14 @@ public final class ProxyService implements TermWork {
                     .with("target", it.target())
                     .with("maxRequests", limits.requests()));
         });
+    }
+
+    /** Keeps serving until the requests that are now open have ended. Call this before {@link #drain}. */
+    public void awaitOpenRequests() throws InterruptedException {
+        var running = server;
+        if (running.isPresent()) {
+            running.get().awaitOpenRequests();
+        }
     }
 
     @Override

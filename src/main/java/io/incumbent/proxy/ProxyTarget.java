@@ -12,5 +12,8 @@ public interface ProxyTarget {
     /** Returns whether the work has ended for good, so that a handover has no reason to wait for its requests. */
     boolean hasEnded();
 
+    /** Returns whether the work has failed, so that it should get no new requests during a handover. */
+    boolean hasFailed();
+
     Duration stopTimeout();
 }

@@ -1,8 +1,11 @@
 package io.incumbent.proxy;
 
-import io.vertx.core.Future;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpServerResponse;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
 
 /** A response that the proxy generates itself. HTTP 503 always means that no application has seen the request. */
 enum Rejection {
@@ -12,8 +15,14 @@ enum Rejection {
     APPLICATION_UNREACHABLE(503, "the leader's application did not accept a connection in time"),
     OVERLOADED(503, "too many requests are waiting or in progress"),
 
+    HALF_CLOSED(503, "the client closed its side of the connection while the request was waiting"),
     NO_RESPONSE(502, "the application did not respond, but it may have processed the request"),
-    UNSUPPORTED(501, "CONNECT and transfer codings other than chunked are not supported"),
+    INVALID_RESPONSE(502, "the application sent an invalid response, but it may have processed the request"),
+    MALFORMED(400, "the request is not valid HTTP"),
+    INVALID_HOST(400, "the request must have exactly one valid Host header"),
+    URI_TOO_LONG(414, "the request line is longer than 16 KiB"),
+    HEADERS_TOO_LARGE(431, "the request headers are larger than 32 KiB"),
+    UNSUPPORTED(501, "CONNECT, HTTP/2 and transfer codings other than chunked are not supported"),
     LOOP(508, "incumbent.proxy.target leads back to the proxy"),
 
     /** Returns a forwarded request to the proxy that sent it. */
@@ -33,15 +42,22 @@ enum Rejection {
         return reason;
     }
 
-    Future<Void> send(HttpServerResponse response) {
-        response.headers().clear();
+    boolean isSafeToRetry() {
+        return status == SERVICE_UNAVAILABLE || this == RETURNED;
+    }
+
+    HttpResponse toResponse(boolean withBody) {
+        var body = ("Incumbent: " + reason + ".\n").getBytes(StandardCharsets.US_ASCII);
+        var response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1,
+                HttpResponseStatus.valueOf(status),
+                withBody ? Unpooled.wrappedBuffer(body) : Unpooled.EMPTY_BUFFER);
+        var headers = response.headers().set("Content-Type", "text/plain").setInt("Content-Length", body.length);
         if (status == SERVICE_UNAVAILABLE) {
-            response.putHeader("Retry-After", "1");
+            headers.set("Retry-After", "1");
         } else if (this == RETURNED) {
-            response.putHeader(Headers.RETURNED, "true");
+            headers.set(Headers.RETURNED, "true");
         }
-        return response.setStatusCode(status)
-                .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain")
-                .end("Incumbent: " + reason + ".\n");
+        return response;
     }
 }

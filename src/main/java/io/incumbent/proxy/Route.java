@@ -1,15 +1,15 @@
 package io.incumbent.proxy;
 
 import io.incumbent.election.Term;
-import io.vertx.core.net.SocketAddress;
+import io.incumbent.platform.network.ServerAddress;
 
 /** Where a request is sent. */
 sealed interface Route {
 
-    SocketAddress address();
+    ServerAddress address();
 
     /** To the application of this instance, which is the leader. */
-    record Local(SocketAddress address, Term term, String instance) implements Route {}
+    record Local(ServerAddress address, Term term, String instance) implements Route {}
 
     /**
      * To the proxy of another instance.
@@ -17,5 +17,5 @@ sealed interface Route {
      * @param nonce the random value that the leader has registered. It proves that the request comes from its group and
      *     is meant for this very process, even if another one has taken over its address.
      */
-    record Remote(SocketAddress address, String instance, String nonce) implements Route {}
+    record Remote(ServerAddress address, String instance, String nonce) implements Route {}
 }

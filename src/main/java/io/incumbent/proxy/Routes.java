@@ -8,14 +8,12 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.network.ServerAddress;
 import io.incumbent.platform.time.Deadline;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jboss.logging.Logger.Level;
 
 /**
@@ -40,7 +38,7 @@ final class Routes {
     private final Leadership leadership;
     private final InstanceIdentity identity;
     private final ProxyTarget target;
-    private final SocketAddress targetAddress;
+    private final ServerAddress targetAddress;
     private final Directory directory;
     private final RateLimitedLog log = new RateLimitedLog(Log.of(ProxyService.class), System::nanoTime);
 
@@ -61,7 +59,7 @@ final class Routes {
         this.leadership = leadership;
         this.identity = identity;
         this.target = target;
-        this.targetAddress = SocketAddress.inetSocketAddress(targetAddress.port(), targetAddress.host());
+        this.targetAddress = targetAddress;
         this.directory = directory;
     }
 
@@ -78,6 +76,11 @@ final class Routes {
                 .map(route -> route);
     }
 
+    /** Returns whether requests currently go to this instance's application. */
+    boolean isLocal() {
+        return current().orElse(null) instanceof Route.Local;
+    }
+
     boolean isLeader() {
         return leadership.term().isPresent();
     }
@@ -90,22 +93,27 @@ final class Routes {
         };
     }
 
+    /** Returns false if the route leads to this instance's application, and that has stopped or is being stopped. */
+    boolean isServing(Route route) {
+        return !(route instanceof Route.Local local) || (!isOver(route) && target.acceptsRequests(local.term()));
+    }
+
     /** Holds back or admits new requests to this instance's application. Any thread may call this. */
     void setPaused(boolean paused) {
         this.paused = paused;
     }
 
     /** Looks up a new leader right away, so that its address is known if PostgreSQL goes down later. */
-    void followElection() {
+    void followElection(Executor loop) {
         leadership.state().leader().ifPresent(leader -> observe(leader.term().number(), leader.instance()));
         if (queriedTerm < latestTerm) {
-            query(false);
+            query(false, loop);
         }
     }
 
     /** Looks up the leader because requests are waiting. */
-    void refresh() {
-        query(true);
+    void refresh(Executor loop) {
+        query(true, loop);
     }
 
     private void observe(long term, String instance) {
@@ -115,7 +123,7 @@ final class Routes {
         }
     }
 
-    private void query(boolean mayRepeat) {
+    private void query(boolean mayRepeat, Executor loop) {
         long now = System.nanoTime();
         if (querying || !nextQuery.hasPassed(now) || isLeader()) {
             return;
@@ -124,9 +132,16 @@ final class Routes {
         queriedTerm = latestTerm;
         nextQuery = Deadline.after(MIN_QUERY_INTERVAL, now);
         var lookup = new CompletableFuture<Optional<Registration>>();
-        Future.fromCompletionStage(lookup, Vertx.currentContext())
-                .andThen(_ -> querying = false)
-                .onComplete(this::onFound, this::onLookupFailed);
+        var _ = lookup.whenCompleteAsync(
+                (found, error) -> {
+                    querying = false;
+                    if (error == null) {
+                        onFound(found);
+                    } else {
+                        onLookupFailed(error);
+                    }
+                },
+                loop);
         Thread.ofVirtual().name("proxy-lookup").start(() -> {
             try {
                 lookup.complete(directory.findLeader(mayRepeat));

@@ -2,8 +2,8 @@ package io.incumbent.proxy;
 
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,53 +13,71 @@ final class SentRequests {
     /** How long a response may still take, so that a client learns the outcome of work that has already been done. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(2);
 
+    /** How long an application has to react to an Expect header. HTTP/1.0 servers never do. */
+    private static final Duration CONTINUE_TIMEOUT = Duration.ofSeconds(1);
+
+    record Sent(Exchange exchange, Route route, long at) {
+
+        boolean isOlderThan(Duration age, long now) {
+            return now - at >= age.toNanos();
+        }
+    }
+
     private final Routes routes;
-    private final Map<Exchange, Route> sent = new HashMap<>();
+    private final Map<Exchange, Sent> sent = new HashMap<>();
     private final Map<Exchange, Deadline> expiring = new HashMap<>();
 
     SentRequests(Routes routes) {
         this.routes = routes;
     }
 
-    void add(Exchange exchange, Route route) {
-        sent.put(exchange, route);
+    void add(Exchange exchange, Route route, long now) {
+        sent.put(exchange, new Sent(exchange, route, now));
     }
 
     /** Returns the route on which the request was sent, if any. */
     Optional<Route> remove(Exchange exchange) {
         expiring.remove(exchange);
-        return Optional.ofNullable(sent.remove(exchange));
+        return Optional.ofNullable(sent.remove(exchange)).map(Sent::route);
     }
 
-    /** Returns whether this instance's application has no request left that would end on its own. */
-    boolean isDrained() {
-        return sent.entrySet().stream()
-                .noneMatch(it ->
-                        it.getValue() instanceof Route.Local && !it.getKey().isStream());
+    /** Returns the requests that this instance's application is working on, except for streams. */
+    List<Sent> inProgress() {
+        return sent.values().stream()
+                .filter(it -> it.route() instanceof Route.Local)
+                .filter(it ->
+                        !it.exchange().isAnswered() && !it.exchange().response().isStream())
+                .toList();
     }
 
     void closeStreams() {
-        sent.keySet().stream().filter(Exchange::isStream).toList().forEach(it -> it.fail(Rejection.NO_RESPONSE));
+        sent.keySet().stream()
+                .filter(it -> it.response().isStream())
+                .toList()
+                .forEach(it -> it.fail(Rejection.NO_RESPONSE, ""));
     }
 
-    void closeExpired(long now) {
-        var expired = new ArrayList<Exchange>();
-        sent.forEach((exchange, route) -> {
-            if (hasExpired(exchange, route, now)) {
-                expired.add(exchange);
+    void enforceTimeouts(long now) {
+        for (var request : List.copyOf(sent.values())) {
+            if (hasExpired(request.exchange(), request.route(), now)) {
+                request.exchange().fail(Rejection.NO_RESPONSE, "the term has ended");
+            } else if (request.route() instanceof Route.Local && request.isOlderThan(CONTINUE_TIMEOUT, now)) {
+                request.exchange().requestBody();
             }
-        });
-        expired.forEach(exchange -> exchange.fail(Rejection.NO_RESPONSE));
+        }
     }
 
     private boolean hasExpired(Exchange exchange, Route route, long now) {
+        boolean stream = exchange.response().isStream();
         // A slow client may still be reading a response that the former leader has sent in full.
-        boolean onlyClientIsLate = route instanceof Route.Remote && !exchange.isStream() && !exchange.isClientReading();
-        if (!routes.isOver(route) || onlyClientIsLate) {
+        boolean onlyClientIsLate = route instanceof Route.Remote
+                && !stream
+                && !exchange.connection().channel().isWritable();
+        if (exchange.isAnswered() || !routes.isOver(route) || onlyClientIsLate) {
             expiring.remove(exchange);
             return false;
         }
-        return exchange.isStream()
+        return stream
                 || expiring.computeIfAbsent(exchange, _ -> Deadline.after(GRACE_PERIOD, now))
                         .hasPassed(now);
     }

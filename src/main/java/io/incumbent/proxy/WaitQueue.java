@@ -59,6 +59,10 @@ final class WaitQueue<T> {
         return List.copyOf(waiting);
     }
 
+    int size() {
+        return waiting.size();
+    }
+
     boolean isEmpty() {
         return waiting.isEmpty();
     }

@@ -10,7 +10,8 @@ import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.network.ServerAddress;
 import io.incumbent.stores.Acceptor;
 import io.incumbent.stores.Ports;
-import io.vertx.core.net.SocketAddress;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,9 +52,11 @@ final class ProxyGroup implements AfterEachCallback {
         final TestLeadership leadership = new TestLeadership(new LeadershipNotifier());
         final ProxyServer proxy;
         volatile boolean active = true;
+        volatile boolean failed;
 
-        private final int port = Ports.free();
-        private final int applicationPort = Ports.free();
+        final MeterRegistry metrics = new SimpleMeterRegistry();
+        final int port = Ports.free();
+        final int applicationPort = Ports.free();
         private final InstanceIdentity identity = new InstanceIdentity("shop", "web-" + port, "web", "test");
         private final Queue<Socket> accepted = new ConcurrentLinkedQueue<>();
         private @Nullable Acceptor application;
@@ -66,15 +69,15 @@ final class ProxyGroup implements AfterEachCallback {
                     limits,
                     identity,
                     this,
-                    new Routes(leadership, identity, this, settings.target(), _ -> lookUp()));
+                    new Routes(leadership, identity, this, settings.target(), _ -> lookUp()),
+                    metrics);
             proxy.listen();
             resources.add(proxy::close);
         }
 
         /** Registers as the leader, which the instance itself does not know yet. */
         void register(long term) {
-            var route = new Route.Remote(
-                    SocketAddress.inetSocketAddress(port, HOST), identity.instance(), identity.nonce());
+            var route = new Route.Remote(new ServerAddress(HOST, port), identity.instance(), identity.nonce());
             registration = Optional.of(new Routes.Registration(term, route));
         }
 
@@ -121,6 +124,11 @@ final class ProxyGroup implements AfterEachCallback {
         @Override
         public boolean hasEnded() {
             return false;
+        }
+
+        @Override
+        public boolean hasFailed() {
+            return failed;
         }
 
         @Override

@@ -61,7 +61,8 @@ class ProxyHttpTest {
         var client =
                 standby.request("POST / HTTP/1.1\nHost: shop\nExpect: 100-continue\nTransfer-Encoding: Chunked\n\n");
         var application = leader.accept();
-        assertThat(application.readHead()).doesNotContainIgnoringCase("expect");
+        assertThat(application.readHead()).contains("Expect: 100-continue");
+        application.send("HTTP/1.1 100 Continue\n\n");
         assertThat(client.readHead()).startsWith("HTTP/1.1 100");
 
         client.send("4\nping\n");
@@ -157,7 +158,7 @@ class ProxyHttpTest {
         assertThat(leader.request("POST / HTTP/1.1\nTransfer-Encoding: gzip, chunked\n\n")
                         .readHead())
                 .startsWith("HTTP/1.1 501");
-        assertThat(leader.request("GET / HTTP/1.1\nIncumbent-Forwarded: other\n\n")
+        assertThat(leader.request("GET / HTTP/1.1\nHost: shop\nIncumbent-Forwarded: other\n\n")
                         .readHead())
                 .startsWith("HTTP/1.1 421");
     }

@@ -165,7 +165,9 @@ class ProxyRoutingTest {
         var replica = group.standby();
         var modest = replica.request(GET);
 
-        assertThat(replica.request(GET.repeat(40)).readHead()).startsWith("HTTP/1.1 503");
+        assertThat(replica.request(GET.replace("\n\n", "\n" + "a:\n".repeat(500) + "\n"))
+                        .readHead())
+                .startsWith("HTTP/1.1 503");
         replica.elect(7);
         assertThat(replica.respond(modest, OK)).startsWith("HTTP/1.1 200");
     }

@@ -1,6 +1,5 @@
 package io.incumbent.api.connection;
 
-import io.incumbent.proxy.ProxyTransport;
 import io.netty.bootstrap.ChannelInitializerExtension;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,7 +10,7 @@ import io.quarkus.arc.Arc;
 /**
  * Installs the connection limits on every listening channel and accepted connection. It is a Netty extension because
  * neither Quarkus nor Vert.x reports a connection before its first request is complete. Netty loads it through
- * META-INF/services if {@link #enable} has been called. The proxy has limits of its own.
+ * META-INF/services if {@link #enable} has been called. The proxy uses no bootstrap, so it is not affected.
  */
 public final class AcceptedConnections extends ChannelInitializerExtension {
 
@@ -22,9 +21,7 @@ public final class AcceptedConnections extends ChannelInitializerExtension {
 
     @Override
     public void postInitializeServerListenerChannel(ServerChannel channel) {
-        if (ProxyTransport.owns(channel)) {
-            return;
-        }
+
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelActive(ChannelHandlerContext context) {
@@ -37,9 +34,7 @@ public final class AcceptedConnections extends ChannelInitializerExtension {
 
     @Override
     public void postInitializeServerChildChannel(Channel channel) {
-        if (!ProxyTransport.owns(channel)) {
-            limits().onAccepted(channel);
-        }
+        limits().onAccepted(channel);
     }
 
     private static ConnectionLimits limits() {

@@ -7,6 +7,7 @@ import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.work.WorkEvent;
 import io.incumbent.election.work.WorkMachine;
+import io.incumbent.election.work.WorkRun;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Ticker;
@@ -51,6 +52,12 @@ public final class WorkTracker implements WorkMonitor {
     @Override
     public boolean acceptsRequests(Term term) {
         return !hasWork || machine.acceptsRequests(term);
+    }
+
+    @Override
+    public boolean hasFailed() {
+        var current = machine;
+        return !current.isHealthy() || current.run().verdict() != WorkRun.Verdict.NONE;
     }
 
     @Override

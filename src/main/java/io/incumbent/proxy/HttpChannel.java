@@ -1,0 +1,203 @@
+package io.incumbent.proxy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObjectEncoder;
+import io.netty.handler.codec.http.LastHttpContent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One socket, to either side. Everything that one read produces is written to the other side as one buffer, and nothing
+ * more is read until the kernel has accepted it. The memory therefore does not depend on the size of chunks or frames.
+ */
+final class HttpChannel extends ChannelDuplexHandler {
+
+    private static final int INITIAL_OUTPUT_BYTES = 1024;
+
+    /** How far a body has been relayed. */
+    enum Transfer {
+        PENDING,
+        COMPLETE,
+        /** The sender has closed the connection without marking the end of the body. */
+        CLOSED,
+        MALFORMED
+    }
+
+    private final MessageReader reader = new MessageReader();
+    private final SocketChannel socket;
+    private final ChannelHandlerContext context;
+    private final ProxyMemory memory;
+    private final Runnable onChange;
+
+    private @Nullable ByteBuf output;
+    private int unsentBytes;
+    private boolean inputEnded;
+    private boolean broken;
+
+    /** @param onChange runs when the socket has received data, has become writable again, or has ended */
+    HttpChannel(SocketChannel socket, HttpObjectEncoder<?> encoder, ProxyMemory memory, Runnable onChange) {
+        this.socket = socket;
+        this.memory = memory;
+        this.onChange = onChange;
+        // A failed write must not close the socket, because a server may respond and close without reading an upload.
+        socket.config()
+                .setAutoClose(false)
+                .setAllowHalfClosure(true)
+                .setKeepAlive(true)
+                .setRecvByteBufAllocator(memory);
+        this.context = socket.pipeline().addLast(this, encoder).firstContext();
+    }
+
+    MessageReader reader() {
+        return reader;
+    }
+
+    /** Relays as much of the current body as has arrived. Trailers are dropped. */
+    Transfer relayBodyTo(HttpChannel receiver) {
+        if (!receiver.isWritable()) {
+            return Transfer.PENDING;
+        }
+        while (reader.next() instanceof HttpContent chunk) {
+            if (chunk.decoderResult().isFailure()) {
+                return Transfer.MALFORMED;
+            }
+            receiver.send(chunk.content());
+            if (chunk instanceof LastHttpContent) {
+                receiver.send(LastHttpContent.EMPTY_LAST_CONTENT);
+                return Transfer.COMPLETE;
+            }
+        }
+        return inputEnded ? Transfer.CLOSED : Transfer.PENDING;
+    }
+
+    /** Encodes a part of a message for the next {@link #flushOutput}. */
+    void send(Object part) {
+        if (!broken) {
+            var _ = socket.write(part, socket.voidPromise());
+        }
+    }
+
+    /** Collects the output of the encoder. */
+    @Override
+    public void write(ChannelHandlerContext unused, Object message, ChannelPromise promise) {
+        var bytes = (ByteBuf) message;
+        if (bytes.isReadable()) {
+            if (output == null) {
+                output = socket.alloc().ioBuffer(Math.max(INITIAL_OUTPUT_BYTES, bytes.readableBytes()));
+            }
+            output.writeBytes(bytes);
+        }
+        bytes.release();
+    }
+
+    void flushOutput() {
+        var bytes = output;
+        if (bytes == null || !isWritable()) {
+            return;
+        }
+        output = null;
+        int size = bytes.capacity();
+        var written = context.writeAndFlush(bytes);
+        if (!written.isSuccess()) {
+            unsentBytes = size;
+            var _ = written.addListener(_ -> {
+                unsentBytes = 0;
+                broken |= !written.isSuccess();
+                onChange.run();
+            });
+        }
+    }
+
+    /** Resumes or suspends reading. */
+    void updateReading(boolean receiverIsWritable) {
+        boolean hasRoom = reader.needsInput() || reader.bufferBytes() < memory.readAhead();
+        socket.config().setAutoRead(receiverIsWritable && hasRoom && !inputEnded);
+    }
+
+    /** Treats all further bytes as opaque, in both directions. */
+    void switchProtocols() {
+        reader.expect(MessageReader.Format.OPAQUE);
+        if (!broken) {
+            socket.pipeline().removeLast();
+        }
+    }
+
+    /** Half-closes the connection, unless output is still pending. */
+    void shutDownOutput() {
+        flushOutput();
+        if (isWritable() && !socket.isOutputShutdown()) {
+            var _ = socket.shutdownOutput();
+        }
+    }
+
+    /** Sets whether closing resets the connection. The kernel applies this even if the process is killed. */
+    void setResetOnClose(boolean reset) {
+        if (socket.isOpen()) {
+            socket.config().setSoLinger(reset ? 0 : -1);
+        }
+    }
+
+    /** Closes the connection without waiting for pending output, and frees its memory immediately. */
+    void abort() {
+        broken = true;
+        inputEnded = true;
+        reader.clear();
+        if (output != null) {
+            output.release();
+            output = null;
+        }
+        var _ = socket.close();
+    }
+
+    boolean isWritable() {
+        return unsentBytes == 0;
+    }
+
+    boolean hasInputEnded() {
+        return inputEnded;
+    }
+
+    /** Returns whether the connection has failed, as opposed to having been closed in an orderly way. */
+    boolean isBroken() {
+        return broken;
+    }
+
+    /** Returns whether the connection is open in both directions, and has no data in either. */
+    boolean isReusable() {
+        return !inputEnded && !broken && reader.isEmpty() && isWritable() && !socket.isOutputShutdown();
+    }
+
+    long memoryBytes() {
+        return reader.decoderBytes() + reader.bufferBytes() + unsentBytes + (output == null ? 0 : output.capacity());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext unused, Object message) {
+        var bytes = (ByteBuf) message;
+        reader.append(bytes);
+        bytes.release();
+        onChange.run();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext unused, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            onChange.run();
+        }
+    }
+
+    /** Keeps the input, which may contain a complete response. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext unused, Throwable cause) {
+        broken = true;
+        inputEnded = true;
+        var _ = socket.close();
+        onChange.run();
+    }
+}

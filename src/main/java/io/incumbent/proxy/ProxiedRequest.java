@@ -1,0 +1,202 @@
+package io.incumbent.proxy;
+
+import io.incumbent.platform.config.InstanceIdentity;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.util.AsciiString;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Validates the request line and the headers from a client, and rewrites them for the next hop. */
+final class ProxiedRequest {
+
+    /** A flag in {@link Headers#FORWARDED}: the client, and not just the sending proxy, expects HTTP 100. */
+    private static final String EXPECT_FLAG = "expect;";
+
+    /** A flag in {@link Headers#FORWARDED}: the wait queue of the sending proxy is at least half full. */
+    private static final String HALF_FULL_FLAG = "half-full;";
+
+    private static final AsciiString FORWARDED_FOR = AsciiString.cached("X-Forwarded-For");
+
+    /** CGI, WSGI and PHP do not distinguish a hyphen from other punctuation in a header's name. */
+    private static final Pattern RESERVED = Pattern.compile("(?i)incumbent.(term|proxy|forwarded)");
+
+    private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}");
+    private static final Pattern HOST = Pattern.compile("[^\\s/\\\\?#@]*");
+
+    /** A body of this size fits into the initial TCP window, so the kernel sends it without waiting. */
+    private static final int SMALL_BODY_BYTES = 8192;
+
+    private final HttpRequest head;
+    private final @Nullable Rejection defect;
+    private final @Nullable String forwarded;
+    private final boolean http10;
+    private final boolean keepAlive;
+    private final boolean expectsContinue;
+    private final boolean webSocket;
+    private final long maxBodyBytes;
+    private List<String> proxies;
+    private long memoryBytes;
+
+    ProxiedRequest(HttpRequest head, long memoryBytes, String clientAddress) {
+        var headers = head.headers();
+        this.head = head;
+        this.memoryBytes = memoryBytes;
+        this.defect = defectOf(head);
+        this.forwarded = headers.get(Headers.FORWARDED);
+        this.proxies = headers.getAll(Headers.PROXY);
+        this.http10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        this.keepAlive = defect == null && HttpUtil.isKeepAlive(head);
+        boolean chunked = headers.contains(HttpHeaderNames.TRANSFER_ENCODING);
+        var length = defect == null ? headers.get(HttpHeaderNames.CONTENT_LENGTH, "0") : "0";
+        this.maxBodyBytes = chunked ? Long.MAX_VALUE : Long.parseLong(length);
+        this.expectsContinue = maxBodyBytes > 0
+                && (forwarded == null ? HttpUtil.is100ContinueExpected(head) : forwarded.contains(EXPECT_FLAG));
+        this.webSocket = headers.contains(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true)
+                && headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)
+                && head.method().equals(HttpMethod.GET)
+                && maxBodyBytes == 0;
+        if (defect == null) {
+            rewrite(clientAddress, chunked);
+        }
+    }
+
+    private static @Nullable Rejection defectOf(HttpRequest head) {
+        if (head.decoderResult().isFailure()) {
+            ReferenceCountUtil.release(head);
+            return switch (head.decoderResult().cause()) {
+                case TooLongHttpLineException _ -> Rejection.URI_TOO_LONG;
+                case TooLongHttpHeaderException _ -> Rejection.HEADERS_TOO_LARGE;
+                default -> Rejection.MALFORMED;
+            };
+        }
+        boolean http10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        if (head.method().equals(HttpMethod.CONNECT)
+                || !Headers.hasSupportedCoding(head.headers())
+                || (!http10 && !head.protocolVersion().equals(HttpVersion.HTTP_1_1))) {
+            return Rejection.UNSUPPORTED;
+        }
+        var hosts = head.headers().getAll(HttpHeaderNames.HOST);
+        boolean valid = hosts.isEmpty()
+                ? http10
+                : hosts.size() == 1 && HOST.matcher(hosts.getFirst()).matches();
+        return valid ? null : Rejection.INVALID_HOST;
+    }
+
+    private void rewrite(String clientAddress, boolean chunked) {
+        var headers = head.headers();
+        var clients = new ArrayList<>(headers.getAll(FORWARDED_FOR));
+        Headers.removeHopByHop(headers);
+        var reserved = new HashSet<CharSequence>();
+        headers.iteratorCharSequence().forEachRemaining(header -> {
+            var name = header.getKey();
+            if (Character.toLowerCase(name.charAt(0)) == 'i'
+                    && RESERVED.matcher(name).matches()) {
+                reserved.add(name);
+            }
+        });
+        reserved.forEach(headers::remove);
+        if (forwarded == null) { // The application sees one hop, whichever instance received the request.
+            clients.add(clientAddress);
+            headers.set(FORWARDED_FOR, String.join(", ", clients));
+        }
+        if (chunked) {
+            headers.set("Transfer-Encoding", "chunked"); // Some servers are case-sensitive.
+        }
+        if (webSocket) {
+            headers.set("Connection", "Upgrade").set("Upgrade", "websocket");
+        }
+        // Netty reads bytes outside ASCII as ISO 8859-1, but would write them as UTF-8.
+        var uri = NON_ASCII.matcher(head.uri()).replaceAll(match -> "%%%02X"
+                .formatted(match.group().charAt(0) & 0xff));
+        memoryBytes += uri.length() - head.uri().length();
+        head.setProtocolVersion(HttpVersion.HTTP_1_1).setUri(uri);
+    }
+
+    /** Returns why this instance must not pass the request on, or null if it may. */
+    @Nullable
+    Rejection rejectionBy(InstanceIdentity identity) {
+        if (defect != null) {
+            return defect;
+        } else if (forwarded != null && !forwarded.endsWith(identity.nonce())) {
+            return Rejection.RETURNED;
+        }
+        return proxies.contains(identity.instance()) ? Rejection.LOOP : null;
+    }
+
+    HttpRequest headFor(Route route, boolean queueHalfFull) {
+        var headers = head.headers().remove(HttpHeaderNames.EXPECT).remove(Headers.FORWARDED);
+        if (!headers.contains(HttpHeaderNames.HOST)) {
+            headers.set("Host", route.address().toString());
+        }
+        if (expectsContinue || (hasBody() && route instanceof Route.Remote)) {
+            headers.set("Expect", HttpHeaderValues.CONTINUE);
+        }
+        switch (route) {
+            case Route.Local local ->
+                headers.set(Headers.TERM, local.term().toString()).set(Headers.PROXY, local.instance());
+            case Route.Remote remote -> {
+                var flags = (expectsContinue ? EXPECT_FLAG : "") + (queueHalfFull ? HALF_FULL_FLAG : "");
+                headers.set(Headers.FORWARDED, flags + remote.nonce()).set(Headers.PROXY, proxies);
+            }
+        }
+        return head;
+    }
+
+    /** Frees the URI and the headers, once the request can no longer be sent again. */
+    void discardHead() {
+        head.setUri("/").headers().clear();
+        proxies = List.of();
+        memoryBytes = 2L * head.method().name().length() + (forwarded == null ? 0 : forwarded.length());
+    }
+
+    long memoryBytes() {
+        return memoryBytes;
+    }
+
+    boolean hasMethod(HttpMethod method) {
+        return head.method().equals(method);
+    }
+
+    boolean hasBody() {
+        return maxBodyBytes > 0;
+    }
+
+    boolean mayBeLarge() {
+        return maxBodyBytes > SMALL_BODY_BYTES;
+    }
+
+    boolean isForwarded() {
+        return forwarded != null;
+    }
+
+    boolean isFromHalfFullQueue() {
+        return forwarded != null && forwarded.contains(HALF_FULL_FLAG);
+    }
+
+    boolean isHttp10() {
+        return http10;
+    }
+
+    boolean isKeepAlive() {
+        return keepAlive;
+    }
+
+    boolean isWebSocket() {
+        return webSocket;
+    }
+
+    boolean expectsContinue() {
+        return expectsContinue;
+    }
+}

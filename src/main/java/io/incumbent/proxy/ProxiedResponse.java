@@ -1,0 +1,121 @@
+package io.incumbent.proxy;
+
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.util.Locale;
+
+/** Writes the response to one request, in a form that lets the client tell whether it is complete. */
+final class ProxiedResponse {
+
+    private final ProxiedRequest request;
+    private final HttpChannel client;
+
+    private boolean continued;
+    private boolean started;
+    private boolean stream;
+    private boolean keepAlive;
+    private boolean receivedUntilClose;
+    private boolean sentUntilClose;
+
+    ProxiedResponse(ProxiedRequest request, HttpChannel client) {
+        this.request = request;
+        this.client = client;
+    }
+
+    /** Tells the proxy that has forwarded the request to send the body, because the request will not be returned. */
+    void sendAccepted() {
+        var response = interim();
+        response.headers().set(Headers.ACCEPTED, "true");
+        client.send(response);
+    }
+
+    /** Tells the client to send the body, if it is waiting for that. */
+    void sendContinue() {
+        if (isContinuePending()) {
+            continued = true;
+            client.send(interim());
+        }
+    }
+
+    boolean isContinuePending() {
+        return request.expectsContinue() && !continued && !started;
+    }
+
+    private static HttpResponse interim() {
+        return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER);
+    }
+
+    void switchProtocols(HttpResponse head) {
+        started = true;
+        stream = true;
+        client.send(head);
+        client.switchProtocols();
+    }
+
+    /** @param last whether the connection has to be closed after this response */
+    void start(HttpResponse head, boolean last) {
+        var headers = head.headers();
+        Headers.removeHopByHop(headers);
+        boolean hasBody = !request.hasMethod(HttpMethod.HEAD)
+                && !head.status().equals(HttpResponseStatus.NO_CONTENT)
+                && !head.status().equals(HttpResponseStatus.NOT_MODIFIED);
+        receivedUntilClose = hasBody && !Headers.hasFraming(headers);
+        if (request.isHttp10()) {
+            headers.remove(HttpHeaderNames.TRANSFER_ENCODING);
+        } else if (receivedUntilClose) {
+            headers.set("Transfer-Encoding", "chunked");
+        }
+        sentUntilClose = hasBody && !Headers.hasFraming(headers);
+        if (sentUntilClose) {
+            client.setResetOnClose(true); // An orderly close would mark the end of the body.
+        }
+        keepAlive = request.isKeepAlive() && !last && !sentUntilClose;
+        if (!keepAlive || request.isHttp10()) {
+            headers.set("Connection", keepAlive ? "keep-alive" : "close");
+        }
+        started = true;
+        stream = request.hasMethod(HttpMethod.GET)
+                && headers.get(HttpHeaderNames.CONTENT_TYPE, "")
+                        .toLowerCase(Locale.ROOT)
+                        .startsWith("text/event-stream");
+        client.send(head.setProtocolVersion(request.isHttp10() ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1));
+    }
+
+    /**
+     * Ends a body whose sender has closed the connection, or has violated the framing.
+     *
+     * @param orderly whether the sender has closed the connection on purpose
+     * @return false if only a reset can tell the client that the body is truncated
+     */
+    boolean endAtClose(boolean orderly) {
+        if (receivedUntilClose && orderly) {
+            client.send(LastHttpContent.EMPTY_LAST_CONTENT);
+            return true;
+        }
+        keepAlive = false;
+        return !sentUntilClose;
+    }
+
+    /** Call this when the last byte has been written. Returns whether the connection can take another request. */
+    boolean complete() {
+        if (sentUntilClose) {
+            client.setResetOnClose(false);
+        }
+        return keepAlive;
+    }
+
+    boolean hasStarted() {
+        return started;
+    }
+
+    /** Returns whether this is a WebSocket or an event stream that never ends, and whose client can reconnect. */
+    boolean isStream() {
+        return stream;
+    }
+}

@@ -1,0 +1,56 @@
+package io.incumbent.proxy;
+
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+
+/** Counts the memory that all connections hold, and tells Netty how much to read from one of them at a time. */
+final class ProxyMemory extends DefaultMaxMessagesRecvByteBufAllocator {
+
+    // Buffers grow in powers of two, and these sizes leave room for the framing of a chunk.
+    private static final int SMALL_READ = 4000;
+    private static final int LARGE_READ = 16_000;
+
+    private final long limit;
+    private long used;
+
+    ProxyMemory(long limit) {
+        super(1);
+        this.limit = limit;
+    }
+
+    void add(long bytes) {
+        used += bytes;
+    }
+
+    /** Returns how much of a waiting request to read. Only after its end can the proxy see that the client has left. */
+    int readAhead() {
+        return isPlentiful() ? 2 * LARGE_READ : SMALL_READ;
+    }
+
+    /** Returns whether a new request of this size would risk the eviction of one that has already been accepted. */
+    boolean isTooLowFor(long bytes) {
+        return used > limit / 4 * 3 && bytes > 2 * SMALL_READ;
+    }
+
+    boolean isHalfFull() {
+        return used > limit / 2;
+    }
+
+    boolean isExceeded() {
+        return used > limit;
+    }
+
+    /** Otherwise, reads are so small that every request can stall in both directions within the budget. */
+    private boolean isPlentiful() {
+        return used < limit / 8;
+    }
+
+    @Override
+    public ExtendedHandle newHandle() {
+        return new MaxMessageHandle() {
+            @Override
+            public int guess() {
+                return isPlentiful() ? LARGE_READ : SMALL_READ;
+            }
+        };
+    }
+}

@@ -1,0 +1,88 @@
+package io.incumbent.proxy;
+
+import io.incumbent.platform.time.Deadline;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.http.HttpRequestEncoder;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection to the next hop. It belongs to one client connection and is never shared, because an application can
+ * send excess bytes at any time after a response, and these would be read as the response to another client.
+ */
+final class Upstream {
+
+    /**
+     * Shorter than the idle timeout of common servers. If the server closed a connection while a request was on its
+     * way, that request would fail, because it is never sent again.
+     */
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 2000;
+
+    private final Route route;
+    private final HttpChannel channel;
+    private final ChannelFuture connected;
+    private final boolean loopback;
+    private @Nullable Deadline idleUntil;
+    private boolean mayBeSending;
+
+    Upstream(Route route, EventLoop loop, ProxyMemory memory, Runnable onChange) throws UnknownHostException {
+        var host = InetAddress.getByName(route.address().host());
+        var socket = new NioSocketChannel();
+        socket.config().setConnectTimeoutMillis(CONNECT_TIMEOUT_MILLIS);
+        this.route = route;
+        this.loopback = host.isLoopbackAddress();
+        this.channel = new HttpChannel(socket, new HttpRequestEncoder(), memory, onChange);
+        var _ = loop.register(socket);
+        this.connected =
+                socket.connect(new InetSocketAddress(host, route.address().port()));
+    }
+
+    Route route() {
+        return route;
+    }
+
+    HttpChannel channel() {
+        return channel;
+    }
+
+    ChannelFuture connected() {
+        return connected;
+    }
+
+    /** @param largeRequest whether the kernel may still be sending a request that got an early response */
+    void release(boolean largeRequest, long now) {
+        mayBeSending = largeRequest;
+        idleUntil = Deadline.after(IDLE_TIMEOUT, now);
+    }
+
+    boolean tryReuse(Route wanted, long now) {
+        if (idleUntil == null || isStale(now) || !route.equals(wanted)) {
+            return false;
+        }
+        idleUntil = null;
+        return true;
+    }
+
+    /** Returns whether the connection is idle and must not carry another request. */
+    boolean isStale(long now) {
+        return idleUntil != null && (idleUntil.hasPassed(now) || !channel.isReusable());
+    }
+
+    /**
+     * After a response, a reset keeps clients without keep-alive from using up the local ports in TIME_WAIT, which
+     * Linux reuses only on loopback. During a request, a reset tells another proxy that this is not a half-close.
+     */
+    void close() {
+        if (idleUntil == null ? route instanceof Route.Remote : !loopback && !mayBeSending) {
+            channel.setResetOnClose(true);
+        }
+        channel.abort();
+    }
+}
