@@ -186,3 +186,22 @@ tests:
         exp_samples:
           - labels: '{alertname="IncumbentSignalsRefused",reason="equal_body"}'
             value: 1
+
+  - name: The proxy is briefly full, while invalid requests and aborted long polls raise no alert
+    interval: 30s
+    input_series:
+      - series: incumbent_proxy_requests_rejected_total{group="g",reason="overloaded",instance="a"}
+        values: 0x10 5x40
+      - series: incumbent_proxy_requests_rejected_total{group="g",reason="malformed",instance="a"}
+        values: 0+1x50
+      - series: incumbent_proxy_requests_rejected_total{group="g",reason="no_response",instance="a"}
+        values: 0+1x50
+    promql_expr_test:
+      - expr: count by (alertname, reason) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - labels: '{alertname="IncumbentProxyRejecting",reason="overloaded"}'
+            value: 1
+      - expr: count by (alertname, reason) (ALERTS)
+        eval_time: 17m
+        exp_samples: []

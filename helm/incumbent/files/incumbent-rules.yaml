@@ -367,6 +367,22 @@ groups:
             (open = {{ $value }}).
           runbook_url: docs/runbooks.md#incumbentbreakeropen
 
+  - name: incumbent-proxy
+    rules:
+      # These reasons lead to HTTP 503. Any client can cause most of the others, and so can a long poll in a handover.
+      - alert: IncumbentProxyRejecting
+        expr: |
+          sum by (cluster, namespace, group, reason) (
+            increase(incumbent_proxy_requests_rejected_total{reason=~"overloaded|no_leader|not_active|.+_unreachable"}[10m])
+          ) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The proxy of group {{ $labels.group }} is rejecting requests.
+          description: >-
+            About {{ $value | humanize }} requests were rejected in the last 10 minutes (reason: {{ $labels.reason }}).
+          runbook_url: docs/runbooks.md#incumbentproxyrejecting
+
   - name: incumbent-scrapes
     rules:
       # Applies only to jobs in which some target has exposed Incumbent metrics within the last day.

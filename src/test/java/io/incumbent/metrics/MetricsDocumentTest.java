@@ -71,8 +71,8 @@ class MetricsDocumentTest {
 
     @Test
     void documentedMetricsMatchScrape() {
-        // ObserverTest checks the remaining section.
-        var document = Document.read(Path.of("docs/metrics.md")).text().replaceFirst("(?s)## Observer.*?## ", "");
+        // ObserverTest and ProxyRoutingTest check the remaining sections.
+        var document = Document.read(Path.of("docs/metrics.md")).text().replaceAll("(?s)## (Proxy|Observer).*?## ", "");
         var documented = new TreeMap<String, Metric>();
         METRIC_ROW
                 .matcher(document)
