@@ -21,28 +21,32 @@ record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget 
                 || sent.inProgress().stream().allMatch(it -> it.at() - startedAt > 0);
     }
 
-    /**
-     * Ends the second phase, unless a request still has time. Streams and overdue requests are then aborted, because an
-     * application that stops gracefully would wait for them.
-     */
+    /** Returns whether the second phase is over, and then closes the streams. */
     boolean tryFinish(long now) {
-        boolean halfFull = exchanges.isAnyQueueHalfFull(now);
-        var remaining = sent.inProgress();
-        if (!target.hasEnded()) {
-            if (!remaining.stream().allMatch(it -> isOverdue(it, halfFull, now))) {
-                return false;
-            }
-            remaining.forEach(
-                    it -> it.exchange().fail(Rejection.NO_RESPONSE, "the handover could not wait any longer"));
+        abortOverdue(now);
+        boolean over = target.hasEnded()
+                || sent.inProgress().stream().allMatch(it -> it.isOlderThan(target.stopTimeout(), now));
+        if (over) {
+            sent.closeStreams();
         }
-        sent.closeStreams();
-        return true;
+        return over;
     }
 
-    private boolean isOverdue(SentRequests.Sent request, boolean halfFull, long now) {
-        return request.isOlderThan(target.stopTimeout(), now)
-                || (halfFull
-                        && request.exchange().request().hasMethod(HttpMethod.GET)
-                        && request.isOlderThan(MIN_AGE_TO_ABORT, now));
+    /**
+     * Aborts requests for which an application that stops gracefully would wait. While the queues have room, a request
+     * that may change data can still get its response, because its client would otherwise not learn the outcome.
+     */
+    void abortOverdue(long now) {
+        boolean halfFull = exchanges.isAnyQueueHalfFull(now);
+        for (var request : sent.inProgress()) {
+            var exchange = request.exchange();
+            boolean overdue = request.isOlderThan(target.stopTimeout(), now);
+            boolean abort = exchange.request().hasMethod(HttpMethod.GET)
+                    ? overdue || (halfFull && request.isOlderThan(MIN_AGE_TO_ABORT, now))
+                    : overdue && (halfFull || exchange.response().hasStarted());
+            if (abort) {
+                exchange.fail(Rejection.NO_RESPONSE, "the handover could not wait any longer");
+            }
+        }
     }
 }

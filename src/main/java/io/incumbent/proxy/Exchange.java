@@ -109,6 +109,9 @@ final class Exchange {
                 connection.closeUpstream();
             }
         }
+        if (upstream != null && responseEnded) {
+            response.endBeforeUpload();
+        }
         if (client.hasInputEnded() && !isAnswered()) {
             listener.onHalfClosed(this);
         }
@@ -151,11 +154,12 @@ final class Exchange {
                 return;
             }
         }
+        keepsUpstream &= client.isWritable(); // The application's idle timeout may be running while the client is slow.
         var transfer = upstream == null ? Transfer.PENDING : channel.relayBodyTo(client);
         if (transfer == Transfer.CLOSED || transfer == Transfer.MALFORMED) {
             keepsUpstream = false;
             needsWholeUpload = false;
-            if (!response.endAtClose(!channel.isBroken() && listener.isServing(from.route()))) {
+            if (!response.endAtClose(!channel.wasReset() && listener.isServing(from.route()))) {
                 connection.abort();
                 return;
             }

@@ -29,7 +29,7 @@ final class Headers {
     static final AsciiString RETURNED = AsciiString.cached("Incumbent-Returned");
 
     private static final List<AsciiString> HOP_BY_HOP = Stream.of(
-                    "Connection", "Keep-Alive", "Proxy-Connection", "Trailer", "Upgrade")
+                    "Connection", "Keep-Alive", "Proxy-Connection", "TE", "Trailer", "Upgrade")
             .map(AsciiString::cached)
             .toList();
 

@@ -1,5 +1,6 @@
 package io.incumbent.proxy;
 
+import io.incumbent.platform.logging.Causes;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -38,6 +39,7 @@ final class HttpChannel extends ChannelDuplexHandler {
     private int unsentBytes;
     private boolean inputEnded;
     private boolean broken;
+    private boolean reset;
 
     /** @param onChange runs when the socket has received data, has become writable again, or has ended */
     HttpChannel(SocketChannel socket, HttpObjectEncoder<?> encoder, ProxyMemory memory, Runnable onChange) {
@@ -108,6 +110,9 @@ final class HttpChannel extends ChannelDuplexHandler {
             var _ = written.addListener(_ -> {
                 unsentBytes = 0;
                 broken |= !written.isSuccess();
+                // A write consumes the socket's error. EPIPE means that an orderly close came before the reset.
+                reset |=
+                        !written.isSuccess() && !Causes.message(written.cause()).contains("Broken pipe");
                 onChange.run();
             });
         }
@@ -162,7 +167,12 @@ final class HttpChannel extends ChannelDuplexHandler {
         return inputEnded;
     }
 
-    /** Returns whether the connection has failed, as opposed to having been closed in an orderly way. */
+    /** Returns whether input may have been lost, because the peer did not close in an orderly way. */
+    boolean wasReset() {
+        return reset;
+    }
+
+    /** Returns whether nothing more can be written. */
     boolean isBroken() {
         return broken;
     }
@@ -196,6 +206,7 @@ final class HttpChannel extends ChannelDuplexHandler {
     @Override
     public void exceptionCaught(ChannelHandlerContext unused, Throwable cause) {
         broken = true;
+        reset = true;
         inputEnded = true;
         var _ = socket.close();
         onChange.run();

@@ -89,6 +89,7 @@ final class MessageReader {
             var config = new HttpDecoderConfig()
                     .setMaxInitialLineLength(MAX_LINE_BYTES)
                     .setMaxHeaderSize(MAX_HEADER_BYTES)
+                    .setAllowDuplicateContentLengths(format != Format.REQUESTS)
                     .setMaxChunkSize(Integer.MAX_VALUE);
             decoder = format == Format.REQUESTS ? new RequestDecoder(config) : new ResponseDecoder(config);
         }

@@ -102,6 +102,13 @@ final class ProxiedResponse {
         return !sentUntilClose;
     }
 
+    /** Marks the end of a complete response while the client is still sending. */
+    void endBeforeUpload() {
+        if (sentUntilClose) {
+            client.shutDownOutput();
+        }
+    }
+
     /** Call this when the last byte has been written. Returns whether the connection can take another request. */
     boolean complete() {
         if (sentUntilClose) {

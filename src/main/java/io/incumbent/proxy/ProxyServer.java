@@ -93,6 +93,9 @@ final class ProxyServer {
             if (routes.current().isPresent()) {
                 leaderSeenAt = now;
             }
+            if (routes.isPaused() && exchanges.isAnyQueueHalfFull(now)) {
+                drain.abortOverdue(now);
+            }
             sent.enforceTimeouts(now);
             connections.closeIdle(now);
         } catch (RuntimeException e) { // Netty would silently cancel all further sweeps.

@@ -103,6 +103,10 @@ final class Routes {
         this.paused = paused;
     }
 
+    boolean isPaused() {
+        return paused;
+    }
+
     /** Looks up a new leader right away, so that its address is known if PostgreSQL goes down later. */
     void followElection(Executor loop) {
         leadership.state().leader().ifPresent(leader -> observe(leader.term().number(), leader.instance()));

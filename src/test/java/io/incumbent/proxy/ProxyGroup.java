@@ -94,14 +94,22 @@ final class ProxyGroup implements AfterEachCallback {
             return track(new Socket(InetAddress.ofLiteral(HOST), port)).send(text);
         }
 
-        /** Accepts a connection as the application, which refuses connections until the first call. */
-        Wire accept() throws IOException {
+        void openApplicationPort() throws IOException {
             if (application == null) {
                 application =
                         new Acceptor(new ServerSocket(applicationPort, 0, InetAddress.ofLiteral(HOST)), accepted::add);
                 resources.add(application);
             }
+        }
+
+        /** Accepts a connection as the application, which refuses connections until its port is open. */
+        Wire accept() throws IOException {
+            openApplicationPort();
             return track(await("the proxy connects to the application").until(accepted::poll, Objects::nonNull));
+        }
+
+        double gauge(String name) {
+            return metrics.get("incumbent.proxy.requests." + name).gauge().value();
         }
 
         void closeApplicationPort() {

@@ -4,12 +4,16 @@ import static io.incumbent.proxy.ProxyGroup.GET;
 import static io.incumbent.proxy.ProxyGroup.OK;
 import static io.incumbent.proxy.ProxyGroup.POST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.SocketException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what the proxy does to messages. Most pass through both a standby and the leader. */
 @Timeout(120)
@@ -189,5 +193,88 @@ class ProxyHttpTest {
         leader.proxy.drain();
 
         assertThat(client.readAll()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "Host: a\nHost: b\n", "Host: a b\n", "Host: a\nContent-Length: x\n"})
+    void rejectsInvalidRequest(String headers) throws IOException {
+        assertThat(standby.request("GET / HTTP/1.1\n" + headers + "\n" + GET).readAll())
+                .startsWith("HTTP/1.1 400")
+                .containsOnlyOnce("Incumbent:");
+    }
+
+    @Test
+    void rejectsOversizedRequest() throws IOException {
+        var text = "a".repeat(40_000);
+        assertThat(standby.request("GET /" + text + " HTTP/1.1\n\n").readAll()).contains(" 414 ");
+        assertThat(standby.request(GET.replace("shop", text)).readAll()).contains(" 431 ");
+    }
+
+    @Test
+    void connectionHeaderCannotRemoveFraming() throws IOException {
+        standby.request(POST.replace("Host:", "Connection: Content-Length, Host\nHost:"));
+
+        assertThat(leader.accept().readUntil("order")).contains("Content-Length: 5", "Host: shop");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Transfer-Encoding: unknown", "Content-Length: 1\nContent-Length: 2"})
+    void rejectsInvalidResponse(String headers) throws IOException {
+        var client = standby.request(GET);
+
+        assertThat(leader.respond(client, "HTTP/1.1 200 OK\n" + headers + "\n\n"))
+                .startsWith("HTTP/1.1 502");
+        assertThat(client.readUntil("\n")).contains("invalid response");
+    }
+
+    @Test
+    void mergesEqualContentLengthsAndSendsHeadersBeforeBody() throws IOException {
+        assertThat(leader.respond(standby.request(GET), "HTTP/1.1 200 OK\nContent-Length: 4\nContent-Length: 4\n\n"))
+                .isEqualToIgnoringCase("HTTP/1.1 200 OK\nContent-Length: 4\n\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Content-Length: 0\n\nexcess", "Content-Length: 0\nConnection: Upgrade, close\n\n"})
+    void discardsConnectionThatCannotBeReused(String rest) throws IOException {
+        var client = standby.request(GET + POST);
+        leader.respond(client, "HTTP/1.1 200 OK\n" + rest);
+
+        assertThat(leader.respond(client, OK)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void neverGivesConnectionToAnotherClient() throws IOException {
+        leader.respond(standby.request(GET), "HTTP/1.1 200 OK\nContent-Length: 0\n\n");
+
+        assertThat(leader.respond(standby.request(POST), OK)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void honorsCloseAmongOtherConnectionOptions() throws IOException {
+        var client = standby.request(GET.replace("Host:", "Connection: TE, close\nHost:"));
+
+        assertThat(leader.respond(client, OK)).contains("Connection: close");
+        assertThat(client.readAll()).isEqualTo("done");
+    }
+
+    @Test
+    void requestsBodyIfApplicationIgnoresExpectation() throws IOException {
+        var client = standby.request("POST / HTTP/1.1\nHost: shop\nExpect: 100-continue\nContent-Length: 5\n\n");
+
+        assertThat(leader.respond(client, "")).isEqualTo("HTTP/1.1 100 Continue\n\n");
+    }
+
+    @Test
+    void resetsUnframedResponseOfApplicationThatWasStopped() throws IOException {
+        var client = standby.request("GET / HTTP/1.0\n\n");
+        var application = leader.accept();
+        application.readHead();
+        application.send("HTTP/1.0 200 OK\n\nrow");
+        client.readUntil("row");
+
+        leader.active = false;
+        application.socket().close();
+
+        assertThatThrownBy(client::readAll).isInstanceOf(SocketException.class);
     }
 }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,47 +36,6 @@ class ProxyRoutingTest {
         assertThat(application.readUntil("\n\norder")).contains("Incumbent-Term: 8");
         application.send(OK);
         assertThat(client.readHead()).startsWith("HTTP/1.1 200");
-    }
-
-    @Test
-    void handoverFinishesRequestsInProgressAndHoldsBackNewOnes() throws Exception {
-        var leader = group.leader();
-        var inProgress = leader.request(GET);
-        var application = leader.accept();
-        application.readHead();
-        var drained = new FutureTask<>(() -> {
-            leader.proxy.drain();
-            return true;
-        });
-        var drainer = Thread.ofPlatform().start(drained);
-        await("the handover waits")
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> drainer.getState() == Thread.State.TIMED_WAITING);
-        leader.request(POST);
-        var successor = group.standby();
-
-        assertThat(drained).isNotDone();
-        application.send(OK);
-        assertThat(inProgress.readUntil("done")).startsWith("HTTP/1.1 200");
-        drained.get();
-        leader.stepDown();
-        successor.elect(8);
-
-        assertThat(successor.accept().readUntil("order")).contains("Incumbent-Term: 8");
-    }
-
-    @Test
-    void handoverStopsWaitingAtStopTimeoutAndCanBeAbandoned() throws Exception {
-        group.stopTimeout = Duration.ofMillis(50);
-        var leader = group.leader();
-        leader.request(GET);
-        leader.accept().readHead();
-
-        leader.proxy.drain();
-        var held = leader.request(GET);
-        leader.proxy.resume();
-
-        assertThat(leader.respond(held, OK)).startsWith("HTTP/1.1 200");
     }
 
     @Test
@@ -154,6 +113,10 @@ class ProxyRoutingTest {
         application.readHead();
 
         assertThat(leader.request(GET).readAll()).startsWith("HTTP/1.1 503").contains("Retry-After: 1", "too many");
+        assertThat(leader.metrics
+                        .counter("incumbent.proxy.requests.rejected", "reason", "overloaded")
+                        .count())
+                .isOne();
         first.socket().close();
         application.readAll();
         assertThat(leader.respond(leader.request(GET), OK)).startsWith("HTTP/1.1 200");
@@ -183,5 +146,34 @@ class ProxyRoutingTest {
         assertThat(leader.respond(client, OK)).contains("Connection: close");
         assertThat(client.readAll()).isEqualTo("done");
         standby.proxy.finishRequests();
+    }
+
+    @Test
+    void exportsDocumentedMetrics() throws IOException {
+        var replica = group.standby();
+        var client = replica.request(GET);
+        await().until(() -> replica.gauge("open") == 1 && replica.gauge("waiting") == 1);
+
+        replica.elect(7);
+        replica.respond(client, OK);
+
+        await().until(() -> replica.gauge("open") == 0 && replica.gauge("waiting") == 0);
+        for (var meter : replica.metrics.getMeters()) {
+            assertThat(Path.of("docs/metrics.md"))
+                    .content()
+                    .contains(meter.getId().getName().replace('.', '_'));
+            meter.getId().getTags().forEach(tag -> assertThat(Path.of("docs/proxy.md"))
+                    .content()
+                    .contains("`" + tag.getValue() + "`"));
+        }
+    }
+
+    @Test
+    void dropsWaitingRequestOfClientThatMayHaveLeft() throws IOException {
+        var client = group.standby().request(POST);
+
+        client.socket().shutdownOutput();
+
+        assertThat(client.readAll()).startsWith("HTTP/1.1 503").contains("closed its side");
     }
 }
