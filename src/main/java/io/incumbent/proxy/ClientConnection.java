@@ -1,5 +1,6 @@
 package io.incumbent.proxy;
 
+import io.incumbent.platform.time.Deadline;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpContent;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection from a client or from another proxy. It runs one {@link Exchange} at a time. */
 final class ClientConnection {
+
+    /** How long a client may keep sending after its last response. Many read it only after their upload. */
+    private static final Duration MAX_LINGER = Duration.ofSeconds(30);
 
     private final ClientConnections connections;
     private final Exchange.Listener listener;
@@ -25,7 +29,7 @@ final class ClientConnection {
     private long memoryBytes;
     private boolean advancing;
     private boolean changed;
-    private boolean closing;
+    private @Nullable Deadline closeBy;
     private boolean closed;
 
     ClientConnection(
@@ -71,12 +75,14 @@ final class ClientConnection {
             channel.flushOutput();
             if (current.isAnswered() && channel.isWritable() && !channel.isBroken()) {
                 exchange = null;
-                closing = !current.response().complete();
+                if (!current.response().complete()) {
+                    beginClose();
+                }
                 changed = true;
                 listener.onFinished(current);
             }
-        } else if (closing) {
-            linger();
+        } else if (closeBy != null) {
+            linger(closeBy);
         } else {
             readRequest();
         }
@@ -94,18 +100,22 @@ final class ClientConnection {
             changed = true;
             listener.onStarted(exchange);
         } else if (part != null || channel.hasInputEnded()) {
-            closing = true;
-            changed = true;
+            beginClose();
         }
     }
 
+    private void beginClose() {
+        closeBy = Deadline.after(MAX_LINGER, System.nanoTime());
+        changed = true;
+    }
+
     /** Closes in stages, because closing a socket with unread data could destroy the response (RFC 9112, 9.6). */
-    private void linger() {
+    private void linger(Deadline limit) {
         closeUpstream();
-        if (channel.hasInputEnded()) {
+        activeAt = System.nanoTime();
+        if (channel.hasInputEnded() || limit.hasPassed(activeAt)) {
             abort();
         } else {
-            activeAt = System.nanoTime();
             channel.reader().clear();
             channel.shutDownOutput();
         }
@@ -188,7 +198,7 @@ final class ClientConnection {
     }
 
     boolean isClosing() {
-        return closing;
+        return closeBy != null;
     }
 
     /** Returns whether the next response has to be the last one. */

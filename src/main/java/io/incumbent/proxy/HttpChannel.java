@@ -111,8 +111,9 @@ final class HttpChannel extends ChannelDuplexHandler {
                 unsentBytes = 0;
                 broken |= !written.isSuccess();
                 // A write consumes the socket's error. EPIPE means that an orderly close came before the reset.
-                reset |=
-                        !written.isSuccess() && !Causes.message(written.cause()).contains("Broken pipe");
+                reset |= !written.isSuccess()
+                        && !Causes.anyMatch(
+                                written.cause(), it -> Causes.message(it).contains("Broken pipe"));
                 onChange.run();
             });
         }
