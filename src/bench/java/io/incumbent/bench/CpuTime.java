@@ -38,11 +38,11 @@ record CpuTime(Duration instance, Duration server, Duration senders) {
                 .formatted(micros(instance, signals), micros(server, signals), micros(senders, signals));
     }
 
-    private static double micros(Duration time, long signals) {
+    static double micros(Duration time, long signals) {
         return time.toNanos() / 1000.0 / signals;
     }
 
-    private static Duration of(ProcessHandle process) {
+    static Duration of(ProcessHandle process) {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }
 }

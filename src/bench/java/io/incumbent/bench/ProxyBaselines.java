@@ -7,35 +7,30 @@ import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.Program;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The servers that {@link ProxyBench} compares with. Neither logs requests or closes a connection during a run. */
+/** The servers that {@link ProxyBench} compares with. None logs requests or closes a connection during a run. */
 final class ProxyBaselines {
 
-    /** The response is the one that {@link SignalLoad} counts as a success. */
-    private static final String NGINX = """
-            daemon off;
-            master_process off;
-            pid nginx.pid;
-            events {}
-            http {
-                access_log off;
-                keepalive_requests 1000000000;
-                keepalive_timeout 1h;
-                client_body_temp_path temp;
-                proxy_temp_path temp;
-                fastcgi_temp_path temp;
-                uwsgi_temp_path temp;
-                scgi_temp_path temp;
-                server {
-                    listen 127.0.0.1:%d;
-                    return 200 '{"status":"accepted"}';
-                }
-            }
+    /**
+     * The backend reads the body before it responds, as an application does. A proxy cannot reuse a connection on which
+     * the response overtakes the body. The response is the one that {@link SignalLoad} counts as a success.
+     */
+    private static final String BACKEND = """
+            global
+                maxconn 1000
+                nbthread 1
+            frontend application
+                mode http
+                bind 127.0.0.1:%d
+                timeout client 1h
+                option http-buffer-request
+                http-request return status 200 content-type application/json string '{"status":"accepted"}'
             """;
 
-    /** HAProxy adds headers too, so that both proxies do comparable work. */
+    /** HAProxy adds headers too, so that all proxies do comparable work. */
     private static final String HAPROXY = """
             global
                 maxconn 1000
@@ -50,29 +45,57 @@ final class ProxyBaselines {
                 server backend 127.0.0.1:%d
             """;
 
+    /** Caddy adds X-Forwarded-For by default. Its pool has room for more connections than the benchmark uses. */
+    private static final String CADDY = """
+            {
+                admin off
+                auto_https off
+            }
+            http://:%d {
+                bind 127.0.0.1
+                reverse_proxy 127.0.0.1:%d {
+                    header_up Incumbent-Term 1
+                    transport http {
+                        compression off
+                        keepalive 1h
+                        keepalive_idle_conns_per_host 1000
+                    }
+                }
+            }
+            """;
+
     record Server(Process process, int port) {}
 
     private ProxyBaselines() {}
 
-    /** Starts nginx with a fixed response. */
+    /** Starts an HAProxy process that returns a fixed response. */
     static Server startBackend(ProcessGroup processes) throws IOException {
         int port = Ports.free();
-        var directory = processes.directory();
-        var file = Files.writeString(directory.resolve("nginx.conf"), NGINX.formatted(port));
-        var command = List.of(Program.NGINX.path(), "-e", "stderr", "-p", directory.toString(), "-c", file.toString());
-        return start(processes, command, port);
+        return start(processes, port, BACKEND.formatted(port), Program.HAPROXY.path(), "-db", "-f");
     }
 
     static Server startHaproxy(ProcessGroup processes, Server backend) throws IOException {
         int port = Ports.free();
-        var file = Files.writeString(
-                processes.directory().resolve("haproxy.cfg"), HAPROXY.formatted(port, backend.port()));
-        return start(processes, List.of(Program.HAPROXY.path(), "-db", "-f", file.toString()), port);
+        return start(processes, port, HAPROXY.formatted(port, backend.port()), Program.HAPROXY.path(), "-db", "-f");
     }
 
-    private static Server start(ProcessGroup processes, List<String> command, int port) throws IOException {
-        var log = processes.directory().resolve(port + ".log");
-        var process = processes.start(command, Map.of(), log);
+    static Server startCaddy(ProcessGroup processes, Server backend) throws IOException {
+        int port = Ports.free();
+        var configuration = CADDY.formatted(port, backend.port());
+        return start(processes, port, configuration, Program.CADDY.path(), "run", "--adapter=caddyfile", "--config");
+    }
+
+    /** Appends the path of the configuration file to the arguments. */
+    private static Server start(ProcessGroup processes, int port, String configuration, String... arguments)
+            throws IOException {
+        var directory = processes.directory();
+        var command = new ArrayList<>(List.of(arguments));
+        command.add(Files.writeString(directory.resolve(port + ".conf"), configuration)
+                .toString());
+        var log = directory.resolve(port + ".log");
+        // Caddy would otherwise save its state in the user's home directory.
+        var environment = Map.of("XDG_CONFIG_HOME", directory.toString(), "XDG_DATA_HOME", directory.toString());
+        var process = processes.start(command, environment, log);
         await(command.getFirst() + " listens").until(() -> Ports.isInUse(port) || !process.isAlive());
         if (!process.isAlive()) {
             throw new IllegalStateException(command.getFirst() + " exited:\n" + Files.readString(log));

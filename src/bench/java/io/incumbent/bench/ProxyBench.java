@@ -6,6 +6,7 @@ import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,15 +16,16 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * Compares the application proxy with HAProxy and with direct requests to the same backend. Each round measures every
+ * Compares the application proxy with HAProxy, Caddy and direct requests to the same backend. Each round measures every
  * route, and the report shows the median of the comparisons within a round, because the machine's speed varies. Latency
- * is measured on one connection, so that it includes no queuing.
+ * is measured on one connection, so that it includes no queuing. CPU time is that of all proxies on the route, or of
+ * the backend for direct requests.
  */
 public final class ProxyBench {
 
     private static final int CONNECTIONS = 32;
-    private static final int ROUNDS = Integer.getInteger("rounds", 4);
-    private static final int SECONDS = Integer.getInteger("seconds", 2);
+    private static final int ROUNDS = Integer.getInteger("rounds", 6);
+    private static final int SECONDS = Integer.getInteger("seconds", 3);
     private static final int WARM_UP_SECONDS = 2;
     private static final Optional<String> BINARY = Optional.ofNullable(System.getProperty("incumbent.binary"));
 
@@ -31,23 +33,33 @@ public final class ProxyBench {
     private static final class Route {
 
         private final String name;
-        private final Server entry;
+        private final List<Server> hops;
         private final List<SignalLoad.Result> sequential = new ArrayList<>();
         private final List<SignalLoad.Result> concurrent = new ArrayList<>();
+        private final List<Double> cpuMicros = new ArrayList<>();
         private long errors;
 
-        Route(String name, Server entry) {
+        Route(String name, Server... hops) {
             this.name = name;
-            this.entry = entry;
+            this.hops = List.of(hops);
         }
 
         void measureRound() throws IOException {
             sequential.add(run(1, Math.ceilDiv(SECONDS, 2)));
-            concurrent.add(run(CONNECTIONS, SECONDS));
+            var before = cpuTime();
+            var result = run(CONNECTIONS, SECONDS);
+            concurrent.add(result);
+            cpuMicros.add(CpuTime.micros(cpuTime().minus(before), result.accepted()));
+        }
+
+        Duration cpuTime() {
+            return hops.stream()
+                    .map(hop -> CpuTime.of(hop.process().toHandle()))
+                    .reduce(Duration.ZERO, Duration::plus);
         }
 
         SignalLoad.Result run(int connections, int seconds) throws IOException {
-            var result = new SignalLoad(entry.port(), Optional.empty()).run(connections, seconds);
+            var result = new SignalLoad(hops.getFirst().port(), Optional.empty()).run(connections, seconds);
             errors += result.micros().getTotalCount() - result.accepted();
             return result;
         }
@@ -60,9 +72,9 @@ public final class ProxyBench {
             return concurrent.get(round).perSecond();
         }
 
-        void print(Route direct, Route haproxy) throws IOException {
+        void print(Route direct, Route haproxy, Route caddy) throws IOException {
             System.out.printf(
-                    "%-18s %7.3f %7.3f %9.3f %9.3f | %10.0f %9.2fx | %6d %12.0f%n",
+                    "%-18s %7.3f %7.3f %9.3f %9.3f | %10.0f %9.2fx %7.2fx %14.0f | %6d %12.0f%n",
                     name,
                     median(round -> latencyMillis(round, 50)),
                     median(round -> latencyMillis(round, 99)),
@@ -70,8 +82,10 @@ public final class ProxyBench {
                     median(round -> latencyMillis(round, 99) - direct.latencyMillis(round, 99)),
                     median(this::perSecond),
                     median(round -> perSecond(round) / haproxy.perSecond(round)),
+                    median(round -> perSecond(round) / caddy.perSecond(round)),
+                    median(cpuMicros::get),
                     errors,
-                    ResidentMemory.peakMegabytes(entry.process()));
+                    ResidentMemory.peakMegabytes(hops.getFirst().process()));
         }
     }
 
@@ -86,6 +100,7 @@ public final class ProxyBench {
                 var processes = ProcessGroup.named("incumbent-bench").open()) {
             var backend = ProxyBaselines.startBackend(processes);
             var haproxy = ProxyBaselines.startHaproxy(processes, backend);
+            var caddy = ProxyBaselines.startCaddy(processes, backend);
             var environment = new HashMap<>(Map.of(
                     "INCUMBENT_DATABASE_URL", postgres.newDatabase(),
                     "INCUMBENT_DATABASE_USERNAME", postgres.user(),
@@ -99,11 +114,13 @@ public final class ProxyBench {
             try (var leader = BenchInstance.start(processes, withPort(environment, leaderPort), command());
                     var standby =
                             BenchInstance.startStandby(processes, withPort(environment, standbyPort), command())) {
+                var leaderProxy = new Server(leader.process(), leaderPort);
                 compare(
                         new Route("direct", backend),
                         new Route("HAProxy", haproxy),
-                        new Route("leader's proxy", new Server(leader.process(), leaderPort)),
-                        new Route("through a standby", new Server(standby.process(), standbyPort)));
+                        new Route("Caddy", caddy),
+                        new Route("leader's proxy", leaderProxy),
+                        new Route("through a standby", new Server(standby.process(), standbyPort), leaderProxy));
             }
         }
     }
@@ -121,14 +138,15 @@ public final class ProxyBench {
         return variables;
     }
 
-    private static void compare(Route direct, Route haproxy, Route leader, Route standby) throws IOException {
+    private static void compare(Route direct, Route haproxy, Route caddy, Route leader, Route standby)
+            throws IOException {
         System.out.printf(
-                "%d CPUs, %s, median of %d rounds%nLatency in ms on 1 connection, throughput on %d%n",
+                "%d CPUs, %s, median of %d rounds%nLatency in ms on 1 connection, throughput and CPU time on %d%n",
                 Runtime.getRuntime().availableProcessors(),
                 BINARY.isPresent() ? "native binary with a 64 MiB heap" : "JVM without C2 and with a 128 MiB heap",
                 ROUNDS,
                 CONNECTIONS);
-        var routes = List.of(direct, haproxy, leader, standby);
+        var routes = List.of(direct, haproxy, caddy, leader, standby);
         for (var route : routes) {
             route.run(CONNECTIONS, WARM_UP_SECONDS);
         }
@@ -138,10 +156,20 @@ public final class ProxyBench {
             }
         }
         System.out.printf(
-                "%-18s %7s %7s %9s %9s | %10s %10s | %6s %12s%n",
-                "", "p50", "p99", "added p50", "added p99", "requests/s", "of HAProxy", "errors", "peak RSS MiB");
+                "%-18s %7s %7s %9s %9s | %10s %10s %8s %14s | %6s %12s%n",
+                "",
+                "p50",
+                "p99",
+                "added p50",
+                "added p99",
+                "requests/s",
+                "of HAProxy",
+                "of Caddy",
+                "CPU µs/request",
+                "errors",
+                "peak RSS MiB");
         for (var route : routes) {
-            route.print(direct, haproxy);
+            route.print(direct, haproxy, caddy);
         }
     }
 

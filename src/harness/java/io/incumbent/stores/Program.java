@@ -25,6 +25,7 @@ public enum Program {
     BUSYBOX("busybox"),
     REDIS_SERVER("redis-server"),
     REDIS_CLI("redis-cli"),
+    CADDY("caddy"),
     HAPROXY("haproxy"),
     NGINX("nginx"),
     PROMETHEUS("prometheus"),
