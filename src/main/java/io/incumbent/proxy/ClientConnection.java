@@ -1,7 +1,6 @@
 package io.incumbent.proxy;
 
 import io.incumbent.platform.time.Deadline;
-import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
@@ -18,7 +17,7 @@ final class ClientConnection {
 
     private final ClientConnections connections;
     private final Exchange.Listener listener;
-    private final EventLoop loop;
+    private final Upstreams upstreams;
     private final ProxyMemory memory;
     private final HttpChannel channel;
     private final String address;
@@ -33,10 +32,14 @@ final class ClientConnection {
     private boolean closed;
 
     ClientConnection(
-            SocketChannel socket, ClientConnections connections, ProxyMemory memory, Exchange.Listener listener) {
+            SocketChannel socket,
+            ClientConnections connections,
+            Upstreams upstreams,
+            ProxyMemory memory,
+            Exchange.Listener listener) {
         this.connections = connections;
         this.listener = listener;
-        this.loop = socket.eventLoop();
+        this.upstreams = upstreams;
         this.memory = memory;
         this.address = socket.remoteAddress().getAddress().getHostAddress();
         this.channel = new HttpChannel(socket, new HttpResponseEncoder(), memory, this::advance);
@@ -139,7 +142,7 @@ final class ClientConnection {
     Upstream connect(Route route) throws UnknownHostException {
         if (upstream == null || !upstream.tryReuse(route, System.nanoTime())) {
             closeUpstream();
-            upstream = new Upstream(route, loop, memory, this::advance);
+            upstream = upstreams.open(route, this::advance);
         }
         return upstream;
     }

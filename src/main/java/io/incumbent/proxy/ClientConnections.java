@@ -31,18 +31,22 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
 
     private final Channel listener = new NioServerSocketChannel();
     private final Set<ClientConnection> open = new HashSet<>();
+    private final EventLoop loop;
+    private final Upstreams upstreams;
     private final Limits limits;
     private final ProxyMemory memory;
     private final Exchange.Listener exchanges;
     private boolean stopping;
 
-    ClientConnections(Limits limits, ProxyMemory memory, Exchange.Listener exchanges) {
+    ClientConnections(EventLoop loop, Limits limits, ProxyMemory memory, Exchange.Listener exchanges) {
+        this.loop = loop;
+        this.upstreams = new Upstreams(loop, memory);
         this.limits = limits;
         this.memory = memory;
         this.exchanges = exchanges;
     }
 
-    ChannelFuture listen(EventLoop loop, ServerAddress address) {
+    ChannelFuture listen(ServerAddress address) {
         listener.pipeline().addLast(this);
         var _ = loop.register(listener);
         return listener.bind(new InetSocketAddress(address.host(), address.port()));
@@ -51,9 +55,9 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         var socket = (SocketChannel) accepted;
-        var _ = listener.eventLoop().register(socket);
+        var _ = loop.register(socket);
         try {
-            open.add(new ClientConnection(socket, this, memory, exchanges));
+            open.add(new ClientConnection(socket, this, upstreams, memory, exchanges));
         } catch (ChannelException _) { // Some systems reject options for a socket that has already been reset.
             var _ = socket.close();
         }

@@ -14,18 +14,18 @@ record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget 
     private static final Duration MIN_AGE_TO_ABORT = Duration.ofSeconds(1);
 
     /** Returns whether the first phase, which began at the given time, can end before the stop timeout. */
-    boolean shouldHold(long startedAt) {
+    boolean shouldHold(long startedAt, long now) {
         return !routes.isLocal()
                 || target.hasFailed()
                 || target.hasEnded()
-                || sent.inProgress().stream().allMatch(it -> it.at() - startedAt > 0);
+                || sent.inProgress(now).stream().allMatch(it -> it.at() - startedAt > 0);
     }
 
     /** Returns whether the second phase is over, and then closes the streams. */
     boolean tryFinish(long now) {
         abortOverdue(now);
         boolean over = target.hasEnded()
-                || sent.inProgress().stream().allMatch(it -> it.isOlderThan(target.stopTimeout(), now));
+                || sent.inProgress(now).stream().allMatch(it -> it.isOlderThan(target.stopTimeout(), now));
         if (over) {
             sent.closeStreams();
         }
@@ -38,12 +38,12 @@ record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget 
      */
     void abortOverdue(long now) {
         boolean halfFull = exchanges.isAnyQueueHalfFull(now);
-        for (var request : sent.inProgress()) {
+        for (var request : sent.inProgress(now)) {
             var exchange = request.exchange();
             boolean overdue = request.isOlderThan(target.stopTimeout(), now);
             boolean abort = exchange.request().hasMethod(HttpMethod.GET)
                     ? overdue || (halfFull && request.isOlderThan(MIN_AGE_TO_ABORT, now))
-                    : overdue && (halfFull || exchange.response().hasStarted());
+                    : overdue && (halfFull || exchange.response().mayBeEndless());
             if (abort) {
                 exchange.fail(Rejection.NO_RESPONSE, "the handover could not wait any longer");
             }

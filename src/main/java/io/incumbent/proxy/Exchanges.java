@@ -92,7 +92,9 @@ final class Exchanges implements Exchange.Listener {
         } else if (request.isForwarded() && (!queue.isEmpty() || !routes.isLocal())) {
             exchange.fail(Rejection.RETURNED, ""); // The sender has room for it until the leader has changed.
         } else {
-            exchange.fail(Rejection.OVERLOADED, "");
+            exchange.fail(
+                    Rejection.OVERLOADED,
+                    open > limits.requests() ? "the limit is " + limits.requests() : "memory is low");
         }
     }
 

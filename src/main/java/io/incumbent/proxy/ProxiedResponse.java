@@ -18,7 +18,7 @@ final class ProxiedResponse {
 
     private boolean continued;
     private boolean started;
-    private boolean stream;
+    private boolean endless;
     private boolean keepAlive;
     private boolean receivedUntilClose;
     private boolean sentUntilClose;
@@ -53,7 +53,7 @@ final class ProxiedResponse {
 
     void switchProtocols(HttpResponse head) {
         started = true;
-        stream = true;
+        endless = true;
         client.send(head);
         client.switchProtocols();
     }
@@ -80,10 +80,9 @@ final class ProxiedResponse {
             headers.set("Connection", keepAlive ? "keep-alive" : "close");
         }
         started = true;
-        stream = request.hasMethod(HttpMethod.GET)
-                && headers.get(HttpHeaderNames.CONTENT_TYPE, "")
-                        .toLowerCase(Locale.ROOT)
-                        .startsWith("text/event-stream");
+        endless = headers.get(HttpHeaderNames.CONTENT_TYPE, "")
+                .toLowerCase(Locale.ROOT)
+                .startsWith("text/event-stream");
         client.send(head.setProtocolVersion(request.isHttp10() ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1));
     }
 
@@ -121,8 +120,13 @@ final class ProxiedResponse {
         return started;
     }
 
-    /** Returns whether this is a WebSocket or an event stream that never ends, and whose client can reconnect. */
+    /** Returns whether this is a WebSocket or an event stream. */
+    boolean mayBeEndless() {
+        return endless;
+    }
+
+    /** Returns whether the response may be endless, and its client can simply reconnect. */
     boolean isStream() {
-        return stream;
+        return endless && request.hasMethod(HttpMethod.GET);
     }
 }

@@ -21,17 +21,19 @@ final class ProxyMetrics {
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger waiting = new AtomicInteger();
 
-    ProxyMetrics(MeterRegistry registry) {
+    ProxyMetrics(MeterRegistry registry, String group) {
         Gauge.builder("incumbent.proxy.requests.open", open::get)
                 .description("Requests in the proxy that are waiting or in progress, including WebSockets")
+                .tag("group", group)
                 .register(registry);
         Gauge.builder("incumbent.proxy.requests.waiting", waiting::get)
                 .description("Requests in the proxy that are waiting for an active application")
+                .tag("group", group)
                 .register(registry);
         for (var rejection : EnumSet.complementOf(EnumSet.of(Rejection.RETURNED, Rejection.HALF_CLOSED))) {
             var counter = Counter.builder("incumbent.proxy.requests.rejected")
                     .description("Requests that the proxy has failed with an error of its own")
-                    .tag("reason", rejection.name().toLowerCase(Locale.ROOT));
+                    .tags("group", group, "reason", rejection.name().toLowerCase(Locale.ROOT));
             rejected.put(rejection, counter.register(registry));
         }
     }

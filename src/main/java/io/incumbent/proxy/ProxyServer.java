@@ -60,14 +60,21 @@ final class ProxyServer {
         this.sent = new SentRequests(routes);
 
         this.exchanges = new Exchanges(
-                loop, routes, sent, memory, new ProxyMetrics(registry), identity, limits, settings.waitTimeout());
-        this.connections = new ClientConnections(limits, memory, exchanges);
+                loop,
+                routes,
+                sent,
+                memory,
+                new ProxyMetrics(registry, identity.group()),
+                identity,
+                limits,
+                settings.waitTimeout());
+        this.connections = new ClientConnections(loop, limits, memory, exchanges);
         this.drain = new Drain(sent, exchanges, routes, target);
     }
 
     /** @throws ConfigurationException if the port cannot be opened */
     void listen() {
-        var bound = connections.listen(loop, settings.listener()).awaitUninterruptibly();
+        var bound = connections.listen(settings.listener()).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             close();
             throw new ConfigurationException(
@@ -113,7 +120,8 @@ final class ProxyServer {
         var allowance = settings.waitTimeout().dividedBy(2).minus(spent);
         await(
                 target.stopTimeout(),
-                () -> drain.shouldHold(start) || timeInShutdown(start).compareTo(allowance) > 0);
+                () -> drain.shouldHold(start, System.nanoTime())
+                        || timeInShutdown(start).compareTo(allowance) > 0);
         spentInShutdown = spent.plus(timeInShutdown(start));
     }
 

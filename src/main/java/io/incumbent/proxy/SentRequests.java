@@ -41,10 +41,11 @@ final class SentRequests {
         return Optional.ofNullable(sent.remove(exchange)).map(Sent::route);
     }
 
-    /** Returns the requests that this instance's application is working on, except for streams. */
-    List<Sent> inProgress() {
+    /** Returns the requests that this instance's application is working on, except streams and abandoned ones. */
+    List<Sent> inProgress(long now) {
         return sent.values().stream()
                 .filter(it -> it.route() instanceof Route.Local)
+                .filter(it -> !it.exchange().connection().isIdleFor(GRACE_PERIOD, now))
                 .filter(it ->
                         !it.exchange().isAnswered() && !it.exchange().response().isStream())
                 .toList();

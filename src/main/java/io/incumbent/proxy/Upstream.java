@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,16 +29,20 @@ final class Upstream {
     private final Route route;
     private final HttpChannel channel;
     private final ChannelFuture connected;
-    private final boolean loopback;
+    private final Set<Upstream> idle;
+    private final boolean applicationOnLoopback;
     private @Nullable Deadline idleUntil;
     private boolean mayBeSending;
 
-    Upstream(Route route, EventLoop loop, ProxyMemory memory, Runnable onChange) throws UnknownHostException {
+    /** @param idle the set to which this connection adds itself between requests */
+    Upstream(Route route, EventLoop loop, ProxyMemory memory, Set<Upstream> idle, Runnable onChange)
+            throws UnknownHostException {
         var host = InetAddress.getByName(route.address().host());
         var socket = new NioSocketChannel();
         socket.config().setConnectTimeoutMillis(CONNECT_TIMEOUT_MILLIS);
         this.route = route;
-        this.loopback = host.isLoopbackAddress();
+        this.idle = idle;
+        this.applicationOnLoopback = route instanceof Route.Local && host.isLoopbackAddress();
         this.channel = new HttpChannel(socket, new HttpRequestEncoder(), memory, onChange);
         var _ = loop.register(socket);
         this.connected =
@@ -59,6 +64,7 @@ final class Upstream {
     /** @param largeRequest whether the kernel may still be sending a request that got an early response */
     void release(boolean largeRequest, long now) {
         mayBeSending = largeRequest;
+        idle.add(this);
         idleUntil = Deadline.after(IDLE_TIMEOUT, now);
     }
 
@@ -66,8 +72,13 @@ final class Upstream {
         if (idleUntil == null || isStale(now) || !route.equals(wanted)) {
             return false;
         }
+        idle.remove(this);
         idleUntil = null;
         return true;
+    }
+
+    boolean isIdle() {
+        return idleUntil != null;
     }
 
     /** Returns whether the connection is idle and must not carry another request. */
@@ -76,11 +87,13 @@ final class Upstream {
     }
 
     /**
-     * After a response, a reset keeps clients without keep-alive from using up the local ports in TIME_WAIT, which
-     * Linux reuses only on loopback. During a request, a reset tells another proxy that this is not a half-close.
+     * After a response, a reset keeps clients without keep-alive from using up the local ports in TIME_WAIT. Some
+     * applications log resets, so they get none on loopback, where Linux reuses these ports. During a request, a reset
+     * tells another proxy that this is not a half-close.
      */
     void close() {
-        if (idleUntil == null ? route instanceof Route.Remote : !loopback && !mayBeSending) {
+        idle.remove(this);
+        if (idleUntil == null ? route instanceof Route.Remote : !applicationOnLoopback && !mayBeSending) {
             channel.setResetOnClose(true);
         }
         channel.abort();

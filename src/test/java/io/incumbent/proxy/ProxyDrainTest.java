@@ -71,6 +71,17 @@ class ProxyDrainTest {
     }
 
     @Test
+    void doesNotWaitForClientThatHasLeft() throws Exception {
+        var leader = group.leader();
+        OpenRequest.to(leader, GET).client.socket().close();
+
+        leader.proxy.awaitOpenRequests();
+        leader.proxy.drain();
+
+        assertThat(leader.gauge("open")).as("the application has not responded").isOne();
+    }
+
+    @Test
     void shutdownLimitsFirstPhaseByWaitTimeout() throws Exception {
         group.waitTimeout = Duration.ofSeconds(1);
         var leader = group.leader();
@@ -107,6 +118,9 @@ class ProxyDrainTest {
         group.stopTimeout = Duration.ofMillis(50);
         var leader = group.leader();
         var order = OpenRequest.to(leader, POST);
+        var export = OpenRequest.to(leader, POST);
+        export.application.send("HTTP/1.1 200 OK\nContent-Length: 4\n\n");
+        export.client.readHead();
         var download = leader.request("GET / HTTP/1.0\n\n");
         leader.respond(download, "HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n");
 
@@ -114,6 +128,8 @@ class ProxyDrainTest {
         leader.proxy.drain();
 
         order.finish();
+        export.application.send("rows");
+        assertThat(export.client.readUntil("rows")).isEqualTo("rows");
         assertThatThrownBy(download::readAll).isInstanceOf(SocketException.class);
         var held = leader.request(GET);
         leader.proxy.resume();

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -114,7 +115,7 @@ class ProxyRoutingTest {
 
         assertThat(leader.request(GET).readAll()).startsWith("HTTP/1.1 503").contains("Retry-After: 1", "too many");
         assertThat(leader.metrics
-                        .counter("incumbent.proxy.requests.rejected", "reason", "overloaded")
+                        .counter("incumbent.proxy.requests.rejected", "group", "shop", "reason", "overloaded")
                         .count())
                 .isOne();
         first.socket().close();
@@ -162,9 +163,10 @@ class ProxyRoutingTest {
             assertThat(Path.of("docs/metrics.md"))
                     .content()
                     .contains(meter.getId().getName().replace('.', '_'));
-            meter.getId().getTags().forEach(tag -> assertThat(Path.of("docs/proxy.md"))
-                    .content()
-                    .contains("`" + tag.getValue() + "`"));
+            assertThat(meter.getId().getTag("group")).isEqualTo("shop");
+            Optional.ofNullable(meter.getId().getTag("reason"))
+                    .ifPresent(reason ->
+                            assertThat(Path.of("docs/proxy.md")).content().contains("`" + reason + "`"));
         }
     }
 

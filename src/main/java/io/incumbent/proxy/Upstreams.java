@@ -1,0 +1,39 @@
+package io.incumbent.proxy;
+
+import io.netty.channel.EventLoop;
+import java.net.UnknownHostException;
+import java.util.LinkedHashSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Opens the connections to the next hop. Each new connection to the application replaces an idle one, because some
+ * servers limit their connections, or even serve only one at a time.
+ */
+final class Upstreams {
+
+    /** A busy client uses its connection again within this time, and then keeps it. */
+    private static final int REPLACEMENT_DELAY_MILLIS = 10;
+
+    private final LinkedHashSet<Upstream> idle = new LinkedHashSet<>();
+    private final EventLoop loop;
+    private final ProxyMemory memory;
+
+    Upstreams(EventLoop loop, ProxyMemory memory) {
+        this.loop = loop;
+        this.memory = memory;
+    }
+
+    Upstream open(Route route, Runnable onChange) throws UnknownHostException {
+        if (route instanceof Route.Local && !idle.isEmpty()) {
+            var oldest = idle.removeFirst();
+            var _ = loop.schedule(() -> closeUnlessReused(oldest), REPLACEMENT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return new Upstream(route, loop, memory, idle, onChange);
+    }
+
+    private void closeUnlessReused(Upstream upstream) {
+        if (upstream.isIdle() && !idle.contains(upstream)) {
+            upstream.close();
+        }
+    }
+}
