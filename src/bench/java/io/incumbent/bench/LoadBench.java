@@ -4,6 +4,7 @@ import io.incumbent.load.AcceptedSignals;
 import io.incumbent.load.HttpConnection;
 import io.incumbent.load.Load;
 import io.incumbent.platform.auth.StandardWebhooks;
+import io.incumbent.process.ResidentMemory;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.RedisServer;
@@ -127,7 +128,8 @@ public final class LoadBench {
             var senderThread = Thread.ofPlatform()
                     .start(() -> accepted.send(instance.port(), senders, DURATION, () -> signatureHeaders(body)));
             generator.generateLoad(instance);
-            double residentMegabytes = ResidentMemory.megabytes(instance.process());
+            double residentMegabytes =
+                    ResidentMemory.megabytes(instance.process().pid());
             var recoveryTime = measureRecovery(instance);
             senderThread.join();
             finished.set(true);

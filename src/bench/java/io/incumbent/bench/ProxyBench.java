@@ -1,6 +1,7 @@
 package io.incumbent.bench;
 
 import io.incumbent.bench.ProxyBaselines.Server;
+import io.incumbent.process.ResidentMemory;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
@@ -85,7 +86,7 @@ public final class ProxyBench {
                     median(round -> perSecond(round) / caddy.perSecond(round)),
                     median(cpuMicros::get),
                     errors,
-                    ResidentMemory.peakMegabytes(hops.getFirst().process()));
+                    ResidentMemory.peakMegabytes(hops.getFirst().process().pid()));
         }
     }
 

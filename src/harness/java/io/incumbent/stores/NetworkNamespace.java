@@ -59,16 +59,27 @@ final class NetworkNamespace {
         processes.run(wrap(Program.IP.path(), "-batch", batch.toString()), log, TIMEOUT_SECONDS);
     }
 
-    /**
-     * Returns an unconnected socket in this namespace. A socket stays in the namespace of the thread that created it,
-     * so only a short-lived thread has to enter the namespace.
-     */
+    /** Returns an unconnected socket in this namespace. */
     Socket newSocket() {
-        return CompletableFuture.supplyAsync(this::enterAndOpenSocket, Thread.ofPlatform()::start)
+        // Unlike new Socket(), this creates the file descriptor immediately.
+        return open(() -> SocketChannel.open().socket());
+    }
+
+    /**
+     * Opens sockets in this namespace. A socket stays in the namespace of the thread that created it, so only a
+     * short-lived thread has to enter the namespace. The opener must not start threads, which would inherit it.
+     */
+    <T> T open(Opener<T> opener) {
+        return CompletableFuture.supplyAsync(() -> enterAndOpen(opener), Thread.ofPlatform()::start)
                 .join();
     }
 
-    private Socket enterAndOpenSocket() {
+    @FunctionalInterface
+    interface Opener<T> {
+        T open() throws IOException;
+    }
+
+    private <T> T enterAndOpen(Opener<T> opener) {
         try (var arena = Arena.ofConfined()) {
             int file = call(
                     "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), arena.allocateFrom(path()), O_RDONLY);
@@ -77,8 +88,7 @@ final class NetworkNamespace {
             } finally {
                 call("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT), file);
             }
-            // Unlike new Socket(), this creates the file descriptor immediately.
-            return SocketChannel.open().socket();
+            return opener.open();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -49,13 +49,21 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     TcpProxy(InetSocketAddress address, IntSupplier target, Supplier<Socket> upstreamSockets) {
+        this(listen(address), target, upstreamSockets);
+    }
+
+    TcpProxy(ServerSocket listener, IntSupplier target, Supplier<Socket> upstreamSockets) {
         this.upstreamSockets = upstreamSockets;
         this.target = target;
+        this.acceptor = new Acceptor(listener, this::accept);
+    }
+
+    private static ServerSocket listen(InetSocketAddress address) {
         try {
             var serverSocket = new ServerSocket();
             serverSocket.setReuseAddress(true);
             serverSocket.bind(address, 50);
-            this.acceptor = new Acceptor(serverSocket, this::accept);
+            return serverSocket;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
