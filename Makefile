@@ -79,6 +79,8 @@ test-clients: $(BUILT) ## Build and test the Java client, its Quarkus and Spring
 	@scripts/test clients
 test-packages: $(BUILT) ## Build the clients' packages, and run the first example of each README from its package
 	@scripts/test packages
+test-socket-io: $(BUILT) ## Test step-downs under load with Express and socket.io behind the proxy. Requires Node.js
+	@scripts/test socket-io
 test-browser: $(BUILT) ## Test the web UI in Chromium. CHROMIUM=path SHOTS=directory
 	@scripts/test browser
 test-upgrades: $(BUILT) ## Test upgrades from and rollbacks to earlier releases
