@@ -62,7 +62,8 @@ class ProxyMemoryTest {
     private InstanceCluster cluster;
 
     static List<Round> rounds() {
-        if (!Slice.all()) {
+        // The JVM has twice the request limit and starts slowly, so all rounds would take too long there.
+        if (!Slice.all() || InstanceCluster.ON_JVM) {
             return List.of(alone(StalledExchange.ROWS, Entry.LEADER), mixed(Entry.STANDBY));
         }
         var rounds = new ArrayList<Round>();
