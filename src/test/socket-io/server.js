@@ -20,4 +20,6 @@ app.get("/watch", (request, response) => trickle(request, response, {"Content-Ty
 app.get("/download", (request, response) => trickle(request, response, {"Content-Length": 1e9}, Buffer.alloc(16384)));
 
 const server = app.listen(Number(process.argv[2]), "127.0.0.1");
+// A graceful stop waits for the open requests, so it is quick only if the proxy has aborted the long ones.
+process.on("SIGTERM", () => server.close(() => process.exit()));
 new Server(server).on("connection", socket => socket.emit("term", socket.handshake.headers["incumbent-term"]));
