@@ -47,6 +47,7 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
     }
 
     ChannelFuture listen(ServerAddress address) {
+        memory.socketBuffers().configureListener(listener);
         listener.pipeline().addLast(this);
         var _ = loop.register(listener);
         return listener.bind(new InetSocketAddress(address.host(), address.port()));
@@ -78,6 +79,7 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
 
     /** Beyond the limit, new connections wait in the kernel's backlog. */
     private void updateListener() {
+        memory.socketBuffers().configureListener(listener);
         listener.config().setAutoRead(listener.isOpen() && open.size() < limits.connections());
     }
 

@@ -40,6 +40,7 @@ final class HttpChannel extends ChannelDuplexHandler {
     private boolean inputEnded;
     private boolean broken;
     private boolean reset;
+    private boolean hasBlocked;
 
     /** @param onChange runs when the socket has received data, has become writable again, or has ended */
     HttpChannel(SocketChannel socket, HttpObjectEncoder<?> encoder, ProxyMemory memory, Runnable onChange) {
@@ -52,6 +53,7 @@ final class HttpChannel extends ChannelDuplexHandler {
                 .setAllowHalfClosure(true)
                 .setKeepAlive(true)
                 .setRecvByteBufAllocator(memory);
+        memory.socketBuffers().configure(socket);
         this.context = socket.pipeline().addLast(this, encoder).firstContext();
     }
 
@@ -105,6 +107,10 @@ final class HttpChannel extends ChannelDuplexHandler {
         output = null;
         int size = bytes.capacity();
         var written = context.writeAndFlush(bytes);
+        if (!written.isDone() && !hasBlocked) {
+            hasBlocked = true;
+            memory.socketBuffers().enlargeSendBuffer(socket);
+        }
         if (!written.isSuccess()) {
             unsentBytes = size;
             var _ = written.addListener(_ -> {

@@ -1,14 +1,17 @@
 package io.incumbent.proxy;
 
+import io.incumbent.platform.os.CgroupMemory;
 import io.incumbent.platform.os.OpenFileLimit;
+import java.util.OptionalLong;
 
 /**
  * Keeps the proxy's load from exhausting the memory or the file descriptors that the election needs.
  *
  * @param requests the number of requests, waiting or in progress, including WebSockets and event streams
  * @param memoryBytes the memory for headers, and for the parts of bodies that have been read but not sent
+ * @param containerBytes the memory limit toward which the socket buffers count, if there is one
  */
-record Limits(int requests, long memoryBytes) {
+record Limits(int requests, long memoryBytes, OptionalLong containerBytes) {
 
     private static final int HEAP_BYTES_PER_REQUEST = 64 * 1024;
     private static final int MAX_REQUESTS = 16_384;
@@ -23,7 +26,8 @@ record Limits(int requests, long memoryBytes) {
                 : Long.MAX_VALUE;
         return new Limits(
                 Math.clamp(Math.min(heap / HEAP_BYTES_PER_REQUEST, files / FILES_PER_REQUEST), 1, MAX_REQUESTS),
-                heap / 4);
+                heap / 4,
+                CgroupMemory.limit());
     }
 
     /** The proxy accepts more connections than requests, so that it can tell the additional clients to retry. */

@@ -10,11 +10,17 @@ final class ProxyMemory extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int LARGE_READ = 16_000;
 
     private final long limit;
+    private final SocketBuffers socketBuffers;
     private long used;
 
-    ProxyMemory(long limit) {
+    ProxyMemory(Limits limits) {
         super(1);
-        this.limit = limit;
+        this.limit = limits.memoryBytes();
+        this.socketBuffers = new SocketBuffers(limits);
+    }
+
+    SocketBuffers socketBuffers() {
+        return socketBuffers;
     }
 
     void add(long bytes) {

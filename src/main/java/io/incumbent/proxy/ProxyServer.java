@@ -53,7 +53,7 @@ final class ProxyServer {
             ProxyTarget target,
             Routes routes,
             MeterRegistry registry) {
-        var memory = new ProxyMemory(limits.memoryBytes());
+        var memory = new ProxyMemory(limits);
         this.settings = settings;
         this.target = target;
         this.routes = routes;

@@ -7,6 +7,7 @@ import io.incumbent.Slice;
 import io.incumbent.proxy.ScriptedExchange.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.stream.LongStream;
@@ -30,7 +31,7 @@ class ProxyDifferentialTest {
 
     @Test
     void bothSidesReceiveTheSameWithAndWithoutProxies() throws Exception {
-        group.limits = Limits.ofThisProcess();
+        group.limits = new Limits(1024, 16L << 20, OptionalLong.of(128L << 20)); // As in the chart.
         var leader = group.leader();
         var standby = group.standby();
         // A half-closed request does not wait for long, so the standby has to know the leader beforehand.

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -139,7 +140,7 @@ class ProxyDrainTest {
     @Test
     void abortsOverduePostIfQueueFillsWhileWorkStops() throws Exception {
         group.stopTimeout = Duration.ofMillis(50);
-        group.limits = new Limits(3, 1_000_000);
+        group.limits = new Limits(3, 1_000_000, OptionalLong.empty());
         var leader = group.leader();
         var order = OpenRequest.to(leader, POST);
         leader.proxy.drain();
@@ -152,9 +153,9 @@ class ProxyDrainTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void halfFullQueueAbortsLongPollButNotStreamedResponseToPost(boolean onStandby) throws Exception {
-        group.limits = new Limits(onStandby ? 100 : 10, 1_000_000);
+        group.limits = new Limits(onStandby ? 100 : 10, 1_000_000, OptionalLong.empty());
         var leader = group.leader();
-        group.limits = new Limits(10, 1_000_000);
+        group.limits = new Limits(10, 1_000_000, OptionalLong.empty());
         var entry = onStandby ? group.standby() : leader;
         var post = OpenRequest.to(leader, POST);
         post.application.send("HTTP/1.1 200 OK\nContent-Type: text/event-stream\nTransfer-Encoding: chunked\n\n");

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,7 +39,7 @@ final class ProxyGroup implements AfterEachCallback {
 
     private static final String HOST = "127.0.0.1";
 
-    Limits limits = new Limits(100, 1_000_000);
+    Limits limits = new Limits(100, 1_000_000, OptionalLong.of(128L << 20));
     Duration waitTimeout = Duration.ofMinutes(10);
     Duration stopTimeout = Duration.ofMinutes(10);
     volatile boolean databaseDown;

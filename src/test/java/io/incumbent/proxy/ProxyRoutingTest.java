@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -107,7 +108,7 @@ class ProxyRoutingTest {
 
     @Test
     void rejectsRequestsBeyondLimitUntilClientsGiveUp() throws IOException {
-        group.limits = new Limits(1, 1_000_000);
+        group.limits = new Limits(1, 1_000_000, OptionalLong.empty());
         var leader = group.leader();
         var first = leader.request(GET);
         var application = leader.accept();
@@ -125,7 +126,7 @@ class ProxyRoutingTest {
 
     @Test
     void evictsOnlyConnectionThatUsesMostMemory() throws IOException {
-        group.limits = new Limits(100, 50_000);
+        group.limits = new Limits(100, 50_000, OptionalLong.empty());
         var replica = group.standby();
         var modest = replica.request(GET);
 
