@@ -8,8 +8,9 @@ import io.netty.channel.socket.SocketChannel;
  * Sizes the kernel's socket buffers if they count toward a memory limit. By default, each grows to several megabytes,
  * so a few dozen stalled downloads would starve the process until it loses its term.
  *
- * <p>A quarter of the limit is divided equally among all possible buffers. Another eighth forms two pools, from which
- * each socket gets a fraction of the remainder. Linux allocates twice the size that is requested.
+ * <p>An eighth of the limit is divided equally among all possible buffers. Another sixteenth forms two pools, from
+ * which each socket gets a fraction of the remainder. Linux allocates twice the size that is requested, and in the
+ * worst case charges about twice that again for small buffers.
  */
 final class SocketBuffers {
 
@@ -47,9 +48,9 @@ final class SocketBuffers {
     SocketBuffers(Limits limits) {
         long total = limits.containerBytes().orElse(0) / 2;
         this.limited = limits.containerBytes().isPresent();
-        this.baseBytes = Math.clamp(total / 4 / BUFFERS_PER_REQUEST / limits.requests(), MIN_BYTES, MAX_BYTES);
-        this.receivePool = new Pool(total / 16, 64);
-        this.sendPool = new Pool(total / 16, 16);
+        this.baseBytes = Math.clamp(total / 8 / BUFFERS_PER_REQUEST / limits.requests(), MIN_BYTES, MAX_BYTES);
+        this.receivePool = new Pool(total / 32, 64);
+        this.sendPool = new Pool(total / 32, 16);
     }
 
     /** The handshake determines the largest receive window, and it happens before a connection is accepted. */

@@ -31,7 +31,7 @@ class ProxyDifferentialTest {
 
     @Test
     void bothSidesReceiveTheSameWithAndWithoutProxies() throws Exception {
-        group.limits = new Limits(1024, 16L << 20, OptionalLong.of(128L << 20)); // As in the chart.
+        group.limits = new Limits(1024, 16L << 20, OptionalLong.of(224L << 20)); // As in the chart.
         var leader = group.leader();
         var standby = group.standby();
         // A half-closed request does not wait for long, so the standby has to know the leader beforehand.

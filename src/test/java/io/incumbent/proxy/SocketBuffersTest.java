@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SocketBuffersTest {
 
     private static final int REQUESTS = 128;
-    private static final long CONTAINER_BYTES = REQUESTS * 128 * 1024L;
+    private static final long CONTAINER_BYTES = REQUESTS * 256 * 1024L;
 
     @Test
     void buffersOfAllRequestsFitIntoTheirShareAndAreReturned() throws Exception {
@@ -39,7 +39,7 @@ class SocketBuffersTest {
         try {
             long bytes = loop.submit(fillAndClose).get();
 
-            assertThat(bytes).isBetween(CONTAINER_BYTES / 3, CONTAINER_BYTES * 3 / 8);
+            assertThat(bytes).isBetween(CONTAINER_BYTES / 6, CONTAINER_BYTES * 3 / 16);
             assertThat(loop.submit(fillAndClose).get()).isEqualTo(bytes);
         } finally {
             loop.parent().shutdownGracefully(0, 0, TimeUnit.SECONDS).get();
