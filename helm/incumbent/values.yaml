@@ -237,7 +237,8 @@ memory:
   # Maximum heap size in MiB (-Xmx). Defaults to 128, or to 64 with `image.runtime=native`.
   heapMi: ""
   # Non-heap memory in MiB. The sum of this value and the heap size is the memory request and limit. Defaults to 256, or
-  # to 64 with `image.runtime=native`. For a JVM under load, 128 leaves no headroom.
+  # to 64 with `image.runtime=native`. For a JVM under load, 128 leaves no headroom. With the proxy, the default grows
+  # by 1.5 times the heap size, up to 1536, for socket buffers.
   otherMi: ""
 
 cpu:

@@ -76,7 +76,12 @@ initContainers:
 {{- .Values.memory.heapMi | default (eq .Values.image.runtime "native" | ternary 64 128) | int -}}
 {{- end -}}
 {{- define "incumbent.otherMi" -}}
-{{- .Values.memory.otherMi | default (eq .Values.image.runtime "native" | ternary 64 256) | int -}}
+{{- $default := eq .Values.image.runtime "native" | ternary 64 256 -}}
+{{- if include "incumbent.proxyPort" . -}}
+{{- /* The socket buffers of a stalled request take up to 96 KiB, and there is a request for each 64 KiB of heap. */ -}}
+{{- $default = add $default (div (mul (min (include "incumbent.heapMi" .) 1024) 3) 2) -}}
+{{- end -}}
+{{- .Values.memory.otherMi | default $default | int -}}
 {{- end -}}
 
 {{- /* A container that runs the Incumbent image, without its environment. Takes a list: the root context and the
