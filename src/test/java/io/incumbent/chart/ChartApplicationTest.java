@@ -218,8 +218,8 @@ class ChartApplicationTest {
 
     @Test
     void addsMemoryForSocketBuffersOfProxy() throws Exception {
-        var values =
-                "stores.existingSecret=stores,image.runtime=native,incumbent.proxy.port=8081,incumbent.proxy.target=http://localhost:3000";
+        var values = "stores.existingSecret=stores,image.runtime=native,incumbent.proxy.port=8081,"
+                + "incumbent.proxy.target=http://localhost:3000";
         var spec = HelmChart.render(List.of("--set", values)).instance().spec();
 
         assertThat(spec.at("/containers/0/resources/limits/memory").asText()).isEqualTo("224Mi");
