@@ -122,9 +122,9 @@ class BoundedMemoryTest {
     @Test
     void proxyShedsPipelinedRequestsTinyHeadersAndTinyChunks() throws IOException {
         var inputs = List.of(
-                "GET / HTTP/1.1\r\n\r\n".repeat(1500),
-                "GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(6000) + "\r\n",
-                "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + "1\r\na\r\n".repeat(5000));
+                "GET / HTTP/1.1\r\nHost: a\r\n\r\n".repeat(1000),
+                "GET / HTTP/1.1\r\nHost: a\r\n" + "a:b\r\n".repeat(6000) + "\r\n",
+                "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n" + "1\r\na\r\n".repeat(5000));
         var clients = new ArrayList<Socket>();
         for (int i = 0; i < 600; i++) {
             clients.add(new Socket(InetAddress.getLoopbackAddress(), proxyPort));
