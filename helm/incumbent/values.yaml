@@ -8,6 +8,18 @@ deployment:
   # with the `incumbent.workload` template. See docs/kubernetes-applications.md.
   enabled: true
 
+run:
+  # Name of a container, in your workload or in `applicationContainers`, whose command runs only on the leader.
+  # Incumbent then runs inside that container and performs its probes. Requires the native image.
+  container: ""
+  # The command, which is usually the image's entrypoint. Defaults to the container's `command`. The container's `args`
+  # are appended, but the image's default arguments are not.
+  command: []
+
+# Names of your application's containers that start first, in this order. The others follow in their original order, and
+# `run.container` is last. Each container starts once the previous one has passed its startup probe.
+containerOrder: []
+
 # Number of instances. One is the leader and the others are standbys. With one replica there is no failover. Set it to
 # `null` to leave the number to an autoscaler.
 replicas: 3
@@ -60,7 +72,8 @@ incumbent:
     drain-timeout: 5s
   shutdown:
     # How long a terminating leader keeps leadership while no standby is available. Allow more time than a new pod needs
-    # to pull its image and start. Counts toward the termination grace period.
+    # to pull its image and start. Counts toward the termination grace period. With the `Recreate` strategy, no new pod
+    # can start, so the leader waits only a few seconds.
     await-successor: 60s
     # How long a terminating leader waits before it starts the handover. Defaults to `1500ms` with `label` routing and
     # to `0s` otherwise. kube-proxy applies changes at most once per second, and this delay lets it process the pod
@@ -265,7 +278,7 @@ upgradeCheck:
 
 rollout:
   # Termination grace period of the pods. By default it is computed from the `incumbent.shutdown` settings, the drain
-  # timeouts and the time that an application session and the proxy may take to stop. A shorter value is rejected.
+  # timeouts and the time that the application and the proxy may take to stop. A shorter value is rejected.
   terminationGracePeriodSeconds: null
 
 probes:
@@ -297,6 +310,10 @@ ports:
   http: 8080
   # Port on which the instances serve health checks and metrics.
   management: 9000
+  # Name of the proxy's port. Set it to the name of your application's port, such as `http`, to move that name to the
+  # proxy, so that your own Service reaches the proxy. That is the default with `run.container`. Otherwise, the default
+  # is `incumbent-proxy`.
+  proxyName: ""
 
 service:
   # Type of the Service that routes to the leader.
@@ -429,9 +446,8 @@ jobPodLabels: {}
 # Additional containers for the instance pods and the migration Job, such as a database proxy. They run as native
 # sidecars, so they start before Incumbent, stop after it, and do not keep the Job from completing.
 extraContainers: []
-# Containers of your application. They run as native sidecars in the instance pods only. Set
-# `incumbent.application.socket` to `/run/incumbent/session.sock` to let them attach sessions, or point
-# `incumbent.application.health-url` at your application's health check.
+# Containers of your application, for the instance pods only. They run on every replica as native sidecars, except for
+# `run.container`. Set `incumbent.application.socket` to `/run/incumbent/session.sock` to let them attach sessions.
 applicationContainers: []
 # Additional volumes for the instance pods and the migration Job.
 extraVolumes: []

@@ -33,6 +33,13 @@ signals.standby-policy: signals.follower-policy
 {{- if not (kindIs "invalid" $value) }}{{ include "incumbent.scalar" $value }}{{ end -}}
 {{- end -}}
 
+{{- /* Returns a non-empty string if a value or extraEnv provides a setting. Takes the same list. */ -}}
+{{- define "incumbent.isConfigured" -}}
+{{- include "incumbent.setting" . -}}
+{{- $variable := include "incumbent.variable" (print "incumbent." (index . 1)) -}}
+{{- range (index . 0).Values.extraEnv }}{{ if eq (include "incumbent.variable" .name) $variable }}yes{{ end }}{{ end -}}
+{{- end -}}
+
 {{- /* Like incumbent.setting, but falls back to the former name. */ -}}
 {{- define "incumbent.renamedSetting" -}}
 {{- $formerName := get (include "incumbent.formerNames" . | fromYaml) (index . 1) -}}

@@ -12,6 +12,7 @@
 {{- include "incumbent.checkCredentials" . -}}
 {{- include "incumbent.checkProxy" . -}}
 {{- include "incumbent.checkApplicationService" . -}}
+{{- include "incumbent.checkRun" . -}}
 {{- include "incumbent.checkPods" . -}}
 {{- include "incumbent.checkNetwork" . -}}
 {{- end -}}
@@ -138,10 +139,6 @@
 {{- define "incumbent.checkPods" -}}
 {{- if and .Values.image.tag .Values.image.digest -}}
 {{- fail (printf "image.tag is '%s' and image.digest is also set, but the digest alone identifies the image. Leave the tag empty." .Values.image.tag) -}}
-{{- end -}}
-{{- $minimum := include "incumbent.minGrace" . | int -}}
-{{- if lt (include "incumbent.grace" . | int) $minimum -}}
-{{- fail (printf "rollout.terminationGracePeriodSeconds is %d, but a graceful shutdown can take %d seconds (step-down-delay + await-successor + 2 x drain-delay + both drain timeouts + 15, plus application.stop-timeout + election.ttl with a session socket, plus application.stop-timeout + proxy.wait-timeout with the proxy). Increase it or leave it empty." (include "incumbent.grace" . | int) $minimum) -}}
 {{- end -}}
 {{- with include "incumbent.socket" . -}}
 {{- if ne (dir .) "/run/incumbent" -}}

@@ -157,25 +157,37 @@ resources:
 {{- mul (int .Values.probes.startup.periodSeconds) (int .Values.probes.startup.failureThreshold) -}}
 {{- end -}}
 
+{{- /* The longest that a terminating leader waits for a standby. */ -}}
+{{- define "incumbent.successorSeconds" -}}
+{{- include "incumbent.totalSeconds" (list . (dict "shutdown.await-successor" "5s")) -}}
+{{- end -}}
+
 {{- /* The longest that a graceful shutdown can take. The drain delay applies twice, before and after stepping down.
      The last 15 s cover releasing the lease and the term, finishing requests and exiting. */ -}}
 {{- define "incumbent.minGrace" -}}
 {{- $stepDownDelay := include "incumbent.seconds"
     (include "incumbent.renamedSettingOrDefault" (list . "shutdown.step-down-delay")) | int -}}
-{{- $successor := include "incumbent.seconds" (index .Values.incumbent.shutdown "await-successor") | int -}}
+{{- $successor := include "incumbent.successorSeconds" . | int -}}
 {{- $drainDelay := include "incumbent.seconds"
     (include "incumbent.renamedSettingOrDefault" (list . "shutdown.drain-delay")) | int -}}
 {{- $deliveries := include "incumbent.seconds" (index .Values.incumbent.dispatch "drain-timeout") | int -}}
 {{- $fenced := include "incumbent.seconds" (index .Values.incumbent.election "drain-timeout") | int -}}
-{{- $session := include "incumbent.sessionStopSeconds" . | int -}}
+{{- $work := include "incumbent.sessionStopSeconds" . | int -}}
+{{- if include "incumbent.runContainer" . -}}
+{{- $work = include "incumbent.totalSeconds" (list . (dict "application.stop-timeout" "10s")) -}}
+{{- end -}}
 {{- $proxy := 0 -}}
 {{- if include "incumbent.proxyPort" . -}}
 {{- $proxy = include "incumbent.totalSeconds" (list . (dict "application.stop-timeout" "10s" "proxy.wait-timeout" "30s")) -}}
 {{- end -}}
-{{- add $stepDownDelay $successor $deliveries $session $proxy $fenced $drainDelay $drainDelay 15 -}}
+{{- add $stepDownDelay $successor $deliveries $work $proxy $fenced $drainDelay $drainDelay 15 -}}
 {{- end -}}
 
 {{- define "incumbent.grace" -}}
 {{- $minimum := include "incumbent.minGrace" . | int -}}
-{{- default $minimum .Values.rollout.terminationGracePeriodSeconds | int -}}
+{{- $grace := default $minimum .Values.rollout.terminationGracePeriodSeconds | int -}}
+{{- if lt $grace $minimum -}}
+{{- fail (printf "rollout.terminationGracePeriodSeconds is %d, but a graceful shutdown can take %d seconds (step-down-delay + await-successor + 2 x drain-delay + both drain timeouts + 15, plus application.stop-timeout + election.ttl with a session socket, plus application.stop-timeout with run.container, plus application.stop-timeout + proxy.wait-timeout with the proxy). Increase it or leave it empty." $grace $minimum) -}}
+{{- end -}}
+{{- $grace -}}
 {{- end -}}

@@ -10,7 +10,7 @@
 {{- /* The name of a container port, at most 15 characters long. Takes the same list as incumbent.port. In an
      application's pod, the prefix keeps a Service with `targetPort: http` from reaching Incumbent. */ -}}
 {{- define "incumbent.portName" -}}
-{{- if include "incumbent.embedded" (index . 0) -}}
+{{- if include "incumbent.isGuest" (index . 0) -}}
 {{- get (dict "http" "incumbent-http" "management" "incumbent-mgmt") (index . 1) -}}
 {{- else -}}
 {{- index . 1 -}}
@@ -37,13 +37,8 @@
 
 {{- /* Advertises the pod's IP address to the other proxies, unless the user has chosen an address. */ -}}
 {{- define "incumbent.proxyAddressEnv" -}}
-{{- $variable := "INCUMBENT_PROXY_ADVERTISED_ADDRESS" -}}
-{{- $chosen := include "incumbent.setting" (list . "proxy.advertised-address") -}}
-{{- range .Values.extraEnv -}}
-{{- if eq (include "incumbent.variable" .name) $variable }}{{ $chosen = true }}{{ end -}}
-{{- end -}}
-{{- if and (include "incumbent.proxyPort" .) (not $chosen) }}
-- name: {{ $variable }}
+{{- if and (include "incumbent.proxyPort" .) (not (include "incumbent.isConfigured" (list . "proxy.advertised-address"))) }}
+- name: INCUMBENT_PROXY_ADVERTISED_ADDRESS
   valueFrom:
     fieldRef:
       fieldPath: status.podIP
@@ -66,18 +61,22 @@
 {{- $protocol := default "TCP" .protocol -}}
 {{- $target := int .targetPort -}}
 {{- $proxied := and (eq $protocol "TCP") (eq $target (include "incumbent.proxyTargetPort" $ | int)) -}}
-{{- $ports = append $ports (merge (dict "protocol" $protocol "podPortName" (printf "app-%s-%d" (lower $protocol) $target)
+{{- $name := printf "app-%s-%d" (lower $protocol) $target -}}
+{{- /* A wrapped container may declare this port itself, and server-side apply rejects a second entry. */ -}}
+{{- if and (include "incumbent.runContainer" $) (not $proxied) }}{{ $name = "" }}{{ end -}}
+{{- $ports = append $ports (merge (dict "protocol" $protocol "podPortName" $name
     "podPort" (ternary (include "incumbent.proxyPort" $ | int) $target $proxied)) .) -}}
 {{- end -}}
 {{- toJson $ports -}}
 {{- end -}}
 
 {{- /* Returns the container ports that receive the application's traffic, as JSON. Incumbent's container declares
-     them, because older versions of Kubernetes do not resolve the port names of native sidecars. */ -}}
+     the named ones, because older versions of Kubernetes do not resolve the port names of native sidecars. */ -}}
 {{- define "incumbent.trafficPorts" -}}
 {{- $ports := dict -}}
 {{- with include "incumbent.proxyPort" . -}}
-{{- $_ := set $ports (printf "%s/TCP" .) (dict "name" "incumbent-proxy" "containerPort" (int .) "protocol" "TCP") -}}
+{{- $_ := set $ports (printf "%s/TCP" .) (dict "name" (default "incumbent-proxy" ($.Values.ports).proxyName)
+    "containerPort" (int .) "protocol" "TCP") -}}
 {{- end -}}
 {{- range include "incumbent.applicationPorts" . | fromJsonArray -}}
 {{- $_ := set $ports (printf "%v/%s" .podPort .protocol)
@@ -86,6 +85,50 @@
 {{- $sorted := list -}}
 {{- range $ports }}{{ $sorted = append $sorted . }}{{ end -}}
 {{- toJson $sorted -}}
+{{- end -}}
+
+{{- /* Returns the name that applicationService gives to the proxy's port, or nothing if it does not use the proxy. */ -}}
+{{- define "incumbent.proxiedPortName" -}}
+{{- $name := "" -}}
+{{- range include "incumbent.applicationPorts" . | fromJsonArray -}}
+{{- if ne (int .podPort) (int .targetPort) }}{{ $name = .podPortName }}{{ end -}}
+{{- end -}}
+{{- $name -}}
+{{- end -}}
+
+{{- /* Moves a port name from the application to the proxy. A Service that targets this name then reaches both the pods
+     without Incumbent and those with it, whatever the outcome of an upgrade. Takes a list: a copy of the root context,
+     and the containers that run next to Incumbent. */ -}}
+{{- define "incumbent.movePortNameToProxy" -}}
+{{- $root := index . 0 -}}
+{{- $name := default "" ($root.Values.ports).proxyName -}}
+{{- $automatic := and (include "incumbent.runContainer" $root) (not (include "incumbent.proxiedPortName" $root)) -}}
+{{- range $container := index . 1 -}}
+{{- range $port := .ports -}}
+{{- $isTarget := and (eq (toString .containerPort) (include "incumbent.proxyTargetPort" $root))
+    (eq (default "TCP" .protocol) "TCP") -}}
+{{- if and $automatic $isTarget (not $name) }}{{ $name = default "" .name }}{{ end -}}
+{{- if and $name (eq (toString .name) $name) -}}
+{{- if not $isTarget -}}
+{{- fail (printf "The proxy's port is named '%s', like port %v of the container '%s', which is not the port of incumbent.proxy.target. Correct the target, or set ports.proxyName to another name." $name .containerPort $container.name) -}}
+{{- end -}}
+{{- $_ := unset $port "name" -}}
+{{- /* The container's probes and hooks must still reach the application. */ -}}
+{{- range list $container.startupProbe $container.livenessProbe $container.readinessProbe
+    ($container.lifecycle).postStart ($container.lifecycle).preStop | compact -}}
+{{- range list .httpGet .tcpSocket | compact -}}
+{{- if eq (toString .port) $name }}{{ $_ := set . "port" $port.containerPort }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- range list "http" "management" -}}
+{{- if eq $name (include "incumbent.portName" (list $root .)) -}}
+{{- fail (printf "The proxy's port is named '%s', like another of Incumbent's ports. Set ports.proxyName to another name." $name) -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set $root.Values "ports" (set (default dict $root.Values.ports) "proxyName" $name) -}}
 {{- end -}}
 
 {{- define "incumbent.checkProxy" -}}
@@ -104,6 +147,12 @@
 {{- end -}}
 {{- if and $target (not (regexMatch "^http://[^/?#@]+/?$" $target)) -}}
 {{- fail "incumbent.proxy.target must be an http:// URL with only a host and a port, such as http://localhost:3000." -}}
+{{- end -}}
+{{- if and (.Values.ports).proxyName (not $port) -}}
+{{- fail "ports.proxyName is set without the proxy. Remove it, or set incumbent.proxy.port and incumbent.proxy.target." -}}
+{{- end -}}
+{{- with and (.Values.ports).proxyName (include "incumbent.proxiedPortName" .) -}}
+{{- fail (printf "ports.proxyName is set, but applicationService names the proxy's port '%s'. Remove ports.proxyName, and use that name in any Service of your own." .) -}}
 {{- end -}}
 {{- end -}}
 

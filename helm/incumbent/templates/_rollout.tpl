@@ -1,4 +1,5 @@
-{{- /* How a workload replaces its pods. Each template takes a list: the root context and the parsed workload. */ -}}
+{{- /* How a workload replaces its pods. Each template takes a list: a copy of the root context, and the parsed
+     workload. */ -}}
 
 {{- define "incumbent.injectRollout" -}}
 {{- $root := index . 0 -}}
@@ -18,6 +19,11 @@
 {{- $_ := set $spec "minReadySeconds" 10 -}}
 {{- end -}}
 {{- $_ := set $spec "strategy" (include "incumbent.strategy" . | fromJson) -}}
+{{- if and (eq $spec.strategy.type "Recreate") (gt (include "incumbent.successorSeconds" $root | int) 5) -}}
+{{- /* No successor can start. Unlike 0s, the default still hands over to a running standby, which these pods need if the
+     next upgrade is a rolling one. */ -}}
+{{- $_ := unset $root.Values.incumbent.shutdown "await-successor" -}}
+{{- end -}}
 {{- if not $writesRoute -}}
 {{- /* The controller treats this value as "no deadline", which is needed because this rollout never completes. */ -}}
 {{- $_ := set $spec "progressDeadlineSeconds" 2147483647 -}}

@@ -40,11 +40,9 @@
 {{- $_ := set $root "workloadName" $name -}}
 {{- end -}}
 
-{{- /* Takes a list: the root context and the workload after Incumbent has been added. */ -}}
+{{- /* Takes the pod spec after Incumbent has been added. */ -}}
 {{- define "incumbent.checkInjectedPod" -}}
-{{- $pod := (index . 1).spec.template.spec -}}
-{{- range $kind, $items := dict "container" (concat (default list $pod.initContainers) $pod.containers)
-    "volume" $pod.volumes -}}
+{{- range $kind, $items := dict "container" (concat (default list .initContainers) .containers) "volume" .volumes -}}
 {{- $seen := list -}}
 {{- range $items -}}
 {{- if has .name $seen -}}
@@ -53,9 +51,21 @@
 {{- $seen = append $seen .name -}}
 {{- end -}}
 {{- end -}}
-{{- $sidecars := list -}}
-{{- range $pod.initContainers -}}
-{{- if eq (toString .restartPolicy) "Always" }}{{ $sidecars = append $sidecars . }}{{ end -}}
 {{- end -}}
-{{- include "incumbent.checkPortCollisions" (list (index . 0) $sidecars) -}}
+
+{{- /* Takes a list: the names of the application's containers, containerOrder and run.container. */ -}}
+{{- define "incumbent.checkContainerNames" -}}
+{{- $names := index . 0 -}}
+{{- $order := index . 1 -}}
+{{- $wrapped := index . 2 -}}
+{{- range $value, $chosen := dict "containerOrder" $order "run.container" (compact (list $wrapped)) -}}
+{{- range $chosen -}}
+{{- if not (has . $names) -}}
+{{- fail (printf "%s names '%s', but the application's containers are [%s]. Use a name from your workload's containers or from applicationContainers." $value . (join ", " $names)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if and (has $wrapped $order) (ne $wrapped (last $order)) -}}
+{{- fail (printf "containerOrder lists a container after '%s', but run.container always starts last. Remove '%[1]s' from the list." $wrapped) -}}
+{{- end -}}
 {{- end -}}

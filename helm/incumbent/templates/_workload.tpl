@@ -5,6 +5,11 @@
 {{- if eq (toString (.Values.deployment).enabled) "false" }}yes{{ end -}}
 {{- end -}}
 
+{{- /* Returns a non-empty string if Incumbent joins a pod or a container that the application defines. */ -}}
+{{- define "incumbent.isGuest" -}}
+{{- include "incumbent.embedded" . }}{{ include "incumbent.runContainer" . -}}
+{{- end -}}
+
 {{- /* The public template for an application's chart; see docs/kubernetes-applications.md. Takes a list: this chart's
      context (.Subcharts.incumbent) and the workload as YAML. Renders the workload and its RoleBinding. */ -}}
 {{- define "incumbent.workload" -}}
@@ -17,10 +22,6 @@
 {{- $pod := $workload.spec.template.spec -}}
 {{- include "incumbent.addMetadata" (list $workload.spec.template "annotations"
     (dict "kubectl.kubernetes.io/default-container" (first $pod.containers).name)) -}}
-{{- /* The application keeps the time to stop that Kubernetes gives it by default. */ -}}
-{{- if kindIs "invalid" $pod.terminationGracePeriodSeconds -}}
-{{- $_ := set $pod "terminationGracePeriodSeconds" 30 -}}
-{{- end -}}
 {{- range $root.Values.image.pullSecrets -}}
 {{- $_ := set $pod "imagePullSecrets" (append (default list $pod.imagePullSecrets) (dict "name" .) | uniq) -}}
 {{- end -}}
@@ -54,9 +55,11 @@
 {{- include "incumbent.addMetadata" (list $template "annotations"
     (dict (printf "checksum/%svalues" (include "incumbent.prefix" $root))
     (include "incumbent.ownSecretData" $root | sha256sum))) -}}
-{{- include "incumbent.injectPod" (list $root $template.spec) -}}
-{{- include "incumbent.injectRollout" . -}}
-{{- include "incumbent.checkInjectedPod" . -}}
+{{- /* Some settings depend on the workload. They go into a copy of the values, which other templates do not see. */ -}}
+{{- $copy := set (omit $root "Values") "Values" (deepCopy $root.Values) -}}
+{{- include "incumbent.injectRollout" (list $copy $workload) -}}
+{{- include "incumbent.injectPod" (list $copy $template.spec) -}}
+{{- include "incumbent.checkInjectedPod" $template.spec -}}
 {{- toYaml $workload -}}
 {{- end -}}
 
@@ -67,17 +70,63 @@
 {{- $_ := set (index . 0) "metadata" $metadata -}}
 {{- end -}}
 
-{{- /* Makes Incumbent the pod's only regular container. The others become native sidecars, which Kubernetes stops only
-     after Incumbent has handed over and exited. Takes a list: the root context and the pod spec. */ -}}
+{{- /* Makes the container that runs Incumbent the pod's only regular container. The others become native sidecars, which
+     Kubernetes stops only after Incumbent has handed over and exited. Takes a list: a copy of the root context, and
+     the pod spec. */ -}}
 {{- define "incumbent.injectPod" -}}
 {{- $root := index . 0 -}}
 {{- $pod := index . 1 -}}
-{{- $application := include "incumbent.withSocket"
-    (list $root (concat (default list $pod.containers) (default list $root.Values.applicationContainers))) -}}
-{{- $sidecars := concat (default list $root.Values.extraContainers) (fromJsonArray $application) -}}
-{{- with (include "incumbent.sidecars" $sidecars | fromYaml).initContainers -}}
+{{- $application := include "incumbent.withSocket" (list $root
+    (concat (default list $pod.containers) (default list $root.Values.applicationContainers))) | fromJsonArray -}}
+{{- $containers := concat (default list $root.Values.extraContainers)
+    (include "incumbent.inStartOrder" (list $root $application) | fromJsonArray) -}}
+{{- $running := $containers -}}
+{{- range $pod.initContainers -}}
+{{- if eq (toString .restartPolicy) "Always" }}{{ $running = append $running . }}{{ end -}}
+{{- end -}}
+{{- include "incumbent.checkPortCollisions" (list $root $running) -}}
+{{- include "incumbent.movePortNameToProxy" (list $root $running) -}}
+{{- /* The application keeps the time to stop that Kubernetes gives it by default. */ -}}
+{{- if and (include "incumbent.isGuest" $root) (kindIs "invalid" $pod.terminationGracePeriodSeconds) -}}
+{{- $_ := set $pod "terminationGracePeriodSeconds" 30 -}}
+{{- end -}}
+{{- if include "incumbent.runContainer" $root -}}
+{{- include "incumbent.injectRun" (list $root $pod (last $containers)) -}}
+{{- $containers = initial $containers -}}
+{{- else -}}
+{{- include "incumbent.injectInstance" . -}}
+{{- end -}}
+{{- with (include "incumbent.sidecars" $containers | fromYaml).initContainers -}}
 {{- $_ := set $pod "initContainers" (concat (default list $pod.initContainers) .) -}}
 {{- end -}}
+{{- $group := include "incumbent.socketGroup" $root -}}
+{{- if and $group (kindIs "invalid" ($pod.securityContext).fsGroup) -}}
+{{- $_ := set $pod "securityContext" (set (default dict $pod.securityContext) "fsGroup" (int64 $group)) -}}
+{{- end -}}
+{{- $_ := set $pod "terminationGracePeriodSeconds"
+    (add (include "incumbent.grace" $root) (default 0 $pod.terminationGracePeriodSeconds)) -}}
+{{- end -}}
+
+{{- /* Returns the application's containers as JSON: first those in containerOrder, and last the wrapped one. Takes a
+     list: the root context and the containers. */ -}}
+{{- define "incumbent.inStartOrder" -}}
+{{- $order := default list (index . 0).Values.containerOrder -}}
+{{- $wrapped := include "incumbent.runContainer" (index . 0) -}}
+{{- $names := list -}}
+{{- range index . 1 }}{{ $names = append $names .name }}{{ end -}}
+{{- include "incumbent.checkContainerNames" (list $names $order $wrapped) -}}
+{{- $sorted := list -}}
+{{- range $name := append (without (concat $order $names | uniq) $wrapped) $wrapped -}}
+{{- range index $ 1 }}{{ if deepEqual .name $name }}{{ $sorted = append $sorted . }}{{ end }}{{ end -}}
+{{- end -}}
+{{- toJson $sorted -}}
+{{- end -}}
+
+{{- /* Replaces the pod's containers with Incumbent's, and adds its volumes. Takes a list: the root context and the pod
+     spec. */ -}}
+{{- define "incumbent.injectInstance" -}}
+{{- $root := index . 0 -}}
+{{- $pod := index . 1 -}}
 {{- $container := include "incumbent.instanceContainer" $root | fromYaml -}}
 {{- with $container.Error }}{{ fail (printf "The values result in an invalid Incumbent container: %s" .) }}{{ end -}}
 {{- $volumes := (include "incumbent.volumes"
@@ -89,18 +138,18 @@
 {{- if include "incumbent.writesRoute" $root -}}
 {{- $token := include "incumbent.tokenVolume" $root | fromYaml -}}
 {{- $volumes = append $volumes $token -}}
-{{- $_ := set $container "volumeMounts" (append $container.volumeMounts
-    (dict "name" $token.name "mountPath" "/var/run/secrets/kubernetes.io/serviceaccount" "readOnly" true)) -}}
+{{- $path := "/var/run/secrets/kubernetes.io/serviceaccount" -}}
+{{- if include "incumbent.runContainer" $root -}}
+{{- /* At the standard path, the program keeps finding its own token, or none. */ -}}
+{{- $path = "/etc/incumbent/serviceaccount" -}}
+{{- $_ := set $container "env" (append $container.env (dict "name" "INCUMBENT_KUBERNETES_CREDENTIALS" "value" $path)) -}}
+{{- end -}}
+{{- $_ := set $container "volumeMounts"
+    (append $container.volumeMounts (dict "name" $token.name "mountPath" $path "readOnly" true)) -}}
 {{- end -}}
 {{- end -}}
 {{- $_ := set $pod "containers" (list $container) -}}
 {{- $_ := set $pod "volumes" (concat (default list $pod.volumes) $volumes) -}}
-{{- $group := include "incumbent.socketGroup" $root -}}
-{{- if and $group (kindIs "invalid" ($pod.securityContext).fsGroup) -}}
-{{- $_ := set $pod "securityContext" (set (default dict $pod.securityContext) "fsGroup" (int64 $group)) -}}
-{{- end -}}
-{{- $_ := set $pod "terminationGracePeriodSeconds"
-    (add (include "incumbent.grace" $root) (default 0 $pod.terminationGracePeriodSeconds)) -}}
 {{- end -}}
 
 {{- /* The same files that automountServiceAccountToken provides. */ -}}
@@ -127,8 +176,8 @@ ports:
   - name: {{ include "incumbent.portName" (list $ .) }}
     containerPort: {{ include "incumbent.port" (list $ .) }}
   {{- end }}
-  {{- with include "incumbent.trafficPorts" . | fromJsonArray }}
-  {{- toYaml . | nindent 2 }}
+  {{- range include "incumbent.trafficPorts" . | fromJsonArray }}
+  {{- if .name }}{{ toYaml (list .) | nindent 2 }}{{ end }}
   {{- end }}
 # Uses the liveness endpoint, because /q/health/started requires the database. That endpoint would restart an instance
 # during a long migration, and all instances while the database is unavailable.

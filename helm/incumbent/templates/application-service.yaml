@@ -27,7 +27,7 @@ spec:
     {{- range include "incumbent.applicationPorts" . | fromJsonArray }}
     - name: {{ .name | quote }}
       port: {{ int .port }}
-      targetPort: {{ .podPortName }}
+      targetPort: {{ .podPortName | default .podPort }}
       protocol: {{ .protocol }}
       {{- with .appProtocol }}
       appProtocol: {{ . | quote }}

@@ -33,7 +33,8 @@ spec:
     # The application's traffic. The proxy's target stays closed, so that clients cannot forge the term header.
     - ports:
         {{- range . }}
-        - port: {{ .name }}
+        {{- /* Only the names that applicationService assigns are independent of the workload. */}}
+        - port: {{ ternary .name .containerPort (hasPrefix "app-" .name) }}
           protocol: {{ .protocol }}
         {{- end }}
       {{- with $.Values.networkPolicy.clients }}

@@ -1,5 +1,6 @@
 package io.incumbent.chart;
 
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.incumbent.documentation.Document;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,22 +14,38 @@ public record ApplicationChart(Path directory) {
 
     static final String DEPLOYMENT = "templates/deployment.yaml";
 
+    private static final YAMLMapper YAML = new YAMLMapper();
+
+    /** Generates the chart with Incumbent in its {@code charts} directory, but does not follow the guide yet. */
     static ApplicationChart create(Path parent) throws IOException, InterruptedException {
         var chart = new ApplicationChart(parent.resolve("orders"));
         HelmChart.create(chart.directory);
         HelmChart.copyTo(chart.directory.resolve("charts/incumbent"));
-        chart.followGuide();
         return chart;
     }
 
-    /** Edits the generated chart, and saves the guide's values. */
+    /** Follows the guide for a session, with a Service that routes only to the leader. */
     public void followGuide() throws IOException {
+        followGuide("session.yaml");
+        addValues(guideBlock("# leader-service.yaml"));
+        addValues("incumbent: {ports: {proxyName: ''}}");
+        Files.delete(directory.resolve("templates/service.yaml"));
+    }
+
+    /** Edits the generated chart, and saves the guide's values with {@code run.yaml} or {@code session.yaml}. */
+    public void followGuide(String secondFile) throws IOException {
         var dependency = guideBlock("# Chart.yaml");
         var wrapper = guideBlock("# " + DEPLOYMENT);
         edit("Chart.yaml", text -> text + dependency);
         edit(DEPLOYMENT, text -> wrapper.replace("# ... your template, unchanged ...", text));
-        Files.delete(directory.resolve("templates/service.yaml"));
         Files.writeString(guideValues(), guideBlock("# values.yaml"));
+        addValues(guideBlock("# " + secondFile));
+    }
+
+    /** Merges YAML into the saved values. Lists are concatenated. */
+    void addValues(String yaml) throws IOException {
+        var file = guideValues().toFile();
+        YAML.writeValue(file, YAML.readerForUpdating(YAML.readTree(file)).readValue(yaml));
     }
 
     public Path guideValues() {

@@ -176,7 +176,8 @@ class ChartApplicationTest {
     @Test
     void rendersWithValuesOfOlderChart() throws Exception {
         var stores = "stores.existingSecret=stores";
-        var missing = "enabled=null,deployment=null,ports=null,applicationService=null,upgradeCheck=null,strategy=null";
+        var missing = "enabled=null,deployment=null,ports=null,applicationService=null,upgradeCheck=null,strategy=null"
+                + ",run=null,containerOrder=null";
 
         assertThat(HelmChart.render(List.of("--set", stores, "--set", missing)))
                 .isEqualTo(HelmChart.render(List.of("--set", stores)));
@@ -188,9 +189,25 @@ class ChartApplicationTest {
                 .contains("`targetPort: http` reaches Incumbent", "localhost:8090/leadership");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replicas=2 | false
+            incumbent.application.socket= | true
+            incumbent.application.socket=,applicationContainers=null | false
+            incumbent.application.socket=,applicationContainers=null,deployment.enabled=false | true
+            incumbent.application.socket=,run.container=orders,run.command={a},image.runtime=native | false
+            """)
+    void notesWarnIfEveryReplicaRuns(String values, boolean warns, @TempDir Path directory) throws Exception {
+        var notes = HelmChart.notes(directory, arguments(values));
+
+        assertThat(notes.contains("WARNING: Your application runs on every replica"))
+                .isEqualTo(warns);
+    }
+
     @Test
     void acceptsApplicationContainersFromGuide(@TempDir Path directory) throws Exception {
-        var values = ApplicationChart.guideBlock("# application.yaml") + "\nstores: {existingSecret: stores}";
+        var values = ApplicationChart.guideBlock("# application.yaml")
+                + "\nstores: {existingSecret: stores}\nimage: {runtime: native}";
 
         var manifests = HelmChart.render(Files.writeString(directory.resolve("values.yaml"), values));
 
@@ -210,6 +227,11 @@ class ChartApplicationTest {
             applicationService.name=demo-incumbent | Choose another name
             strategy.rollingUpdate.maxSurge=0 | are both 0
             strategy.rollingUpdate.maxUnavailable=1,incumbent.routing=readiness | a rollout can wait forever
+            ports.proxyName=web | applicationService names the proxy
+            ports.proxyName=web,incumbent.proxy.port=,incumbent.proxy.target= | without the proxy
+            ports.proxyName=http,applicationService=null | like another of Incumbent
+            ports.proxyName=web,applicationService=null,incumbent.proxy.target=http://localhost | Correct the target
+            containerOrder={order} | containers are [orders]
             enabled=false | condition: incumbent.enabled
             """)
     void rejectsValuesThatCannotWork(String values, String message) throws Exception {

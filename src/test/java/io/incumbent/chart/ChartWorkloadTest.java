@@ -3,6 +3,7 @@ package io.incumbent.chart;
 import static io.incumbent.chart.ApplicationChart.DEPLOYMENT;
 import static io.incumbent.chart.ApplicationChart.guideBlock;
 import static io.incumbent.chart.Manifests.environment;
+import static io.incumbent.chart.Manifests.names;
 import static io.incumbent.chart.Manifests.toStringMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,6 +32,7 @@ class ChartWorkloadTest {
     @BeforeEach
     void createChart(@TempDir Path directory) throws Exception {
         chart = ApplicationChart.create(directory);
+        chart.followGuide();
     }
 
     private static JsonNode spec(Manifests manifests) {
@@ -39,10 +41,6 @@ class ChartWorkloadTest {
 
     private static JsonNode pod(Manifests manifests) {
         return spec(manifests).at("/template/spec");
-    }
-
-    private static List<String> names(JsonNode items) {
-        return items.valueStream().map(item -> item.path("name").asText()).toList();
     }
 
     private static List<String> boundAccounts(Manifests manifests) {
@@ -55,7 +53,8 @@ class ChartWorkloadTest {
         var added = Stream.of(
                         guideBlock("# Chart.yaml"),
                         guideBlock("# " + DEPLOYMENT),
-                        values.substring(values.indexOf("\nincumbent:")))
+                        values.substring(values.indexOf("\nincumbent:")),
+                        guideBlock("# run.yaml").replace("incumbent:", ""))
                 .flatMap(String::lines)
                 .filter(line -> !line.isBlank() && !line.startsWith("#"));
         var manifests = chart.render();
@@ -117,7 +116,50 @@ class ChartWorkloadTest {
         assertThat(names(pod.path("imagePullSecrets"))).containsExactly("a", "b");
         assertThat(names(pod.path("volumes"))).contains("runtime-directory", "incumbent-token");
         assertThat(toStringMap(pod)).containsEntry("automountServiceAccountToken", "false");
-        assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(147 + 5);
+        assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(92 + 5);
+    }
+
+    /** A wait of 0s would also skip the handover in the rolling upgrade that follows an adoption. */
+    @ParameterizedTest
+    @CsvSource({"Recreate, '',", "RollingUpdate, Recreate,", "Recreate, RollingUpdate, 60s"})
+    void recreateDoesNotWaitForNewPod(String inherited, String chosen, String wait) throws Exception {
+        chart.edit(DEPLOYMENT, text -> text.replace("\nspec:", "\nspec:\n  strategy: {type: " + inherited + "}"));
+
+        var pod = pod(chosen.isEmpty() ? chart.render() : chart.render("incumbent.strategy.type=" + chosen));
+
+        assertThat(environment(pod.at("/containers/0")).get("INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR"))
+                .isEqualTo(wait);
+    }
+
+    @Test
+    void startsListedContainersFirst() throws Exception {
+        chart.addValues("""
+                incumbent:
+                  extraContainers: [{name: pooler, image: a}]
+                  applicationContainers: [{name: logs, image: a}, {name: sql, image: a}]
+                """);
+
+        assertThat(names(pod(chart.render()).path("initContainers")))
+                .containsExactly("pooler", "orders", "logs", "sql");
+        assertThat(names(pod(chart.render("incumbent.containerOrder={sql,orders}"))
+                        .path("initContainers")))
+                .containsExactly("pooler", "sql", "orders", "logs");
+    }
+
+    @Test
+    void sidecarGivesItsPortNameToProxyOnlyOnRequest(@TempDir Path directory) throws Exception {
+        var ownService = ApplicationChart.create(directory);
+        ownService.followGuide("session.yaml");
+
+        var moved = pod(ownService.render());
+        var kept = pod(ownService.render("incumbent.ports.proxyName="));
+
+        assertThat(names(moved.at("/containers/0/ports"))).endsWith("http");
+        assertThat(names(moved.at("/initContainers/0/ports"))).containsExactly("");
+        assertThat(moved.at("/initContainers/0/livenessProbe/tcpSocket/port").intValue())
+                .isEqualTo(3000);
+        assertThat(names(kept.at("/containers/0/ports"))).endsWith("incumbent-proxy");
+        assertThat(names(kept.at("/initContainers/0/ports"))).containsExactly("http");
     }
 
     @Test

@@ -114,6 +114,10 @@ record Manifests(List<JsonNode> objects) {
         return object.at("/metadata/name").asText();
     }
 
+    static List<String> names(JsonNode items) {
+        return items.valueStream().map(item -> item.path("name").asText()).toList();
+    }
+
     /** Returns the Helm hook of an object, or an empty string if the object is part of the release. */
     static String hook(JsonNode object) {
         return object.at("/metadata/annotations").path("helm.sh/hook").asText();

@@ -1,0 +1,163 @@
+package io.incumbent.chart;
+
+import static io.incumbent.chart.ApplicationChart.DEPLOYMENT;
+import static io.incumbent.chart.Manifests.environment;
+import static io.incumbent.chart.Manifests.names;
+import static io.incumbent.chart.Manifests.toStringMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.documentation.Document;
+import io.incumbent.stores.NeedsServers;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the pod of an application's chart whose command is wrapped with the {@code run} value. */
+@NeedsServers
+@Tag("helm")
+class ChartRunTest {
+
+    private ApplicationChart chart;
+
+    @BeforeEach
+    void createChart(@TempDir Path directory) throws Exception {
+        chart = ApplicationChart.create(directory);
+        chart.followGuide("run.yaml");
+    }
+
+    private static JsonNode pod(Manifests manifests) {
+        return manifests.named("Deployment", "demo-orders").at("/spec/template/spec");
+    }
+
+    private static Stream<String> command(JsonNode pod) {
+        return pod.at("/containers/0/command").valueStream().map(JsonNode::asText);
+    }
+
+    private static Stream<String> ports(Manifests manifests) {
+        return pod(manifests)
+                .at("/containers/0/ports")
+                .valueStream()
+                .map(port -> port.path("name").asText() + ":" + port.path("containerPort"));
+    }
+
+    @Test
+    void wrapsCommandAndKeepsOtherContainersAsSidecars() throws Exception {
+        chart.addValues("incumbent: {applicationContainers: [{name: logs, image: logs}]}");
+
+        var pod = pod(chart.render());
+
+        assertThat(names(pod.path("containers"))).containsExactly("orders");
+        assertThat(names(pod.path("initContainers"))).containsExactly("incumbent-copy", "logs");
+        assertThat(pod.at("/initContainers/0/args")).map(JsonNode::asText).containsExactly("copy-to", "/.incumbent");
+        assertThat(toStringMap(pod.at("/initContainers/0")))
+                .containsEntry("image", "registry.example.com/incumbent:v1")
+                .doesNotContainKey("restartPolicy");
+        assertThat(command(pod))
+                .startsWith("/.incumbent/incumbent", "-Xmx64m", "run", "--http", "--restart", "--kill-mode=mixed")
+                .endsWith("--", "node", "server.js");
+        assertThat(pod.at("/containers/0").findValuesAsText("port")).hasSize(3).containsOnly("incumbent-mgmt");
+        assertThat(names(pod.at("/containers/0/volumeMounts"))).isEqualTo(names(pod.path("volumes")));
+        assertThat(pod.has("securityContext")).isFalse();
+        assertThat(pod.at("/containers/0").has("securityContext")).isFalse();
+    }
+
+    @Test
+    void keepsProgramsTokenApartFromIncumbents() throws Exception {
+        var standard = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+        var container = pod(chart.render("volumeMounts[0].name=own,volumeMounts[0].mountPath=" + standard))
+                .at("/containers/0");
+
+        assertThat(container.findValuesAsText("mountPath"))
+                .doesNotHaveDuplicates()
+                .contains(standard, environment(container).get("INCUMBENT_KUBERNETES_CREDENTIALS"));
+    }
+
+    @Test
+    void unchangedServiceAndNetworkPolicyLeadToProxy() throws Exception {
+        var manifests = chart.render(
+                "incumbent.networkPolicy.enabled=true,incumbent.networkPolicy.egress[0].ports[0].port=5432");
+
+        assertThat(manifests.named("Service", "demo-orders").findValuesAsText("targetPort"))
+                .containsExactly("http");
+        assertThat(ports(manifests))
+                .containsExactly(":3000", "incumbent-http:8080", "incumbent-mgmt:9000", "http:8081");
+        assertThat(manifests.findOne("NetworkPolicy", "").at("/spec/ingress").findValuesAsText("port"))
+                .containsExactly("incumbent-http", "8081", "8081");
+    }
+
+    @Test
+    void applicationServiceDeclaresNoPortTwice() throws Exception {
+        chart.addValues(ApplicationChart.guideBlock("# leader-service.yaml"));
+
+        var direct = chart.render("incumbent.incumbent.proxy.port=,incumbent.incumbent.proxy.target=");
+
+        assertThat(ports(chart.render()))
+                .contains("http:3000", "app-tcp-3000:8081")
+                .hasSize(4);
+        assertThat(ports(direct)).contains("http:3000").hasSize(3);
+        assertThat(direct.named("Service", "orders").findPath("targetPort").intValue())
+                .isEqualTo(3000);
+    }
+
+    /** The grace period is 118 s for the handover, a stop timeout each for requests and program, and the pod's time. */
+    @ParameterizedTest
+    @CsvSource({"null, '', 30s, 208", "100, '', 100s, 418", "0, '', 1s, 120", "5, 2m, 2m, 363"})
+    void gracePeriodCoversStopTimeout(String own, String setting, String timeout, int grace) throws Exception {
+        var field = "      terminationGracePeriodSeconds: " + own + "\n";
+        chart.edit(DEPLOYMENT, text -> text.replace("      containers:", field + "      containers:"));
+
+        var pod = pod(chart.render("incumbent.incumbent.application.stop-timeout=" + setting));
+
+        assertThat(command(pod)).contains("--stop-timeout=" + timeout);
+        assertThat(environment(pod.at("/containers/0"))).doesNotContainKey("INCUMBENT_APPLICATION_STOP_TIMEOUT");
+        assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(grace);
+    }
+
+    @Test
+    void wrapsStatefulSet() throws Exception {
+        var expected = pod(chart.render());
+        chart.edit(DEPLOYMENT, text -> text.replace("kind: Deployment", "kind: StatefulSet"));
+
+        assertThat(chart.render().named("StatefulSet", "demo-orders").at("/spec/template/spec"))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void readmeValuesRenderSamePodAsGuide() throws Exception {
+        var expected = pod(chart.render());
+        var values = Document.read(Path.of("README.md")).blockStartingWith("incumbent:");
+        chart.edit("guide.yaml", text -> text.substring(0, text.indexOf("\nincumbent:") + 1) + values);
+
+        assertThat(pod(chart.render())).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            run.container=order | containers are [orders]
+            run.container= | Name the container
+            run.command=null | docker image inspect
+            image.runtime=jvm | set image.runtime=native
+            incumbent.application.socket=/run/incumbent/a | cannot attach a session
+            extraEnv[0].name=POD_NAME | would also reach the program
+            extraEnv[0].name=INCUMBENT_APPLICATION_STOP_TIMEOUT | Set the value
+            ports.http=3000 | Set ports.http to a free port
+            rollout.terminationGracePeriodSeconds=100 | can take 178 seconds
+            """)
+    void rejectsValuesThatCannotWork(String value, String message) throws Exception {
+        assertThat(chart.template("incumbent." + value).output()).contains(message);
+    }
+
+    @Test
+    void rejectsContainerOrderedAfterWrappedOne() throws Exception {
+        chart.addValues("incumbent: {applicationContainers: [{name: a, image: a}], containerOrder: [orders, a]}");
+
+        assertThat(chart.template().output()).contains("Remove 'orders' from the list");
+    }
+}
