@@ -32,6 +32,9 @@ final class EnvironmentCheck {
     private static final Set<String> SET_BY_RUN_COMMAND =
             Set.of("INCUMBENT_TERM", "INCUMBENT_GROUP", "INCUMBENT_INSTANCE");
 
+    /** The Helm chart sets this only so that Kubernetes can insert the pod's address into the probe options. */
+    private static final String POD_IP = "INCUMBENT_POD_IP";
+
     private static final Pattern LIST_INDEX = Pattern.compile("_\\d+_?$");
 
     /** Matches a schedule or source name in a variable. SmallRye Config supports only single-word names there. */
@@ -43,6 +46,7 @@ final class EnvironmentCheck {
     /** Returns an error message for the first unknown variable. It omits the value, which may be a password. */
     static Optional<String> findUnknownVariable(Map<String, String> environment) {
         var known = new HashSet<>(toVariableNames(ConfigKeys.ALL));
+        known.add(POD_IP);
         known.addAll(toVariableNames(RenamedKeys.CURRENT_NAMES.keySet()));
         return names(environment)
                 .filter(name -> name.startsWith("INCUMBENT_"))

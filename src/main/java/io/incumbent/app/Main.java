@@ -9,12 +9,14 @@ import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.platform.os.NameService;
 import io.incumbent.run.CommandLineException;
 import io.incumbent.run.InheritedState;
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.ProgramSignals;
 import io.incumbent.run.Supervisor;
+import io.incumbent.run.process.PortableLayout;
 import io.incumbent.run.process.ProcessAge;
 import io.quarkus.runtime.LaunchMode;
 import io.quarkus.runtime.Quarkus;
@@ -50,6 +52,9 @@ public final class Main {
         Locale.setDefault(Locale.ROOT);
         SocketPollers.configure();
         DnsCache.configure();
+        if (PortableLayout.current().isPresent()) {
+            NameService.useHostsFileThenDns();
+        }
         AcceptedConnections.enable();
         // Run CLI commands before validating the environment, so that an unknown variable does not fail a container
         // health check.

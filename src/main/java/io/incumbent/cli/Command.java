@@ -170,6 +170,13 @@ enum Command {
             The webhook tests require either the secrets or the tokens, but not both. The file that --config \
             specifies can also set these variables.""", """
             SMOKE_TEST_SERVICE=incumbent incumbent smoke-test one-endpoint"""),
+    COPY_TO(
+            Group.OTHER,
+            "Copy the native binary for use in any container image.",
+            """
+            DIRECTORY/incumbent then runs with any C library or none, and as any user. An init container uses this \
+            command to fill a volume.""",
+            "incumbent copy-to /.incumbent"),
     COMPLETION(Group.OTHER, "Print the completion script for bash and zsh.", """
             Source the script to enable completion in the current shell.""", "source <(incumbent completion)"),
     VERSION(Group.OTHER, "Print the version.", """
@@ -294,6 +301,7 @@ enum Command {
                         "PostgreSQL could not be queried.");
             case OBSERVE -> Map.of(FAILURE, "The observer could not start.");
             case SMOKE_TEST -> Map.of(SUCCESS, "The test passed.", FAILURE, "The test failed.");
+            case COPY_TO -> Map.of(SUCCESS, "Success.", FAILURE, "The copy failed. The reason is printed.");
             case COMPLETION, VERSION, HELP -> Map.of(SUCCESS, "Success.");
         };
     }

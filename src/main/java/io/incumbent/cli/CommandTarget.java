@@ -72,7 +72,7 @@ record CommandTarget(Invocation invocation, List<String> arguments) {
             case SIGNALS -> new SignalCommands(invocation, first).signals();
             case RETRY -> new SignalCommands(invocation, first).retry();
             case QUEUE -> new QueueCommands(invocation, first, System.in).run();
-            case RUN, CHECK, MIGRATE, RETIRE, GROUPS, OBSERVE, SMOKE_TEST, COMPLETION, VERSION, HELP ->
+            case RUN, CHECK, MIGRATE, RETIRE, GROUPS, OBSERVE, SMOKE_TEST, COPY_TO, COMPLETION, VERSION, HELP ->
                 throw new IllegalStateException(invocation.command() + " does not connect to an instance");
         };
     }

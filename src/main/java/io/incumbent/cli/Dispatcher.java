@@ -7,6 +7,7 @@ import io.incumbent.cli.smoke.SmokeTestCommand;
 import io.incumbent.platform.config.ConfigOption;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.run.portable.PortableCopy;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -153,6 +154,7 @@ final class Dispatcher {
                         ? checkHealth(invocation)
                         : new CommandTarget(invocation, arguments).choose();
             case SMOKE_TEST -> smokeTest(invocation);
+            case COPY_TO -> copyTo(invocation);
             case COMPLETION -> print(AutoComplete.bash("incumbent", CommandTree.complete()));
             case VERSION -> print(CommandTree.version());
             case HELP -> help(invocation);
@@ -194,6 +196,19 @@ final class Dispatcher {
         variables.putAll(environment);
         return new Action.Exit(
                 new SmokeTestCommand(variables, ServiceAccount.MOUNTED, out, err).run(invocation.arguments()));
+    }
+
+    private Action copyTo(Invocation invocation) {
+        var directory = invocation.argument().orElseThrow();
+        if (directory.isBlank()) {
+            throw invocation.usageError("DIRECTORY is empty. Example: incumbent copy-to /.incumbent");
+        }
+        try {
+            PortableCopy.write(Path.of(directory));
+            return new Action.Exit(ExitCode.SUCCESS);
+        } catch (IOException e) {
+            return fail(ExitCode.FAILURE, String.valueOf(e.getMessage()));
+        }
     }
 
     private Action help(Invocation invocation) {

@@ -111,6 +111,7 @@ final class Options {
             case RETRY -> QueueOptions.retry();
             // The command validates the name, so that its error can list the tests.
             case SMOKE_TEST -> List.of(positionals("NAME", "The test to run."));
+            case COPY_TO -> List.of(positional("DIRECTORY", true, "The directory to write to."));
             case HELP -> List.of(positional("COMMAND", false, "The command to show the help for."));
             case MIGRATE, COMPLETION, VERSION -> List.of();
         };

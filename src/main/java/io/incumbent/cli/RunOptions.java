@@ -6,16 +6,21 @@ import static io.incumbent.cli.Options.flag;
 import static io.incumbent.cli.Options.option;
 import static io.incumbent.cli.Options.positionals;
 
+import io.incumbent.election.ProgramProbe.Kind;
 import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.DaemonOptions;
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.lifecycle.ExitZero;
+import io.incumbent.run.probe.ContainerProbe;
 import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
 
 /** Declares and reads the arguments of {@code incumbent run}. */
@@ -57,6 +62,9 @@ final class RunOptions {
                         .description("A shell command that exits with code 0 if the running program is healthy. It"
                                 + " takes precedence over incumbent.application.health-url.")
                         .build(),
+                probe(Kind.LIVENESS, "A Kubernetes probe to use instead of --health-cmd."),
+                probe(Kind.STARTUP, "A Kubernetes probe that replaces the health check until it has passed."),
+                probe(Kind.READINESS, "A Kubernetes probe that must pass once before requests and deliveries begin."),
                 option(STOP_TIMEOUT, "DURATION", Duration.class, OptionValues::duration)
                         .description("How long the program has to exit after SIGTERM before it is killed."
                                 + " Default: 10s.")
@@ -89,6 +97,12 @@ final class RunOptions {
                 flag(PASS_SETTINGS, "Keep Incumbent's settings, including passwords, in the program's environment."));
     }
 
+    private static ArgSpec probe(Kind kind, String description) {
+        return option(ContainerProbe.optionName(kind), "JSON", String.class, text -> text)
+                .description(description)
+                .build();
+    }
+
     static ProgramOptions read(Invocation invocation) {
         if (invocation.arguments().isEmpty()) {
             throw invocation.usageError("No command specified. Example: incumbent run -- python3 bot.py");
@@ -106,7 +120,9 @@ final class RunOptions {
     }
 
     private static DaemonOptions readDaemon(Invocation invocation) {
-        for (var option : List.of(EXIT_ZERO, HEALTH_CMD)) {
+        var probeOptions = Stream.of(Kind.values()).map(ContainerProbe::optionName);
+        for (var option :
+                Stream.concat(Stream.of(EXIT_ZERO, HEALTH_CMD), probeOptions).toList()) {
             if (invocation.has(ONCE) && invocation.has(option)) {
                 throw invocation.usageError(option + " applies only to a long-running program. Remove it or --once.");
             }
@@ -118,7 +134,25 @@ final class RunOptions {
         var exitZero = invocation
                 .option(EXIT_ZERO, String.class)
                 .map(meaning -> ExitZero.valueOf(meaning.toUpperCase(Locale.ROOT)));
-        return new DaemonOptions(exitZero.orElse(ExitZero.UNSPECIFIED), healthCommand);
+        return new DaemonOptions(exitZero.orElse(ExitZero.UNSPECIFIED), healthCommand, readProbes(invocation));
+    }
+
+    private static Map<Kind, String> readProbes(Invocation invocation) {
+        var probes = new EnumMap<Kind, String>(Kind.class);
+        for (var kind : Kind.values()) {
+            invocation.option(ContainerProbe.optionName(kind), String.class).ifPresent(json -> probes.put(kind, json));
+        }
+        probes.forEach((kind, json) -> {
+            try {
+                var _ = ContainerProbe.parse(json);
+            } catch (IllegalArgumentException e) {
+                throw invocation.usageError(ContainerProbe.optionName(kind) + " is invalid: " + e.getMessage());
+            }
+        });
+        if (probes.containsKey(Kind.LIVENESS) && invocation.has(HEALTH_CMD)) {
+            throw invocation.usageError("--liveness-probe and --health-cmd both set the health check. Remove one.");
+        }
+        return probes;
     }
 
     private static Optional<JobOptions> readJob(Invocation invocation) {

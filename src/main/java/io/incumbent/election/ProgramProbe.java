@@ -1,12 +1,22 @@
 package io.incumbent.election;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** The part of the health check that {@code incumbent run} supplies. Other commands have none. */
+/** The health checks that {@code incumbent run} supplies. Other commands have none. */
 public interface ProgramProbe {
 
-    /** Returns the blocking check of {@code --health-cmd}, if that is set. The check returns the problem, if any. */
-    Optional<Callable<Optional<String>>> command(Duration timeout);
+    enum Kind {
+        /** Replaces the liveness check until it has passed. */
+        STARTUP,
+        /** Decides whether the work is healthy. */
+        LIVENESS,
+        /** Holds back requests and deliveries until it has passed, but never fails the work. */
+        READINESS
+    }
+
+    /** Returns the blocking checks that the command line specifies. A check returns the problem, if any. */
+    Map<Kind, Callable<Optional<String>>> checks(Duration defaultTimeout);
 }

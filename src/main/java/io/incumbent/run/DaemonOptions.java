@@ -1,25 +1,39 @@
 package io.incumbent.run;
 
+import io.incumbent.election.ProgramProbe;
 import io.incumbent.run.lifecycle.ExitZero;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The options that apply only to a long-running program.
  *
  * @param healthCommand the shell command that checks the program
+ * @param probes Kubernetes probes in JSON
  */
-public record DaemonOptions(ExitZero exitZero, Optional<String> healthCommand) {
+public record DaemonOptions(ExitZero exitZero, Optional<String> healthCommand, Map<ProgramProbe.Kind, String> probes) {
 
-    public static final DaemonOptions DEFAULT = new DaemonOptions(ExitZero.UNSPECIFIED, Optional.empty());
+    public static final DaemonOptions DEFAULT = new DaemonOptions(ExitZero.UNSPECIFIED, Optional.empty(), Map.of());
+
+    /** No command-line argument can contain this character. */
+    private static final String SEPARATOR = "\0";
 
     String encode() {
-        return exitZero + healthCommand.map(command -> " " + command).orElse("");
+        var fields = new ArrayList<>(List.of(exitZero.name(), healthCommand.orElse("")));
+        probes.forEach((kind, json) -> fields.addAll(List.of(kind.name(), json)));
+        return String.join(SEPARATOR, fields);
     }
 
     static DaemonOptions decode(String text) {
-        var fields = text.split(" ", 2);
+        var fields = text.split(SEPARATOR, -1);
+        var probes = new EnumMap<ProgramProbe.Kind, String>(ProgramProbe.Kind.class);
+        for (int i = 2; i < fields.length; i += 2) {
+            probes.put(ProgramProbe.Kind.valueOf(fields[i]), fields[i + 1]);
+        }
         return new DaemonOptions(
-                ExitZero.valueOf(fields[0]), Stream.of(fields).skip(1).findFirst());
+                ExitZero.valueOf(fields[0]), Optional.of(fields[1]).filter(command -> !command.isEmpty()), probes);
     }
 }

@@ -4,18 +4,21 @@ import io.incumbent.election.ProgramProbe;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.os.Processes;
+import io.incumbent.run.probe.ProgramChecks;
+import io.incumbent.run.process.ProgramEnvironment;
 import io.quarkus.runtime.annotations.CommandLineArguments;
+import io.vertx.core.Vertx;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
-/** Runs the command of {@code --health-cmd} in a shell, with the program's environment. */
+/** Runs the commands of {@code --health-cmd} and of exec probes with the program's environment. */
 @Singleton
 final class HealthCommandRunner {
 
@@ -25,30 +28,20 @@ final class HealthCommandRunner {
 
     @Produces
     @Singleton
-    Optional<ProgramProbe> probe(RunMode runMode, @CommandLineArguments String[] arguments) {
+    Optional<ProgramProbe> probe(RunMode runMode, @CommandLineArguments String[] arguments, Vertx vertx) {
         if (runMode != RunMode.RUN) {
             return Optional.empty();
         }
         var options = ProgramOptions.decode(RunMode.parameters(arguments));
-        return Optional.of(timeout -> options.daemon()
-                .healthCommand()
-                .map(command -> new Probe(this, command, options.passSettings(), timeout)));
+        var environment = ProgramEnvironment.ofThisProcess(options.passSettings());
+        return Optional.of(new ProgramChecks(
+                options.daemon().healthCommand(),
+                options.daemon().probes(),
+                (command, input, timeout) -> run(new Probe(command, input, environment, timeout)),
+                vertx));
     }
 
-    private record Probe(HealthCommandRunner runner, String command, boolean passSettings, Duration timeout)
-            implements Callable<Optional<String>> {
-
-        @Override
-        public Optional<String> call() throws IOException, InterruptedException {
-            return runner.run(this);
-        }
-
-        /** The command may contain a secret. */
-        @Override
-        public String toString() {
-            return "--health-cmd";
-        }
-    }
+    private record Probe(List<String> command, String input, ProgramEnvironment environment, Duration timeout) {}
 
     /** Must be called before each start of the program. */
     void setTarget(ProgramProcess program, Map<String, String> variables) {
@@ -59,7 +52,7 @@ final class HealthCommandRunner {
         var checked = target;
         if (checked.isPresent() && checked.get().program().isAlive()) {
             var problem = execute(probe, checked.get());
-            // The cleanup after the program kills and reaps the shell too, which Java then reports as exit code 0.
+            // The cleanup after the program kills and reaps the command too, which Java then reports as exit code 0.
             if (checked.get().program().isAlive()) {
                 return problem;
             }
@@ -68,26 +61,24 @@ final class HealthCommandRunner {
     }
 
     private static Optional<String> execute(Probe probe, Target target) throws IOException, InterruptedException {
-        var builder = new ProcessBuilder("/bin/sh")
+        var builder = new ProcessBuilder(probe.command())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectErrorStream(true);
-        if (!probe.passSettings()) {
-            builder.environment().keySet().removeIf(Launch::isSetting);
-        }
+        probe.environment().applyTo(builder.environment());
         builder.environment().putAll(target.variables());
-        var shell = builder.start();
-        var startedAt = shell.info().startInstant().orElse(Instant.MAX);
+        var process = builder.start();
+        var startedAt = process.info().startInstant().orElse(Instant.MAX);
         try {
-            // As an argument, the command would be encoded in the host's locale, which may be unable to represent it.
-            try (var input = shell.outputWriter(StandardCharsets.UTF_8)) {
-                input.write("eval '" + probe.command().replace("'", "'\\''") + "' </dev/null\n");
+
+            try (var input = process.outputWriter(StandardCharsets.UTF_8)) {
+                input.write(probe.input());
             }
-            return shell.waitFor(probe.timeout())
-                    ? describe(shell.exitValue())
+            return process.waitFor(probe.timeout())
+                    ? describe(process.exitValue())
                     : Optional.of("no result within " + DurationText.of(probe.timeout()));
         } finally {
             removeLeftovers(target.program(), startedAt);
-            shell.destroyForcibly();
+            process.destroyForcibly();
         }
     }
 
@@ -102,7 +93,7 @@ final class HealthCommandRunner {
 
     /**
      * Kills what remains of a check, and reaps what earlier checks have left. This process adopts the processes that
-     * outlive the shell. A daemon that has left the session, such as a shared SSH connection, ends with the program.
+     * outlive the command. A daemon that has left the session, such as a shared SSH connection, ends with the program.
      */
     private static void removeLeftovers(ProgramProcess program, Instant checkStartedAt) {
         var self = ProcessHandle.current();

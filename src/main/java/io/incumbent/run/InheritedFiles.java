@@ -6,6 +6,7 @@ import static io.incumbent.platform.os.Descriptors.O_RDWR;
 import static io.incumbent.platform.os.Descriptors.O_WRONLY;
 
 import io.incumbent.platform.os.Descriptors;
+import io.incumbent.run.process.PortableLayout;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ final class InheritedFiles {
      * close-on-exec, and a native binary does the same with its own executable.
      */
     private static boolean isRuntimeFile(String name) throws IOException {
-        var executable = Files.readSymbolicLink(Path.of("/proc/self/exe"));
+        var executable = PortableLayout.runningBinary();
         return name.matches(JVM_FILE_PATTERN) || name.equals(executable.toString());
     }
 

@@ -5,12 +5,13 @@ import static java.util.stream.Collectors.joining;
 
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.SignalState;
+import io.incumbent.run.process.ProgramEnvironment;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * Everything that is needed to start the program. The strings hold raw bytes, one per character, because Java would
@@ -31,9 +32,6 @@ record Launch(
         long openFileLimit,
         SignalState signals) {
 
-    /** Matches Incumbent's settings, which are hidden from the program by default because they contain passwords. */
-    private static final Pattern SETTING_VARIABLE = Pattern.compile("INCUMBENT_|QUARKUS_\\w*PASSWORD");
-
     /**
      * Resolves the command and builds the program's environment.
      *
@@ -42,20 +40,19 @@ record Launch(
      * @throws CommandLineException if the program or its interpreter is missing or not executable
      */
     static Launch of(List<String> command, Map<String, String> variables, boolean passSettings) {
-        var environment = Kernel.readProcSelf("environ", ISO_8859_1);
+        var rules = ProgramEnvironment.ofThisProcess(passSettings);
+        var environment = new ArrayList<String>();
+        for (var variable : Kernel.readProcSelf("environ", ISO_8859_1)) {
+            rules.translate(variable).ifPresent(environment::add);
+        }
         var path =
                 environment.stream().filter(entry -> entry.startsWith("PATH=")).findFirst();
         var file = ProgramFile.find(command.getFirst(), path.map(entry -> entry.substring("PATH=".length())));
-        environment.removeIf(
-                entry -> variables.containsKey(entry.split("=", 2)[0]) || (!passSettings && isSetting(entry)));
+        environment.removeIf(entry -> variables.containsKey(entry.split("=", 2)[0]));
         variables.forEach((name, value) -> environment.add(name + "=" + value));
         var files = InheritedFiles.all();
         var inherited = InheritedState.capture();
         return new Launch(file, command, environment, files, inherited.openFileLimit(), inherited.signals());
-    }
-
-    static boolean isSetting(String variable) {
-        return SETTING_VARIABLE.matcher(variable).lookingAt();
     }
 
     void write(DataOutputStream out) throws IOException {

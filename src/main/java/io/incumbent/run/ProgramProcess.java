@@ -3,6 +3,7 @@ package io.incumbent.run;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.Processes;
+import io.incumbent.run.process.PortableLayout;
 import io.incumbent.run.process.ProcessTree;
 import io.incumbent.run.process.StandardInput;
 import io.incumbent.run.process.SupervisorPipes;
@@ -68,6 +69,7 @@ final class ProgramProcess {
         // This path refers to the running executable, even if the file has been replaced.
         command.add("/proc/" + ProcessHandle.current().pid() + "/exe");
         if (ImageMode.current() == ImageMode.NATIVE_RUN) {
+            PortableLayout.current().ifPresent(copy -> command.addAll(copy.loaderArguments()));
             command.add(Supervisor.MODE_ARGUMENT);
         } else {
             command.addAll(SUPERVISOR_JVM_OPTIONS);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.cli.TestCli;
+import io.incumbent.election.ProgramProbe;
 import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.protocol.KillMode;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -122,11 +124,13 @@ class ProgramOptionsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             run                         | No command specified. Example: incumbent run -- python3 bot.py
             run --                      | No command specified. Example: incumbent run -- python3 bot.py
+            run --startup-probe={} true | --startup-probe is invalid: it must have exactly one of
+            run --once --readiness-probe={} true | --readiness-probe applies only to a long-running program
             run --restart --            | No command specified. Example: incumbent run -- python3 bot.py
             run --timeout 1h a          | --timeout applies only to a job. Add --once.
             run --once --window 0s a    | '--window': '0s'. Specify a duration from 100
             run --once --stdin --restart a | --stdin cannot be used with --restart
-            run --restrat sleep 1       | Unknown option: '--restrat'. Did you mean --restart?
+            run --restrat sleep 1       | Unknown option: '--restrat'. Did you mean --restart or --readiness-probe?
             run --stop-timeout=ten a    | '--stop-timeout': 'ten'. Specify a number and a unit, such as 500ms, 10s
             run --stop-timeout=-1s a    | '--stop-timeout': '-1s'. Specify a number and a unit, such as 500ms, 10s
             """)
@@ -193,9 +197,13 @@ class ProgramOptionsTest {
 
     @Test
     void optionsOfALongRunningProgramSurviveEncoding() {
-        var options = TestCli.programOptions("--exit-zero=expected", "--health-cmd", "test -e 'a b'", "sleep");
+        var probe = "{\"tcpSocket\": {\"port\": 80}}";
+        var options = TestCli.programOptions(
+                "--exit-zero=expected", "--health-cmd", "test -e 'a b'", "--readiness-probe", probe, "sleep");
 
-        assertThat(options.daemon()).isEqualTo(new DaemonOptions(ExitZero.EXPECTED, Optional.of("test -e 'a b'")));
+        assertThat(options.daemon())
+                .isEqualTo(new DaemonOptions(
+                        ExitZero.EXPECTED, Optional.of("test -e 'a b'"), Map.of(ProgramProbe.Kind.READINESS, probe)));
         assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
     }
 }

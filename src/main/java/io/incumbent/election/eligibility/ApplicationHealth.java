@@ -1,11 +1,11 @@
 package io.incumbent.election.eligibility;
 
 import io.incumbent.election.LeadershipState;
+import io.incumbent.election.ProgramProbe.Kind;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.work.WorkEvent;
 import io.incumbent.election.work.WorkRun;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -55,20 +55,20 @@ public final class ApplicationHealth {
 
     /** Performs one health check for the given run, and blocks until it has finished. */
     public void check(long run) throws InterruptedException {
-        Optional<String> problem;
-        try {
-            problem = check.probe().call();
-        } catch (InterruptedException e) {
-            throw e;
-        } catch (Exception e) {
-            problem = Optional.of("the check could not run (" + LogText.excerpt(String.valueOf(e.getMessage())) + ")");
+        var current = work.current().run();
+        var kind = current.awaitsCheck() && check.probes().containsKey(Kind.STARTUP) ? Kind.STARTUP : Kind.LIVENESS;
+        var problem = check.run(kind);
+        if (problem.isEmpty() && current.awaitsReadiness()) {
+            kind = Kind.READINESS;
+            problem = check.run(kind);
         }
-        recordResult(run, problem);
+        recordResult(run, kind, problem);
     }
 
-    private synchronized void recordResult(long run, Optional<String> problem) {
+    private synchronized void recordResult(long run, Kind kind, Optional<String> problem) {
         var before = work.current();
-        work.apply(new WorkEvent.Checked(run, problem.isEmpty()));
+        boolean notReady = kind == Kind.READINESS && problem.isPresent();
+        work.apply(notReady ? new WorkEvent.NotReady(run) : new WorkEvent.Checked(run, problem.isEmpty()));
         if (!before.acceptsCheck(run)) {
             return;
         }
@@ -83,7 +83,7 @@ public final class ApplicationHealth {
         status = new LeadershipState.Application(
                 healthy, problem.orElse("healthy"), healthy ? healthySince : failingSince);
         if (check.policy().checksProgram()) {
-            logProgram(before.run(), work.current().run());
+            logProgram(kind, before.run(), work.current().run());
         } else {
             updateEligibility(problem, healthy != before.isHealthy() || !firstCheckDone);
         }
@@ -91,8 +91,8 @@ public final class ApplicationHealth {
     }
 
     /** Under {@code incumbent run}, only warnings and errors are logged by default. */
-    private void logProgram(WorkRun before, WorkRun run) {
-        var result = " (" + check.probe() + "): " + status.detail();
+    private void logProgram(Kind kind, WorkRun before, WorkRun run) {
+        var result = " (" + check.describe(kind) + "): " + status.detail();
         if (run.state() == WorkState.FAILED && before.state() != WorkState.FAILED) {
             LOG.warn(
                     run.awaitsCheck()
@@ -113,7 +113,7 @@ public final class ApplicationHealth {
 
     private void updateEligibility(Optional<String> problem, boolean changed) {
         if (changed && status.healthy()) {
-            LOG.info("the application at " + check.probe()
+            LOG.info("the application at " + check.describe(Kind.LIVENESS)
                     + " is healthy, so it no longer prevents this instance from being elected");
         } else if (changed) {
             LOG.warn("this instance is not eligible for election because "
@@ -125,7 +125,8 @@ public final class ApplicationHealth {
     }
 
     private Ineligibility.Unhealthy unhealthy() {
-        return new Ineligibility.Unhealthy("the application at " + check.probe() + " has been unhealthy since "
-                + status.since().truncatedTo(ChronoUnit.SECONDS) + ": " + status.detail());
+        return new Ineligibility.Unhealthy(
+                "the application at " + check.describe(Kind.LIVENESS) + " has been unhealthy since "
+                        + status.since().truncatedTo(ChronoUnit.SECONDS) + ": " + status.detail());
     }
 }

@@ -1,12 +1,32 @@
 package io.incumbent.election.eligibility;
 
+import io.incumbent.election.ProgramProbe;
 import io.incumbent.election.work.HealthPolicy;
+import io.incumbent.platform.logging.LogText;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
  * The health check of the work.
  *
- * @param probe a blocking check that returns the problem, if any. Its {@code toString()} says what it checks.
+ * @param probes blocking checks that return the problem, if any. Their {@code toString()} says what they check. An
+ *     application that also runs on standbys has only a liveness check.
  */
-public record HealthCheck(Callable<Optional<String>> probe, HealthPolicy policy) {}
+public record HealthCheck(Map<ProgramProbe.Kind, Callable<Optional<String>>> probes, HealthPolicy policy) {
+
+    /** Runs a probe and returns the problem, if any. A probe that is not configured passes. */
+    Optional<String> run(ProgramProbe.Kind kind) throws InterruptedException {
+        try {
+            return probes.getOrDefault(kind, Optional::empty).call();
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            return Optional.of("the check could not run (" + LogText.excerpt(String.valueOf(e.getMessage())) + ")");
+        }
+    }
+
+    String describe(ProgramProbe.Kind kind) {
+        return String.valueOf(probes.get(kind));
+    }
+}

@@ -5,7 +5,9 @@ import io.incumbent.election.work.HealthPolicy;
 import io.incumbent.platform.config.ConfigRules;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /** Validates the settings of the health check, and applies their defaults. */
 public record HealthSettings(ApplicationConfig config, Duration renewInterval) {
@@ -34,15 +36,18 @@ public record HealthSettings(ApplicationConfig config, Duration renewInterval) {
         return config.healthUrl().map(url -> new ApplicationProbe(vertx, url, timeout()));
     }
 
-    /** Returns the configured check, if any. A command takes precedence over a URL. */
+    /** Returns the configured check, if any. The command line takes precedence over a URL. */
     public Optional<HealthCheck> check(Optional<ProgramProbe> program, Vertx vertx) {
         var policy = new HealthPolicy(
                 config.healthInterval().orElse(renewInterval),
                 config.healthFailureThreshold(),
                 program.map(_ -> config.startTimeout()));
-        return program.flatMap(it -> it.command(timeout()))
-                .or(() -> urlProbe(vertx))
-                .map(probe -> new HealthCheck(probe, policy));
+        var probes = new EnumMap<ProgramProbe.Kind, Callable<Optional<String>>>(ProgramProbe.Kind.class);
+        program.ifPresent(it -> probes.putAll(it.checks(timeout())));
+        if (!probes.containsKey(ProgramProbe.Kind.LIVENESS)) {
+            urlProbe(vertx).ifPresent(probe -> probes.put(ProgramProbe.Kind.LIVENESS, probe));
+        }
+        return probes.isEmpty() ? Optional.empty() : Optional.of(new HealthCheck(probes, policy));
     }
 
     private Duration timeout() {

@@ -50,7 +50,10 @@ public final class HealthCheckTask implements PeriodicTask {
     }
 
     private static Duration interval(WorkMachine current) {
-        if (!current.checksProgram() || current.run().state() != WorkState.STARTING) {
+        // Once failures count toward the threshold, they must be a full interval apart, even before the program is
+        // ready.
+        boolean countsFailures = !current.run().awaitsCheck() && current.failedChecks() > 0;
+        if (!current.checksProgram() || current.run().state() != WorkState.STARTING || countsFailures) {
             return current.health().orElseThrow().interval();
         }
         long millis = current.run().age().toMillis() / 10;

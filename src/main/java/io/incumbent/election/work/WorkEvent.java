@@ -18,6 +18,9 @@ public sealed interface WorkEvent {
     /** A health check has finished, which began during the run with the given number. */
     record Checked(long run, boolean passed) implements WorkEvent {}
 
+    /** Like a passed check, except that the program has yet to pass its readiness probe. */
+    record NotReady(long run) implements WorkEvent {}
+
     /** The work has a health check, which it has not passed yet. */
     record ChecksEnabled(HealthPolicy policy) implements WorkEvent {}
 

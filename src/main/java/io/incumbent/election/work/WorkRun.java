@@ -11,19 +11,19 @@ import java.time.Duration;
  * @param reported the state according to the component that starts and stops the work
  * @param age the time since the start
  * @param readyFor how long the work has been ready in this run
- * @param awaitsCheck whether the work is a program that has yet to pass its first health check
  */
 public record WorkRun(
-        long number,
-        Term term,
-        WorkState reported,
-        Duration age,
-        Duration readyFor,
-        boolean awaitsCheck,
-        Verdict verdict) {
+        long number, Term term, WorkState reported, Duration age, Duration readyFor, Stage stage, Verdict verdict) {
 
     static final WorkRun NONE =
-            new WorkRun(0, Term.NONE, WorkState.STOPPED, Duration.ZERO, Duration.ZERO, false, Verdict.NONE);
+            new WorkRun(0, Term.NONE, WorkState.STOPPED, Duration.ZERO, Duration.ZERO, Stage.READY, Verdict.NONE);
+
+    /** How far a program with a health check has come in this run. Other work is always ready. */
+    public enum Stage {
+        UNCHECKED,
+        NOT_READY,
+        READY
+    }
 
     /** Whether the run has failed. Each run fails at most once. */
     public enum Verdict {
@@ -38,6 +38,15 @@ public record WorkRun(
         UNHEALTHY_WITHOUT_STANDBY
     }
 
+    /** Returns whether the work is a program that has yet to pass its first health check. */
+    public boolean awaitsCheck() {
+        return stage == Stage.UNCHECKED;
+    }
+
+    public boolean awaitsReadiness() {
+        return stage != Stage.READY;
+    }
+
     public WorkState state() {
         if (!reported.isActive()) {
             return reported;
@@ -45,7 +54,7 @@ public record WorkRun(
         if (isUnhealthy()) {
             return WorkState.FAILED;
         }
-        return awaitsCheck ? WorkState.STARTING : reported;
+        return awaitsReadiness() ? WorkState.STARTING : reported;
     }
 
     boolean isUnhealthy() {
@@ -63,28 +72,29 @@ public record WorkRun(
 
     /** Unhealthy or overdue work keeps its traffic, because no other replica may serve until it has stopped. */
     boolean acceptsTraffic() {
-        return !awaitsCheck && (reported == WorkState.RUNNING || reported == WorkState.OVERDUE);
+        return !awaitsReadiness() && (reported == WorkState.RUNNING || reported == WorkState.OVERDUE);
     }
 
     WorkRun next(Term nextTerm, WorkState state, boolean needsCheck) {
         var startingFor = verdict == Verdict.RECYCLED_WHILE_STARTING && nextTerm.equals(term) ? age : Duration.ZERO;
-        return new WorkRun(number + 1, nextTerm, state, startingFor, Duration.ZERO, needsCheck, Verdict.NONE);
+        var firstStage = needsCheck ? Stage.UNCHECKED : Stage.READY;
+        return new WorkRun(number + 1, nextTerm, state, startingFor, Duration.ZERO, firstStage, Verdict.NONE);
     }
 
     WorkRun after(Duration elapsed) {
         var ready = isReady() ? readyFor.plus(elapsed) : readyFor;
-        return new WorkRun(number, term, reported, age.plus(elapsed), ready, awaitsCheck, verdict);
+        return new WorkRun(number, term, reported, age.plus(elapsed), ready, stage, verdict);
     }
 
-    WorkRun afterPassedCheck() {
-        return new WorkRun(number, term, reported, age, readyFor, false, verdict);
+    WorkRun with(Stage next) {
+        return new WorkRun(number, term, reported, age, readyFor, next, verdict);
     }
 
     WorkRun with(WorkState next) {
-        return new WorkRun(number, term, next, age, readyFor, awaitsCheck, verdict);
+        return new WorkRun(number, term, next, age, readyFor, stage, verdict);
     }
 
     WorkRun with(Verdict next) {
-        return new WorkRun(number, term, reported, age, readyFor, awaitsCheck, next);
+        return new WorkRun(number, term, reported, age, readyFor, stage, next);
     }
 }

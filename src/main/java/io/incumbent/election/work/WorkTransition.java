@@ -45,7 +45,16 @@ final class WorkTransition {
             }
             case WorkEvent.Checked(long number, boolean passed) -> {
                 if (before.acceptsCheck(number)) {
-                    onChecked(passed);
+                    if (passed) {
+                        onPassedCheck(WorkRun.Stage.READY);
+                    } else {
+                        onFailedCheck();
+                    }
+                }
+            }
+            case WorkEvent.NotReady(long number) -> {
+                if (before.acceptsCheck(number)) {
+                    onPassedCheck(WorkRun.Stage.NOT_READY);
                 }
             }
             case WorkEvent.HandoverRejected(var rejected) -> {
@@ -94,23 +103,23 @@ final class WorkTransition {
         }
     }
 
-    private void onChecked(boolean passed) {
-        if (!passed) {
-            var policy = health.orElseThrow();
-            failedChecks = Math.min(failedChecks + 1, policy.failureThreshold());
-            if (run.awaitsCheck() && run.age().compareTo(policy.startTimeout().orElseThrow()) >= 0 && canFail()) {
-                onUnhealthy(WorkFailure.Cause.NOT_READY);
-            }
-            return;
+    private void onFailedCheck() {
+        var policy = health.orElseThrow();
+        failedChecks = Math.min(failedChecks + 1, policy.failureThreshold());
+        if (run.awaitsCheck() && run.age().compareTo(policy.startTimeout().orElseThrow()) >= 0 && canFail()) {
+            onUnhealthy(WorkFailure.Cause.NOT_READY);
         }
+    }
+
+    private void onPassedCheck(WorkRun.Stage reached) {
         if (run.isUnhealthy()) {
             beginRun(run.term(), run.reported());
         }
-        if (run.awaitsCheck() && run.verdict() == WorkRun.Verdict.NONE) {
+        if (run.awaitsReadiness() && reached == WorkRun.Stage.READY && run.verdict() == WorkRun.Verdict.NONE) {
             failedTerm = Optional.empty();
         }
         failedChecks = 0;
-        run = run.afterPassedCheck();
+        run = run.with(reached);
     }
 
     private void evaluateHealth(HealthPolicy policy) {
@@ -141,7 +150,7 @@ final class WorkTransition {
             if (restarts && streak.requiresHandover()) {
                 failedTerm = Optional.of(new FailedTerm(failure.term(), EndReason.FAILED, run.number()));
             }
-        } else if (run.awaitsCheck() || run.age().compareTo(WorkFailure.EARLY_EXIT_TIME) < 0) {
+        } else if (run.awaitsReadiness() || run.age().compareTo(WorkFailure.EARLY_EXIT_TIME) < 0) {
             record(failure, WorkRun.Verdict.ENDING);
         }
     }

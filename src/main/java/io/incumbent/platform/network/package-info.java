@@ -1,6 +1,6 @@
 /**
- * Parses the host in a URL and verifies it against a server's certificate. Unlike the JDK, this package accepts
- * underscores in host names, which are common in Docker Compose service names.
+ * Parses the host in a URL, verifies it against a server's certificate, and sends health checks to it. Unlike the JDK,
+ * this package accepts underscores in host names, which are common in Docker Compose service names.
  *
  * <p>Start with {@link io.incumbent.platform.network.ServerAddress}.
  */

@@ -45,7 +45,8 @@ enum Libc {
     TIMER_CREATE,
     TIMER_SETTIME,
     WAITID,
-    WAITPID;
+    WAITPID,
+    __NSS_CONFIGURE_LOOKUP;
 
     static final int ARGUMENT_COUNT = 6;
 

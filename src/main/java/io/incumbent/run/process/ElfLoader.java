@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** Reads the path of the dynamic loader from a 64-bit ELF executable. See elf(5) for the constants. */
-final class ElfLoader {
+public final class ElfLoader {
 
     private static final int HEADER_SIZE = 64;
     private static final int EI_CLASS = 4;
@@ -24,7 +24,7 @@ final class ElfLoader {
     private ElfLoader() {}
 
     /** Returns empty for any other kind of file, and for another architecture, whose emulator has its own loader. */
-    static Optional<String> of(String file) {
+    public static Optional<String> of(String file) {
         var header = read(file, 0, HEADER_SIZE);
         if (!hasSameArchitecture(header, read("/proc/self/exe", 0, HEADER_SIZE))) {
             return Optional.empty();

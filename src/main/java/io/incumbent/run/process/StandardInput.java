@@ -42,7 +42,7 @@ public final class StandardInput {
             var file = Files.readSymbolicLink(Path.of("/proc/self/fd/0"));
             return Descriptors.isInheritable(STDIN_FILENO)
                     && !file.endsWith("lib/modules")
-                    && !file.equals(Files.readSymbolicLink(Path.of("/proc/self/exe")));
+                    && !file.equals(PortableLayout.runningBinary());
         } catch (IOException _) {
             return false;
         }

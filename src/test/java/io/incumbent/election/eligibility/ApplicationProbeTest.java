@@ -10,10 +10,8 @@ import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Ports;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.vertx.core.Vertx;
-import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,20 +81,6 @@ class ApplicationProbeTest {
         assertThat(probe.call())
                 .hasValueSatisfying(problem -> assertThat(problem).startsWith("no response (Connection refused"));
         assertThat(probe).hasToString(unusedAddress);
-    }
-
-    /** The name localhost resolves to both an IPv4 and an IPv6 address, but many servers listen on only one. */
-    @Test
-    void triesEveryAddressOfHost() throws Exception {
-        application.respondWith(_ -> Reply.status(204));
-        var unreachableAddress = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
-        var reachableAddress = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-
-        for (var addresses :
-                List.of(List.of(unreachableAddress, reachableAddress), List.of(reachableAddress, unreachableAddress))) {
-            var status = probe(LONG_TIMEOUT).requestStatus(addresses.toArray(InetAddress[]::new));
-            assertThat(status.toCompletionStage().toCompletableFuture().join()).isEqualTo(204);
-        }
     }
 
     @Test

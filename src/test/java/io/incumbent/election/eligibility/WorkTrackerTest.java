@@ -4,19 +4,26 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.ProgramProbe.Kind;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
+import io.incumbent.election.loop.HealthCheckTask;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.work.FailedTerm;
 import io.incumbent.election.work.HealthPolicy;
 import io.incumbent.election.work.WorkEvent;
+import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,6 +195,68 @@ class WorkTrackerTest {
                         .storedReadyFor()
                         .isPresent())
                 .isEqualTo(counts);
+    }
+
+    @Test
+    void readinessProbeOnlyDelaysTheFirstRequest() {
+        var failing = EnumSet.of(Kind.READINESS);
+        var task = probeProgram(failing);
+        now += ofMinutes(60).toNanos();
+        runCheck(task);
+        assertThat(work.state()).contains(WorkState.STARTING);
+        assertThat(List.of(work.acceptsRequests(TERM), work.acceptsDeliveries(), work.hasFailed()))
+                .containsOnly(false);
+
+        failing.clear();
+        runCheck(task);
+        failing.add(Kind.READINESS);
+        runCheck(task);
+        runCheck(task);
+
+        assertThat(work.state()).contains(WorkState.RUNNING);
+        assertThat(work.acceptsRequests(TERM)).isTrue();
+        assertThat(work.failureCount()).isZero();
+    }
+
+    @Test
+    void livenessProbeKeepsItsPeriodAndThresholdBeforeTheProgramIsReady() {
+        var task = probeProgram(EnumSet.of(Kind.LIVENESS, Kind.READINESS));
+        runCheck(task); // The startup probe passes.
+        assertThat(task.dueAt()).isEqualTo(Deadline.after(Duration.ofMillis(50), now));
+
+        runCheck(task);
+        assertThat(work.state()).contains(WorkState.STARTING);
+        assertThat(task.dueAt()).isEqualTo(Deadline.after(RENEW_INTERVAL, now));
+
+        runCheck(task);
+        assertThat(work.state()).contains(WorkState.FAILED);
+    }
+
+    @Test
+    void startupProbeMustPassWithinTheStartTimeoutWhateverTheOthersSay() {
+        var task = probeProgram(EnumSet.of(Kind.STARTUP));
+        runCheck(task);
+        runCheck(task);
+        assertThat(work.state()).contains(WorkState.STARTING);
+
+        now += ofMinutes(5).toNanos();
+        runCheck(task);
+        assertThat(work.state()).contains(WorkState.FAILED);
+    }
+
+    private HealthCheckTask probeProgram(Set<Kind> failing) {
+        var probes = new EnumMap<Kind, Callable<Optional<String>>>(Kind.class);
+        for (var kind : Kind.values()) {
+            probes.put(kind, () -> failing.contains(kind) ? Optional.of("HTTP 503") : Optional.empty());
+        }
+        var check = new HealthCheck(probes, new HealthPolicy(RENEW_INTERVAL, 2, Optional.of(ofMinutes(5))));
+        var health = new ApplicationHealth(eligibility, check);
+        start();
+        return new HealthCheckTask(health, work, () -> now, Runnable::run, _ -> {});
+    }
+
+    private void runCheck(HealthCheckTask task) {
+        task.run(null, now);
     }
 
     private void checkProgram() {

@@ -1,9 +1,12 @@
 package io.incumbent.election.simulation;
 
+import io.incumbent.election.ProgramProbe;
 import io.incumbent.election.eligibility.HealthCheck;
 import io.incumbent.election.work.HealthPolicy;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** The health check of one instance. It also plays the application if that is all that the instance knows about it. */
@@ -16,6 +19,7 @@ final class SimulatedHealth {
     private final SimulatedInstance instance;
     private final SimulatedHosts hosts;
     private boolean healthy = true;
+    private int readinessChecks;
 
     SimulatedHealth(Simulation simulation, SimulatedInstance instance) {
         this.simulation = simulation;
@@ -29,8 +33,17 @@ final class SimulatedHealth {
         }
         Optional<Duration> startTimeout =
                 simulation.workload().isProgram() ? Optional.of(START_TIMEOUT) : Optional.empty();
+        var probes = new EnumMap<ProgramProbe.Kind, Callable<Optional<String>>>(ProgramProbe.Kind.class);
+        probes.put(ProgramProbe.Kind.LIVENESS, this::probe);
+        // Programs on the first host have all three probes, so failures and pauses also fall between two probes.
+        if (startTimeout.isPresent()
+                && hosts.names().indexOf(instance.identity().name()) == 0) {
+            probes.put(ProgramProbe.Kind.STARTUP, this::probe);
+            probes.put(
+                    ProgramProbe.Kind.READINESS, () -> ++readinessChecks % 2 == 0 ? probe() : Optional.of("loading"));
+        }
         return Optional.of(
-                new HealthCheck(this::probe, new HealthPolicy(instance.timing().renewInterval(), 3, startTimeout)));
+                new HealthCheck(probes, new HealthPolicy(instance.timing().renewInterval(), 3, startTimeout)));
     }
 
     void setHealthy(boolean isHealthy) {

@@ -1,0 +1,40 @@
+package io.incumbent.run.probe;
+
+import io.incumbent.election.ProgramProbe;
+import io.incumbent.platform.network.ServerAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a Kubernetes probe checks. The settings of {@code incumbent.application} determine when it runs.
+ *
+ * @param timeout the probe's own time limit, if it has one
+ */
+public record ContainerProbe(Handler handler, Optional<Duration> timeout) {
+
+    public sealed interface Handler {}
+
+    public record HttpGet(URI url, List<Map.Entry<String, String>> headers) implements Handler {}
+
+    public record TcpSocket(ServerAddress address) implements Handler {}
+
+    public record Exec(List<String> command) implements Handler {}
+
+    /**
+     * Reads the JSON form of a probe.
+     *
+     * @throws IllegalArgumentException with the cause and the fix, if the probe is invalid or not supported
+     */
+    public static ContainerProbe parse(String json) {
+        return ProbeParser.parse(json);
+    }
+
+    /** Returns the command-line option that specifies a probe. */
+    public static String optionName(ProgramProbe.Kind kind) {
+        return "--" + kind.name().toLowerCase(Locale.ROOT) + "-probe";
+    }
+}

@@ -1,0 +1,91 @@
+package io.incumbent.run.probe;
+
+import io.incumbent.platform.network.ProbeClient;
+import io.incumbent.platform.network.ServerAddress;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpClientResponse;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+
+/**
+ * Performs an HTTP probe by the kubelet's rules, so that it passes whenever it has passed without Incumbent. Any status
+ * from 200 to 399 is a success, and redirects are followed only on the same host.
+ */
+final class HttpGetCheck implements Callable<Optional<String>> {
+
+    private static final int MAX_REQUESTS = 10;
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+
+    /** The kubelet accepts these in a URL, but {@link URI} does not. */
+    private static final Pattern UNESCAPED = Pattern.compile("[ \"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
+
+    private final ProbeClient client;
+    private final URI url;
+    private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+
+    HttpGetCheck(ProbeClient client, ContainerProbe.HttpGet probe) {
+        this.client = client;
+        this.url = probe.url();
+        probe.headers().forEach(header -> headers.add(header.getKey(), header.getValue()));
+        // Some applications exempt this user agent from authentication or logging.
+        setDefault("User-Agent", "kube-probe/1.0 incumbent");
+        setDefault("Accept", "*/*");
+    }
+
+    /** An empty value removes the header. */
+    private void setDefault(String name, String value) {
+        if (!headers.contains(name)) {
+            headers.set(name, value);
+        } else if (headers.get(name).isEmpty()) {
+            headers.remove(name);
+        }
+    }
+
+    @Override
+    public Optional<String> call() throws InterruptedException {
+        return client.await(request(url, 1));
+    }
+
+    private Future<Optional<String>> request(URI target, int number) {
+        return client.get(target, headers).compose(response -> {
+            var next = redirectOnSameHost(target, response);
+            if (next.isPresent()) {
+                return number < MAX_REQUESTS
+                        ? request(next.get(), number + 1)
+                        : Future.succeededFuture(Optional.of("too many redirects"));
+            }
+            int status = response.statusCode();
+            return Future.succeededFuture(
+                    status >= 200 && status < 400 ? Optional.empty() : Optional.of("HTTP " + status));
+        });
+    }
+
+    private static Optional<URI> redirectOnSameHost(URI from, HttpClientResponse response) {
+        var location = response.getHeader("Location");
+        if (location == null || !REDIRECTS.contains(response.statusCode())) {
+            return Optional.empty();
+        }
+        // URI.resolve would drop the last segment of the path before a lone query.
+        var reference = location.startsWith("?") ? from.getRawPath() + location : location;
+        return parseUrl(reference).map(from::resolve).filter(next -> hostOf(next)
+                .equals(hostOf(from)));
+    }
+
+    private static Optional<String> hostOf(URI url) {
+        return ServerAddress.of(url).map(ServerAddress::host);
+    }
+
+    static Optional<URI> parseUrl(String text) {
+        try {
+            return Optional.of(new URI(UNESCAPED.matcher(text).replaceAll(match -> "%%%02X"
+                    .formatted((int) match.group().charAt(0)))));
+        } catch (URISyntaxException _) {
+            return Optional.empty();
+        }
+    }
+}
