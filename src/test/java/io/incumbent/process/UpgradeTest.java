@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the upgrade and rollback procedures in docs/upgrading.md against a real build of each earlier version. */
+/** Tests the documented upgrade and rollback procedures against a real build of each earlier version. */
 @Tag("upgrades")
 @NeedsProcesses
 class UpgradeTest {
@@ -229,7 +229,7 @@ class UpgradeTest {
             signals.stopTracking(LeadershipStoreFixture.rows(ownerUrl, "SELECT id FROM signals WHERE NOT json"));
             PostgresServer.execute(
                     ownerUrl,
-                    Files.readString(Path.of("docs/upgrading.md"))
+                    Files.readString(Path.of("docs/upgrading-early-builds.md"))
                             .replaceFirst("(?s).*?## Rollback to schema version 2.*?```sql(.*?)```.*", "$1"));
         }
 
