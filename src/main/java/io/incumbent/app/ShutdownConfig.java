@@ -10,11 +10,9 @@ import java.util.Optional;
 public interface ShutdownConfig {
 
     /**
-     * How long a leader that is shutting down keeps its leadership while no standby is available. The termination grace
-     * period must be at least the sum of this value, {@code incumbent.election.drain-timeout}, and
-     * {@code incumbent.dispatch.drain-timeout}. With 0, the leader steps down without looking for a standby. If this
-     * key is unset, the leader waits only if another instance is alive. That wait lasts at most
-     * {@code renew-interval + 2 * call-timeout} (5 s by default).
+     * How long a leader that is shutting down keeps its leadership while no standby is available. It counts toward the
+     * termination grace period. With 0, the leader steps down without looking for a standby. If unset, it waits only if
+     * another instance is alive, for at most {@code renew-interval + 2 * call-timeout} (5 s by default).
      */
     Optional<Duration> awaitSuccessor();
 

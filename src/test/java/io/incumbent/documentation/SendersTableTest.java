@@ -28,7 +28,7 @@ class SendersTableTest {
     private static String row(Provider provider) {
         var row = provider.settings();
         var allValues = String.join("\n", row.values());
-        var settings = (provider.kind() == Provider.Kind.NONE ? "" : ", `secret`")
+        var settings = (provider.kind() == Provider.Kind.NONE ? ", no `secret`" : "")
                 + (allValues.contains("{url") ? ", `public-url`" : "")
                 + (allValues.contains("{verify-token}") ? ", `verify-token`" : "");
         return "| [%s](%s) | `scheme=%s`%s | %s | %s | %s | %s |"

@@ -9,28 +9,22 @@ import java.util.Optional;
 @ConfigMapping(prefix = "incumbent.access")
 public interface AccessConfig {
 
-    /** A file that lists the tokens for the viewer role, one per line. */
+    /** The token file for the viewer role. */
     Optional<Path> viewersFile();
 
-    /** A file that lists the tokens for the worker role, one per line. */
+    /** The token file for the worker role. */
     Optional<Path> workersFile();
 
-    /**
-     * A file that lists the tokens for the operator role, one per line. Operator commands are disabled unless this key
-     * or {@code incumbent.access.operators} is set.
-     */
+    /** The token file for the operator role. */
     Optional<Path> operatorsFile();
 
     /**
-     * The URL or file path of a JSON Web Key Set (JWKS) from an OpenID Connect (OIDC) provider or from Kubernetes
-     * ({@code kubectl get --raw /openid/v1/jwks}). Its keys verify JSON Web Tokens (JWTs).
+     * The URL or path of the JSON Web Key Set that verifies JWTs, from an OIDC provider or from Kubernetes
+     * ({@code kubectl get --raw /openid/v1/jwks}).
      */
     Optional<String> keys();
 
-    /**
-     * A PEM file with the CA certificates for verifying an HTTPS URL in {@code incumbent.access.keys}. These
-     * certificates replace the system's CAs.
-     */
+    /** A PEM file with the CA certificates for verifying an HTTPS URL in {@code incumbent.access.keys}. */
     Optional<Path> ca();
 
     /** The issuer ({@code iss} claim) that a JWT must have. Set it together with {@code incumbent.access.keys}. */
@@ -40,9 +34,8 @@ public interface AccessConfig {
     Optional<String> audience();
 
     /**
-     * The JWT claim that holds the groups, as a list or a single string. Specify the name of the claim, such as
-     * {@code roles}, or the path of a nested claim, such as {@code realm_access.roles}. If unset, the groups are the
-     * list in the {@code groups} claim.
+     * The name or dotted path of the JWT claim that holds the groups, as a list or a single string. If unset, the list
+     * in {@code groups} is used.
      */
     Optional<String> groupsClaim();
 
@@ -52,9 +45,6 @@ public interface AccessConfig {
     /** The JWT subjects ({@code user:NAME}) and groups ({@code group:NAME}) that have the worker role. */
     Optional<List<String>> workers();
 
-    /**
-     * The JWT subjects ({@code user:NAME}) and groups ({@code group:NAME}) that have the operator role, for example
-     * {@code group:sre,user:alice}.
-     */
+    /** The JWT subjects ({@code user:NAME}) and groups ({@code group:NAME}) that have the operator role. */
     Optional<List<String>> operators();
 }

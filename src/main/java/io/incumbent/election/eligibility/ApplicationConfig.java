@@ -11,10 +11,7 @@ import java.util.Optional;
 @ConfigMapping(prefix = "incumbent.application")
 public interface ApplicationConfig {
 
-    /**
-     * The URL of your application's health check, such as {@code http://localhost:8081/health}. An instance is not
-     * elected while its application is unhealthy. Under {@code incumbent run}, only the running program is checked.
-     */
+    /** The URL of your application's health check, such as {@code http://localhost:8081/health}. */
     Optional<URI> healthUrl();
 
     /** The time between health checks. Defaults to the renew interval. */
@@ -39,8 +36,7 @@ public interface ApplicationConfig {
     Optional<Path> socket();
 
     /**
-     * How long an attached application may take to stop its work in a handover. After this time, the handover waits for
-     * at most one more leadership validity period. A failback has no such limit. With the proxy, requests in progress
+     * How long an attached application may take to stop its work in a handover. With the proxy, requests in progress
      * first get the same time to finish. {@code incumbent run} uses {@code --stop-timeout} instead.
      */
     @WithDefault("10s")

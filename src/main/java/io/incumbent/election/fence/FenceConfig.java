@@ -9,9 +9,8 @@ import java.time.Duration;
 public interface FenceConfig {
 
     /**
-     * The maximum duration of a fenced transaction. PostgreSQL enforces this limit. A new leader waits at most this
-     * long for the previous leader's transactions to end. If this limit is greater than {@code ttl - renew-interval} (6
-     * s by default), a leader that stalls in a transaction delays failover.
+     * The maximum duration of Incumbent's own fenced transactions, which a new leader waits for. Above
+     * {@code ttl - renew-interval} (6 s by default), a stalled transaction delays failover.
      */
     @WithDefault("2s")
     Duration limit();

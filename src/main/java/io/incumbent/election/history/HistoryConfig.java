@@ -8,10 +8,7 @@ import java.time.Duration;
 @ConfigMapping(prefix = "incumbent.history")
 public interface HistoryConfig {
 
-    /**
-     * How long the leadership history keeps a term after the term has ended. The leader deletes older entries, but
-     * always keeps the most recent one.
-     */
+    /** How long the history keeps a term that has ended. The most recent one is always kept. */
     @WithDefault("365d")
     Duration retention();
 

@@ -10,14 +10,13 @@ import org.jboss.logging.Logger.Level;
 public interface LeadershipLogConfig {
 
     /**
-     * The level at which an instance logs that it has gained or lost leadership. If unset, gaining leadership is logged
-     * at ERROR and losing it at FATAL.
+     * The level at which an instance logs that it has gained or lost leadership. If unset, the levels are ERROR and
+     * FATAL.
      */
     Optional<Level> leadershipLevel();
 
     /**
-     * Whether to write each log line as a JSON object, with its key-value pairs as JSON fields. JSON logs are two to
-     * three times as large as text logs.
+     * Whether to write each log line as a JSON object, which is two to three times as large.
      *
      * @implNote {@code application.properties} copies this value to {@code quarkus.log.console.json.enabled}.
      */

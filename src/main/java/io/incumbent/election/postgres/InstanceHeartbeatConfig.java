@@ -9,8 +9,8 @@ import java.time.Duration;
 public interface InstanceHeartbeatConfig {
 
     /**
-     * How often this instance writes a heartbeat to the {@code instance_metadata} table. Keep this interval well below
-     * {@code incumbent.instance.stale-after}. The time of the last heartbeat is also refreshed once per renew interval.
+     * How often this instance writes a heartbeat. Keep this well below {@code incumbent.instance.stale-after}. The time
+     * of the last heartbeat is also refreshed once per renew interval.
      */
     @WithDefault("10s")
     Duration heartbeatInterval();

@@ -11,24 +11,23 @@ import java.util.Optional;
 @ConfigMapping(prefix = "incumbent.redis")
 public interface RedisConfig {
 
-    /** The address of the Redis server, or a comma-separated list of addresses for Redis Sentinel or Redis Cluster. */
+    /** The address of the Redis server, or a list of Sentinels or cluster nodes. */
     @WithDefault("redis://127.0.0.1:6379")
     List<@WithConverter(RedisAddressConverter.class) String> hosts();
 
     /**
      * How many replicas of the Redis primary must acknowledge each renewal while the leader rides through a PostgreSQL
-     * outage. Defaults to the most that the group has ever seen online. Set it after you remove a replica permanently,
-     * or if a managed service hides its replicas. If it is lower than the number of replicas that can be promoted, a
-     * partition can cause two leaders.
+     * outage. Defaults to the most that the group has ever seen online. If it is lower than the number of replicas that
+     * can be promoted, a partition can cause two leaders.
      */
     Optional<Integer> replicas();
 
-    /** A file that contains the Redis password. It is read for every new connection. */
+    /** A file that contains the Redis password. */
     Optional<String> passwordFile();
 
     /**
-     * A file that contains the name of the Redis ACL user. The file is read for every new connection. A username in
-     * {@code incumbent.redis.hosts} takes precedence.
+     * A file that contains the name of the Redis ACL user. A username in {@code incumbent.redis.hosts} takes
+     * precedence.
      */
     Optional<String> usernameFile();
 
@@ -39,23 +38,20 @@ public interface RedisConfig {
     Optional<String> sentinelPassword();
 
     /**
-     * A file that contains the password of the Sentinels. The file is read for every new connection, and takes
-     * precedence over {@code incumbent.redis.sentinel-password}.
+     * A file that contains the password of the Sentinels. It takes precedence over
+     * {@code incumbent.redis.sentinel-password}.
      */
     Optional<String> sentinelPasswordFile();
 
     /** The ACL user on the Sentinels. It applies only if the Sentinels have their own password. */
     Optional<String> sentinelUsername();
 
-    /**
-     * A PEM file with the CA certificates for verifying a {@code rediss://} server. These certificates replace the
-     * system's CAs.
-     */
+    /** A PEM file with the CA certificates for verifying a {@code rediss://} server. */
     Optional<Path> ca();
 
     /**
-     * A PEM file with the client certificate and its chain, for a Redis server that requires mutual TLS (mTLS). Set it
-     * together with {@code incumbent.redis.key}.
+     * A PEM file with the client certificate and its chain, for mutual TLS with Redis. It requires
+     * {@code incumbent.redis.key}.
      */
     Optional<Path> certificate();
 
@@ -63,9 +59,8 @@ public interface RedisConfig {
     Optional<Path> key();
 
     /**
-     * Whether the certificate of a {@code rediss://} server must match its host name. Defaults to {@code true} if
-     * {@code incumbent.redis.ca} or {@code incumbent.redis.certificate} is set. Otherwise, the Quarkus settings decide,
-     * and by default they do not verify the host name.
+     * Whether the certificate of a {@code rediss://} server must match its host name. Defaults to {@code true} if a CA
+     * or client certificate file is set, and otherwise to the Quarkus setting, which is off by default.
      */
     Optional<Boolean> verifyHostname();
 }

@@ -64,10 +64,7 @@ public interface KubernetesConfig {
      */
     OptionalInt port();
 
-    /**
-     * The HTTP or HTTPS URL of the Kubernetes API server. If unset, Incumbent uses the in-cluster address that
-     * Kubernetes provides to every pod.
-     */
+    /** The HTTP or HTTPS URL of the Kubernetes API server. Defaults to the in-cluster address. */
     Optional<URI> apiUrl();
 
     /** The directory that contains the service account's {@code token} and {@code ca.crt} files. */

@@ -11,14 +11,11 @@ import java.util.Optional;
 @ConfigMapping(prefix = "incumbent.election")
 public interface ElectionConfig {
 
-    /** The name of the election group. The name can contain letters, digits, dots, hyphens, and underscores. */
+    /** The name of the election group, which can contain letters, digits, dots, hyphens, and underscores. */
     @WithDefault("default")
     String group();
 
-    /**
-     * Not supported. Incumbent generates a new instance ID at every startup, and does not start if this key is set. Set
-     * {@code incumbent.instance.name} instead.
-     */
+    /** Not supported, and prevents startup. Set {@code incumbent.instance.name} instead. */
     Optional<String> instanceId();
 
     /**
@@ -39,17 +36,11 @@ public interface ElectionConfig {
     @WithDefault("9s")
     Duration ttl();
 
-    /**
-     * The interval between lease renewals. A shorter interval puts more load on Redis and PostgreSQL. With a longer
-     * interval, the leader has fewer chances to renew before its leadership expires.
-     */
+    /** The interval between lease renewals. A shorter one allows more attempts per TTL, but loads the stores more. */
     @WithDefault("3s")
     Duration renewInterval();
 
-    /**
-     * The safety margin for clock drift. After each renewal, the leader considers its leadership valid for
-     * {@code ttl - margin}. The value must be greater than zero.
-     */
+    /** The safety margin for clock drift. It must be greater than zero. */
     @WithDefault("1s")
     Duration margin();
 
@@ -61,25 +52,20 @@ public interface ElectionConfig {
     @WithDefault("2s")
     Duration drainTimeout();
 
-    /**
-     * The number of lease renewals between consistency checks. Each check verifies that Redis and PostgreSQL name the
-     * same leader.
-     */
+    /** The number of lease renewals between checks that both stores name the same leader. */
     @WithDefault("10")
     int renewalsPerConsistencyCheck();
 
     /**
-     * What the leader does while Redis is unavailable. With {@code step-down}, it gives up leadership. With
-     * {@code ride-through}, it remains the leader and relies on its PostgreSQL term alone, which can cause two leaders
-     * if an asynchronous PostgreSQL replica is promoted. This setting is ignored if
-     * {@code incumbent.election.lease-store} is {@code postgresql}.
+     * What the leader does while Redis is unavailable: {@code step-down} or {@code ride-through}. Ride-through can
+     * cause two leaders if an asynchronous PostgreSQL replica is promoted.
      */
     @WithDefault("step-down")
     Timing.RedisOutage redisOutage();
 
     /**
-     * What the leader does while it cannot renew its term in PostgreSQL. The value is {@code step-down} or
-     * {@code ride-through}. Ride-through changes the assumptions of the guarantees, and requires
+     * What the leader does while it cannot renew its term in PostgreSQL: {@code step-down} or {@code ride-through}.
+     * Ride-through changes the assumptions of the guarantees, and requires
      * {@code incumbent.election.lease-store=redis}.
      */
     @WithDefault("step-down")
@@ -94,7 +80,7 @@ public interface ElectionConfig {
 
     /**
      * How long an instance with a higher {@code incumbent.instance.priority} must be eligible before the leader hands
-     * over to it. If unset, the leader remains the leader regardless of priorities.
+     * over to it. If unset, there is no failback.
      */
     Optional<Duration> failbackDelay();
 

@@ -14,24 +14,17 @@ public interface InstanceConfig {
      */
     Optional<String> name();
 
-    /**
-     * Whether this instance can become the leader. An ineligible instance still reports the current leader. If you
-     * configure standbys to accept and deliver signals, an ineligible instance does so too.
-     */
+    /** Whether this instance can become the leader. An ineligible instance otherwise behaves like a standby. */
     @WithDefault("true")
     boolean eligible();
 
-    /**
-     * The priority of this instance, which can be negative. The eligible standby with the highest priority wins
-     * handovers and elections.
-     */
+    /** The priority of this instance, which can be negative. Elections prefer higher values. */
     @WithDefault("0")
     int priority();
 
     /**
-     * A local directory that only this instance uses. The directory must survive a process restart, but it does not
-     * need to survive a reboot. If the leader crashes and restarts with the same directory, failover can happen before
-     * the TTL expires.
+     * A local directory of this instance, for fast failover after a crash. It must survive a process restart, but need
+     * not survive a reboot.
      */
     Optional<String> runtimeDirectory();
 }

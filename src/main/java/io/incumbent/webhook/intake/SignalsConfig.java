@@ -12,9 +12,8 @@ import java.util.Optional;
 public interface SignalsConfig {
 
     /**
-     * How webhook senders are authenticated: {@code standard-webhooks}, {@code bearer}, or {@code none}. This key does
-     * not apply to a source that has its own {@code scheme}. If this key is unset and the source has no {@code scheme},
-     * the {@code prod} profile rejects the webhook. Other profiles accept it without authentication.
+     * How webhooks are authenticated if their source has no {@code scheme}: {@code standard-webhooks}, {@code bearer},
+     * or {@code none}. If unset, the {@code prod} profile rejects them, and other profiles accept them.
      */
     Optional<Authentication> authentication();
 
@@ -32,8 +31,7 @@ public interface SignalsConfig {
 
     /**
      * Whether the {@code ?source=} query parameter is accepted with {@code standard-webhooks} authentication. The
-     * signature does not cover this parameter. If you set this key to {@code true}, anyone who captures a signed
-     * request can replay it for a different source.
+     * signature does not cover it, so anyone who captures a signed request can replay it for a different source.
      */
     @WithDefault("false")
     boolean unsignedSource();
@@ -56,30 +54,25 @@ public interface SignalsConfig {
     @WithDefault("refuse")
     KeyConflict keyConflict();
 
-    /**
-     * A JSON Pointer to the ordering key in the webhook body. Signals with the same source and ordering key are
-     * processed one at a time, in order of arrival.
-     */
+    /** A JSON Pointer to the ordering key in the webhook body. Signals that share it are processed in order. */
     Optional<String> orderingPointer();
 
     /**
      * How a standby handles an incoming webhook: {@code retry} (respond with HTTP 503), {@code store}, or
-     * {@code reject} (discard it and respond with HTTP 200). With {@code reject}, a webhook that reaches only a standby
-     * is lost.
+     * {@code reject} (discard it and respond with HTTP 200).
      */
     @WithDefault("retry")
     StandbyPolicy standbyPolicy();
 
     /**
      * How long an instance keeps a webhook in memory if PostgreSQL is unavailable and the provider does not retry, such
-     * as {@code 5m}. A longer time covers longer outages, but allows later deliveries. If unset, such a webhook is
-     * lost.
+     * as {@code 5m}. If unset, such a webhook is lost.
      */
     Optional<Duration> outageBuffer();
 
     /**
-     * The maximum size of a webhook body (the payload size limit), such as {@code 1MB}. The limit cannot exceed 1/16 of
-     * the maximum heap size. If unset, it is that amount or 25 MB, whichever is smaller.
+     * The maximum size of a webhook body, up to 64 MB and 1/16 of the maximum heap size. If unset, it is that share or
+     * 25 MB, whichever is smaller.
      */
     Optional<MemorySize> maxBody();
 
@@ -110,15 +103,15 @@ public interface SignalsConfig {
     int writers();
 
     /**
-     * How long a signal and its idempotency key are kept after the signal is completed. If a sender retries a webhook
-     * after the signal has been deleted, Incumbent stores the retry as a new signal.
+     * How long a signal and its idempotency key are kept after the signal is completed. A later resend becomes a new
+     * signal.
      */
     @WithDefault("7d")
     Duration retention();
 
     /**
      * The deduplication window for webhooks without an idempotency key. The value cannot exceed
-     * {@code incumbent.signals.retention}. With 0, every webhook without an idempotency key is stored as a new signal.
+     * {@code incumbent.signals.retention}. Use 0 to disable it.
      */
     @WithDefault("5m")
     Duration bodyWindow();

@@ -12,9 +12,8 @@ import org.eclipse.microprofile.config.spi.Converter;
 public interface DatabaseConfig {
 
     /**
-     * The URL of the PostgreSQL database: a {@code postgresql://} or {@code postgres://} URI, or a JDBC URL. Each
-     * unresponsive host delays a new connection by 1 to 3 s. Parameters in the URL take precedence over the parameters
-     * that Incumbent sets, except that a configured CA is used with every {@code sslmode} but {@code disable}.
+     * The connection URI or JDBC URL of the database. Each unresponsive host delays a new connection by 1 to 3 s.
+     * Parameters in the URL take precedence over the parameters that Incumbent sets.
      */
     @WithDefault("jdbc:postgresql://localhost:5432/incumbent")
     @WithConverter(UrlConverter.class)
@@ -27,13 +26,13 @@ public interface DatabaseConfig {
     @WithDefault("incumbent")
     String username();
 
-    /** A file that contains the PostgreSQL user. It is read for every new connection. */
+    /** A file that contains the PostgreSQL user. */
     Optional<String> usernameFile();
 
     /** The PostgreSQL password. */
     Optional<String> password();
 
-    /** A file that contains the PostgreSQL password. It is read for every new connection. */
+    /** A file that contains the PostgreSQL password. */
     Optional<String> passwordFile();
 
     /**

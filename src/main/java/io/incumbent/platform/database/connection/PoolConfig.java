@@ -14,10 +14,7 @@ import org.eclipse.microprofile.config.spi.Converter;
 @ConfigMapping(prefix = "incumbent.pool")
 public interface PoolConfig {
 
-    /**
-     * The maximum number of PostgreSQL connections in the pool that serves signals and queries. An idle instance keeps
-     * at most one pool connection.
-     */
+    /** The maximum number of PostgreSQL connections in the pool that serves signals and queries. */
     @WithDefault("17")
     @WithConverter(SizeConverter.class)
     int maxSize();
@@ -32,9 +29,7 @@ public interface PoolConfig {
     @WithConverter(TimeoutConverter.class)
     Duration acquisitionTimeout();
 
-    /**
-     * If a pool connection has been idle for longer than this, the pool validates the connection before using it again.
-     */
+    /** How long a pool connection can be idle before it is validated on reuse. */
     @WithDefault("1s")
     @WithConverter(TimeoutConverter.class)
     Duration foregroundValidationInterval();
@@ -53,16 +48,15 @@ public interface PoolConfig {
     Duration idleRemovalInterval();
 
     /**
-     * The maximum lifetime of a pool connection. An older connection is replaced as soon as it is no longer in use. If
-     * the database moves to another server, a shorter lifetime makes the pool connect to the new server sooner.
+     * The age at which a pool connection is replaced once it is idle. A shorter lifetime follows a moved database
+     * sooner.
      */
     @WithDefault("30m")
     @WithConverter(TimeoutConverter.class)
     Duration maxLifetime();
 
     /**
-     * How long a pool connection can be in use before it is reported as a leak. Choose a value that exceeds the
-     * duration of your longest statement or transaction.
+     * How long a pool connection can be in use before it is reported as a leak. Keep it above the longest transaction.
      */
     @WithDefault("30s")
     @WithConverter(TimeoutConverter.class)
@@ -73,10 +67,7 @@ public interface PoolConfig {
     @WithConverter(TimeoutConverter.class)
     Duration statementTimeout();
 
-    /**
-     * How long a transaction can be idle before PostgreSQL terminates it and releases its locks. This timeout prevents
-     * a stalled instance from holding locks indefinitely.
-     */
+    /** How long a transaction can be idle before PostgreSQL terminates it and releases its locks. */
     @WithDefault("5s")
     @WithConverter(TimeoutConverter.class)
     Duration idleInTransactionTimeout();

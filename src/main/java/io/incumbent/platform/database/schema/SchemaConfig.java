@@ -12,8 +12,8 @@ import java.util.Optional;
 public interface SchemaConfig {
 
     /**
-     * How schema migrations are applied. With {@code self}, the instance applies them. With {@code external}, a more
-     * privileged user applies them separately, and the instance waits for the schema version that it needs.
+     * Who migrates the schema: the instance ({@code self}), or a more privileged user, for whom the instance waits
+     * ({@code external}).
      */
     @WithDefault("self")
     Mode mode();
@@ -64,11 +64,10 @@ public interface SchemaConfig {
     Duration statementTimeout();
 
     /**
-     * How long a migration can wait for a table lock before it is rolled back and retried. A waiting migration blocks
-     * all other access to the table, so it can keep leaders from renewing their terms. The timeout is therefore capped
-     * at {@code (ttl - margin) / 4}, which is 2 s with the default election settings. If this key is unset, the timeout
-     * is half of {@code incumbent.election.call-timeout}, which normally only delays a renewal. Every fourth attempt
-     * then uses the cap, which gives PostgreSQL time to cancel an autovacuum that holds the lock.
+     * How long a migration can wait for a table lock before it is rolled back and retried. Waiting blocks renewals, so
+     * the timeout is capped at {@code (ttl - margin) / 4}. If unset, it is half of
+     * {@code incumbent.election.call-timeout}, and every fourth attempt uses the cap, which gives PostgreSQL time to
+     * cancel an autovacuum.
      */
     Optional<Duration> lockTimeout();
 

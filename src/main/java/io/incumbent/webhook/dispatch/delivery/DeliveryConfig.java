@@ -13,8 +13,8 @@ import java.util.OptionalDouble;
 public interface DeliveryConfig {
 
     /**
-     * The timeout for connecting to the delivery target, including the DNS lookup and the TLS handshake. If the target
-     * has several addresses, the timeout covers the attempts to connect to all of them.
+     * The timeout for connecting to the delivery target, including the DNS lookup, all of its addresses and the TLS
+     * handshake.
      */
     @WithDefault("2s")
     Duration connectTimeout();
@@ -23,15 +23,12 @@ public interface DeliveryConfig {
     @WithDefault("15s")
     Duration timeout();
 
-    /**
-     * A PEM file with the CA certificates for verifying an HTTPS delivery target. These certificates replace the
-     * system's trust store.
-     */
+    /** A PEM file with the CA certificates for verifying an HTTPS delivery target. */
     Optional<Path> ca();
 
     /**
-     * A PEM file with the client certificate and its chain, for a delivery target that requires mutual TLS (mTLS). Set
-     * it together with {@code incumbent.delivery.key}.
+     * A PEM file with the client certificate and its chain, for mutual TLS with a target. It requires
+     * {@code incumbent.delivery.key}.
      */
     Optional<Path> certificate();
 
@@ -61,7 +58,7 @@ public interface DeliveryConfig {
     @WithDefault("10h")
     Duration maxBackoff();
 
-    /** The age at which a signal is dead-lettered if its delivery still fails. A manual retry resets the age. */
+    /** The age at which a signal is dead-lettered if its delivery still fails. */
     @WithDefault("76h")
     Duration maxAge();
 
@@ -74,16 +71,13 @@ public interface DeliveryConfig {
     Expire expire();
 
     /**
-     * How to handle an HTTP 4xx response from the delivery target, other than 408, 410, 412, 425, and 429. With
-     * {@code retry}, the signal is retried. With {@code dead}, it is dead-lettered.
+     * How to handle an HTTP 4xx response from the delivery target, other than 408, 410, 412, 425, and 429:
+     * {@code retry} or {@code dead} (dead-letter the signal).
      */
     @WithDefault("retry")
     ClientError clientError();
 
-    /**
-     * A comma-separated list of HTTP status codes, from 400 to 599, that cause a signal to be dead-lettered
-     * immediately. HTTP 410 always dead-letters a signal, even if it is not listed.
-     */
+    /** The HTTP status codes, from 400 to 599, that dead-letter a signal immediately, in addition to 410. */
     Optional<List<Integer>> deadStatuses();
 
     /**
@@ -93,8 +87,8 @@ public interface DeliveryConfig {
     OptionalDouble rate();
 
     /**
-     * A JSON Pointer to the tenant ID in the signal body, for example {@code /tenant_id}. When the delivery target
-     * returns {@code Retry-After} for one signal, the other signals for the same tenant are delayed as well.
+     * A JSON Pointer to the tenant ID in the signal body, for example {@code /tenant_id}. {@code Retry-After} then
+     * delays all of a tenant's signals.
      */
     Optional<String> tenantPointer();
 

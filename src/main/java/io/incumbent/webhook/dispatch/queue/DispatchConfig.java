@@ -12,8 +12,8 @@ import java.util.Optional;
 public interface DispatchConfig {
 
     /**
-     * The URL of the delivery target, which receives each signal as a POST request. If unset, signals stay in the queue
-     * until a pull worker claims them over HTTP.
+     * The URL of the delivery target, which receives each signal as a POST request. If unset, signals wait for a pull
+     * worker.
      */
     Optional<URI> url();
 
@@ -28,24 +28,18 @@ public interface DispatchConfig {
     @WithDefault("32")
     int maxInFlight();
 
-    /**
-     * The maximum number of signals claimed from the queue in one SQL statement. The larger the batch, the more signals
-     * a crash delays.
-     */
+    /** The maximum number of signals claimed at once. The larger the batch, the more signals a crash delays. */
     @WithDefault("100")
     int batch();
 
     /**
-     * How long an instance's claim on a signal lasts unless the claim is extended. With a shorter value, the signals
-     * that a crashed instance had claimed become available again sooner.
+     * How long an instance's claim on a signal lasts unless the claim is extended. A shorter claim frees a crashed
+     * instance's signals sooner.
      */
     @WithDefault("15s")
     Duration claimLease();
 
-    /**
-     * How often the queue is polled. Incumbent is normally notified of a new signal immediately, so this interval
-     * matters only when a notification is missed.
-     */
+    /** How often the queue is polled, in case the notification of a new signal was missed. */
     @WithDefault("5s")
     Duration pollInterval();
 
@@ -58,8 +52,8 @@ public interface DispatchConfig {
 
     /**
      * How clients that read, claim, or retry signals are authenticated: {@code bearer} or {@code none}. With
-     * {@code bearer}, {@code GET /status} and {@code GET /instances} need a token too. If this key is unset, the
-     * {@code prod} profile requires a token from {@code incumbent.access.*}, and other profiles require no token.
+     * {@code bearer}, {@code GET /status} and {@code GET /instances} need a token too. If unset, the {@code prod}
+     * profile requires a token from {@code incumbent.access.*}, and other profiles require no token.
      */
     Optional<Authentication> authentication();
 

@@ -17,7 +17,7 @@ public interface SchedulesConfig {
     /** The settings of one schedule. */
     interface Entry {
 
-        /** The cron expression of the schedule. An example is {@code 0 6 * * MON-FRI}. */
+        /** The cron expression of the schedule. */
         String cron();
 
         /** The time zone in which the cron expression is evaluated, for example {@code Europe/Berlin}. */
@@ -28,9 +28,7 @@ public interface SchedulesConfig {
         @WithDefault("{}")
         String body();
 
-        /**
-         * The source name to assign to the signals that the schedule creates. If unset, the schedule's name is used.
-         */
+        /** The source of the schedule's signals. If unset, the schedule's name is used. */
         Optional<String> source();
 
         /**
@@ -41,8 +39,8 @@ public interface SchedulesConfig {
         Missed missed();
 
         /**
-         * How to handle a run that is due while an earlier run of the schedule is still queued, being processed, or
-         * waiting for a retry: {@code allow} or {@code forbid} (skip the run).
+         * How to handle a run that is due while an earlier one is unfinished: {@code allow} or {@code forbid} (skip the
+         * run).
          */
         @WithDefault("allow")
         Concurrency concurrency();

@@ -27,47 +27,38 @@ public interface SourcesConfig {
 
         /**
          * How webhooks from this source are authenticated. Specify a webhook provider, such as {@code github} or
-         * {@code stripe}, or a generic scheme, such as {@code hmac}. If unset, requests are authenticated according to
-         * {@code incumbent.signals.authentication}.
+         * {@code stripe}, or a generic scheme, such as {@code hmac}.
          */
         Optional<String> scheme();
 
-        /** The secret that authenticates requests from this source. Enter it exactly as the provider displays it. */
+        /**
+         * The secret that authenticates requests from this source. Enter it exactly as the provider displays it. It
+         * needs at least 8 characters.
+         */
         Optional<String> secret();
 
-        /** A comma-separated list of secrets that authenticate requests from this source. */
+        /** A list of secrets, any of which is accepted. */
         Optional<List<String>> secrets();
 
         /** Whether the provider retries a webhook that was rejected. If it does not, standbys store its webhooks. */
         Optional<Boolean> retries();
 
         /**
-         * Whether a retry can have a different body than the first attempt. If {@code true}, every webhook with a known
-         * event ID is a duplicate. Set this to {@code true} only if the provider guarantees that the ID is unique. If
-         * unset, the scheme determines the value for its own event ID, and the value is {@code false} for an ID that
-         * you configure.
+         * Whether a webhook with a known event ID is a duplicate even if its body differs. Enable this only if the
+         * provider guarantees unique IDs. The scheme's value does not apply to an ID that you configure.
          */
         Optional<Boolean> retriesMayDiffer();
 
-        /**
-         * The deduplication window for webhooks from this source that have no event ID. If unset, the scheme's window
-         * applies, or else {@code incumbent.signals.body-window}.
-         */
+        /** The deduplication window for webhooks from this source that have no event ID. */
         Optional<Duration> bodyWindow();
 
-        /** The URL of a dedicated delivery target for this source. If unset, {@code incumbent.dispatch.url} is used. */
+        /** The URL of a dedicated delivery target for this source. */
         Optional<URI> url();
 
-        /**
-         * The maximum number of concurrent deliveries from this instance to the source's dedicated target. If unset,
-         * {@code incumbent.dispatch.max-in-flight} applies.
-         */
+        /** The maximum number of concurrent deliveries from this instance to the source's dedicated target. */
         OptionalInt maxInFlight();
 
-        /**
-         * The maximum number of requests per second from this instance to the source's dedicated target. If unset,
-         * {@code incumbent.delivery.rate} applies.
-         */
+        /** The maximum number of requests per second from this instance to the source's dedicated target. */
         OptionalDouble rate();
 
         /**
@@ -76,10 +67,7 @@ public interface SourcesConfig {
          */
         Optional<Duration> timeout();
 
-        /**
-         * The value of the {@code Authorization} header in deliveries to the source's dedicated target. If unset,
-         * {@code incumbent.delivery.authorization} applies.
-         */
+        /** The value of the {@code Authorization} header in deliveries to the source's dedicated target. */
         Optional<String> authorization();
 
         /**
@@ -101,9 +89,7 @@ public interface SourcesConfig {
         Optional<List<String>> headers();
 
         /**
-         * The body format that is accepted from this source. With {@code json}, the body must be JSON. With
-         * {@code any}, every body is accepted and stored byte for byte. If unset, the scheme's format applies, or else
-         * {@code json}.
+         * The accepted body format: {@code json}, the default, or {@code any}, which stores every body byte for byte.
          */
         Optional<Body> body();
 
@@ -140,10 +126,7 @@ public interface SourcesConfig {
         /** The header that contains the signature's timestamp in the {@code hmac} scheme. */
         Optional<String> timestampHeader();
 
-        /**
-         * The maximum difference between the signature's timestamp and the server's clock. If unset, the scheme's
-         * tolerance applies, or else {@code incumbent.signals.tolerance}.
-         */
+        /** The maximum difference between the signature's timestamp and the server's clock. */
         Optional<Duration> tolerance();
 
         /**
@@ -174,19 +157,16 @@ public interface SourcesConfig {
         Optional<Handshake.Method> handshakeMethod();
 
         /**
-         * A comma-separated list of conditions that identify the handshake. Each is a header, a query parameter, or a
-         * JSON Pointer that must be present, optionally followed by an equals sign and the required value. A
-         * {@code POST} handshake needs at least one condition.
+         * The comma-separated conditions that identify the handshake. Each is a header, a query parameter, or a JSON
+         * Pointer that must be present, optionally followed by an equals sign and the required value. A {@code POST}
+         * handshake needs at least one condition.
          */
         Optional<List<String>> handshakeConditions();
 
-        /**
-         * Whether a {@code POST} handshake must be authenticated like a webhook. Set this to {@code false} if the
-         * provider does not sign the handshake. If unset, the scheme's value applies, or else {@code true}.
-         */
+        /** Whether a {@code POST} handshake must be authenticated like a webhook. Defaults to {@code true}. */
         Optional<Boolean> handshakeAuthenticated();
 
-        /** The status code of the response to the handshake. If unset, the scheme's status applies, or else 200. */
+        /** The status code of the response to the handshake. Defaults to 200. */
         Optional<Integer> handshakeStatus();
 
         /**
@@ -196,14 +176,14 @@ public interface SourcesConfig {
         Optional<String> handshakeBody();
 
         /**
-         * A comma-separated list of headers for the response to the handshake, each in the form {@code Name: value}. A
-         * value can contain the same placeholders as the body.
+         * The comma-separated headers of the response to the handshake, each in the form {@code Name: value}. A value
+         * can contain the same placeholders as the body.
          */
         Optional<List<String>> handshakeHeaders();
 
         /**
-         * The status code of the response to a stored or duplicate webhook, from 200 to 299. If neither the scheme nor
-         * the source defines a response, Incumbent responds with 200 and a JSON description of the signal.
+         * The status code of the response to a stored or duplicate webhook, from 200 to 299. The default response is
+         * 200, with a JSON description of the signal.
          */
         Optional<Integer> responseStatus();
 
@@ -211,7 +191,7 @@ public interface SourcesConfig {
         Optional<String> responseBody();
 
         /**
-         * A comma-separated list of headers for the response to a stored or duplicate webhook, each in the form
+         * The comma-separated headers of the response to a stored or duplicate webhook, each in the form
          * {@code Name: value}.
          */
         Optional<List<String>> responseHeaders();
