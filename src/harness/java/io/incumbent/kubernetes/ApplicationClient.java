@@ -27,8 +27,9 @@ final class ApplicationClient implements AutoCloseable {
     private static final String MANIFEST = """
             apiVersion: v1
             kind: Pod
-            metadata: {name: client}
+            metadata: {name: %s}
             spec:
+              nodeName: "%s"
               restartPolicy: Never
               containers: [{name: client, image: "%s:1", args: ["%s"], resources: {requests: {cpu: 100m}}}]
             """;
@@ -62,27 +63,33 @@ final class ApplicationClient implements AutoCloseable {
             var json = new JsonObject(body);
             return new Responder(
                     json.getString("pod"),
-                    json.getString("version"),
+                    json.getString("version", ""),
                     json.getLong("term"),
-                    json.getString("termHeader"));
+                    json.getString("termHeader", ""));
         }
     }
 
     /** An active replica, with the term of its session and the term that the proxy sent. */
     record Responder(String pod, String version, long term, String termHeader) {}
 
+    private final Namespace namespace;
     private final Process logFollower;
     private final InputStream log;
     private final NavigableMap<Integer, Request> requests = new TreeMap<>();
     private String partialLine = "";
     private int nextId;
 
-    ApplicationClient(Namespace namespace, String url, Path logFile) throws IOException {
-        namespace.apply(MANIFEST.formatted(TestImages.APPLICATION, url));
-        namespace.kubectl("wait", "--for=condition=Ready", "pod/client", "--timeout=" + TIMEOUT.toSeconds() + "s");
+    /** Starts sending requests to a Service, from the given node or from any node if {@code node} is empty. */
+    ApplicationClient(Namespace namespace, String service, String node, Path directory) throws IOException {
+        var pod = service + "-client";
+        var logFile = directory.resolve(pod + ".log");
+        namespace.apply(
+                MANIFEST.formatted(pod, node, TestImages.APPLICATION, namespace.serviceUrl(service) + "/orders"));
+        namespace.kubectl("wait", "--for=condition=Ready", "pod/" + pod, "--timeout=" + TIMEOUT.toSeconds() + "s");
+        this.namespace = namespace;
         logFollower = namespace
                 .cluster()
-                .startInBackground(logFile, "kubectl", "-n", namespace.name(), "logs", "--follow", "client");
+                .startInBackground(logFile, "kubectl", "-n", namespace.name(), "logs", "--follow", pod);
         log = Files.newInputStream(logFile);
     }
 
@@ -90,6 +97,11 @@ final class ApplicationClient implements AutoCloseable {
     Responder awaitResponder(Predicate<Responder> condition) throws IOException {
         awaitOneSecondOf(request -> !request.failed() && condition.test(request.responder()));
         return requests.lastEntry().getValue().responder();
+    }
+
+    /** Waits until a full second of new requests have succeeded, and no request between them still hangs. */
+    void awaitRecovery() throws IOException {
+        awaitOneSecondOf(request -> !request.failed() && requests.containsKey(request.id() - 1));
     }
 
     /** Waits until a full second of new requests match the condition. */
@@ -102,13 +114,18 @@ final class ApplicationClient implements AutoCloseable {
                         .allMatch(condition));
     }
 
-    /** Returns the requests since the previous call. It waits for any that hang, so that none goes uncounted. */
-    List<Request> takeRequests() {
+    /**
+     * Returns the requests since the previous call, and prints a summary under the name of the event. It waits for any
+     * that hang, so that none goes uncounted.
+     */
+    Traffic takeTraffic(String event) {
         int end = requests.lastKey() + 1;
         var taken = requests.subMap(nextId, end);
         awaitLog(() -> taken.size() == end - nextId);
         nextId = end;
-        return List.copyOf(taken.values());
+        var traffic = new Traffic(List.copyOf(taken.values()));
+        System.out.printf("kube: %s, %s: %s%n", namespace.name(), event, traffic.summary());
+        return traffic;
     }
 
     private void awaitLog(Callable<Boolean> condition) {

@@ -23,6 +23,9 @@ import org.awaitility.core.ConditionFactory;
  */
 public final class Cluster {
 
+    /** How often a test repeats its scenario. */
+    static final int ROUNDS = Integer.getInteger("incumbent.kube.rounds", 1);
+
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final Optional<String> tool;

@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
 /** A temporary namespace that enforces a Pod Security Standard. Closing it deletes all its contents. */
 public final class Namespace implements AutoCloseable {
 
+    /** Without this lock, one test could uncordon a node that another is still draining. */
+    private static final Object DRAIN_LOCK = new Object();
+
     private final Cluster cluster;
     private final String name;
 
@@ -103,6 +106,32 @@ public final class Namespace implements AutoCloseable {
 
     public List<Pod> pods(String selector) {
         return list("pods", selector).stream().map(Pod::of).toList();
+    }
+
+    Pod pod(String podName) {
+        return Pod.of(new JsonObject(kubectl("get", "pod", podName, "-o", "json")));
+    }
+
+    /** Sends a GET request to a pod through the API server, and returns the response body. */
+    String getFromPod(String podName, int port, String path) {
+        return kubectl("get", "--raw", "/api/v1/namespaces/%s/pods/%s:%d/proxy%s".formatted(name, podName, port, path));
+    }
+
+    /** Returns the Service's URL with its cluster IP, which spares the cluster a DNS lookup for each connection. */
+    String serviceUrl(String service) {
+        return kubectl("get", "service", service, "-o", "jsonpath=http://{.spec.clusterIP}:{.spec.ports[0].port}");
+    }
+
+    /** Evicts the matching pods from a node. A drain covers all namespaces, so a label limits it to this one. */
+    void drain(String node, String selector) {
+        kubectl("label", "pods", "--selector", selector, "drain=" + name);
+        synchronized (DRAIN_LOCK) {
+            try {
+                cluster.drain(node, "drain=" + name);
+            } finally {
+                kubectl("uncordon", node);
+            }
+        }
     }
 
     /** Returns the names of the pods that the Service routes to. */

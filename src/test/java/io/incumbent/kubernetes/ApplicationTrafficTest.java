@@ -28,7 +28,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @SuppressWarnings("NullAway.Init") // withRelease sets the fields before any step runs.
 class ApplicationTrafficTest {
 
-    private static final int ROUNDS = Integer.getInteger("incumbent.kube.rounds", 1);
     private static final Cluster CLUSTER = Cluster.fromEnvironment();
 
     private static TestStores stores;
@@ -81,7 +80,7 @@ class ApplicationTrafficTest {
             var former = leader;
             release.stepDown(former.term());
             awaitNewLeader("step-down", next -> !next.pod().equals(former.pod()));
-            assertThat(namespace.readyEndpoints(ApplicationRelease.NAME)).containsExactly(leader.pod());
+            assertThat(namespace.readyEndpoints(Orders.NAME)).containsExactly(leader.pod());
             if (CLUSTER.hasNodeAccess()) {
                 killFailsOnlyRequestsInProgress();
             }
@@ -89,33 +88,29 @@ class ApplicationTrafficTest {
     }
 
     private void withRelease(String routing, Steps steps) throws IOException {
-        // The output of `helm create` does not meet the restricted Pod Security Standard.
-        namespace = Namespace.create(CLUSTER, routing, "baseline");
-        try {
-            stores.createSecretsIn(namespace);
+        Orders.withNamespace(routing, stores, created -> {
+            namespace = created;
             release = new ApplicationRelease(namespace, directory, routing);
             release.deploy("1").expectSuccess();
             release.awaitSettled();
-            try (var started = new ApplicationClient(namespace, release.url(), directory.resolve("client.log"))) {
+            try (var started = new ApplicationClient(namespace, Orders.NAME, "", directory)) {
                 client = started;
                 leader = client.awaitResponder(_ -> true);
-                report("installation", client.takeRequests());
+                client.takeTraffic("installation");
                 steps.run();
+            } catch (AssertionError | RuntimeException e) {
+                softly.fail(e.getMessage(), e);
             }
-        } catch (AssertionError | RuntimeException e) {
-            softly.fail(e.getMessage() + "\n" + namespace.diagnostics(ApplicationRelease.SELECTOR), e);
-        } finally {
-            namespace.close();
-        }
-        softly.assertAll();
+            softly.assertAll();
+        });
     }
 
     private void plannedChangesFailNoRequest() throws IOException {
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < Cluster.ROUNDS; round++) {
             var version = leader.version().equals("1") ? "2" : "1";
             release.deploy(version).expectSuccess();
             expectNoFailure("rollout", version);
-            release.drain(release.pod(leader.pod()).node());
+            namespace.drain(namespace.pod(leader.pod()).node(), Orders.SELECTOR);
             expectNoFailure("drain", version);
             namespace.kubectl("delete", "pod", leader.pod(), "--wait=false");
             expectNoFailure("pod deletion", version);
@@ -126,12 +121,12 @@ class ApplicationTrafficTest {
 
     private void expectNoFailure(String change, String version) throws IOException {
         var former = leader.pod();
-        var requests = awaitNewLeader(
+        var traffic = awaitNewLeader(
                 change, next -> !next.pod().equals(former) && next.version().equals(version));
-        softly.assertThat(failures(requests))
+        softly.assertThat(traffic.failures())
                 .as("failed requests in the %s", change)
                 .isEmpty();
-        softly.assertThat(responders(requests.stream().filter(Request::reused).toList()))
+        softly.assertThat(traffic.onReusedConnections().responders())
                 .as("replicas that served reused connections in the %s", change)
                 .extracting(Responder::pod)
                 .contains(former, leader.pod());
@@ -140,9 +135,9 @@ class ApplicationTrafficTest {
     /** Some requests are always in progress, and they must fail instead of being sent again. */
     private void killFailsOnlyRequestsInProgress() throws IOException {
         long deadSince =
-                CLUSTER.kill(release.pod(leader.pod()), "APPLICATION_VERSION").toEpochMilli();
+                CLUSTER.kill(namespace.pod(leader.pod()), "APPLICATION_VERSION").toEpochMilli();
 
-        var failures = failures(awaitNewLeader("application killed", _ -> true));
+        var failures = awaitNewLeader("application killed", _ -> true).failures();
         softly.assertThat(failures)
                 .as("failed requests after the kill")
                 .isNotEmpty()
@@ -157,8 +152,8 @@ class ApplicationTrafficTest {
 
         assertThat(upgrade.succeeded()).as(upgrade.combinedOutput()).isFalse();
         assertThat(upgrade.err()).contains("rolled back", "post-upgrade");
-        var requests = awaitNewLeader("crashing release", next -> next.version().equals(goodVersion));
-        assertThat(responders(requests)).extracting(Responder::version).contains("crashing");
+        var traffic = awaitNewLeader("crashing release", next -> next.version().equals(goodVersion));
+        assertThat(traffic.responders()).extracting(Responder::version).contains("crashing");
     }
 
     /** A leader that stops gracefully waits a minute for a successor, so no replacement pod may ever be created. */
@@ -174,54 +169,26 @@ class ApplicationTrafficTest {
         });
         client.awaitOneSecondOf(Request::failed);
 
-        namespace.kubectl("scale", "deployment", ApplicationRelease.NAME, "--replicas=1");
+        namespace.kubectl("scale", "deployment", Orders.NAME, "--replicas=1");
 
         client.awaitResponder(next -> next.term() > leader.term());
     }
 
     private List<String> podNames() {
-        return namespace.pods(ApplicationRelease.SELECTOR).stream()
-                .map(Pod::name)
-                .toList();
+        return namespace.pods(Orders.SELECTOR).stream().map(Pod::name).toList();
     }
 
     /** Returns all requests since the previous change, up to a second after the last old pod has disappeared. */
-    private List<Request> awaitNewLeader(String change, Predicate<Responder> expected) throws IOException {
+    private Traffic awaitNewLeader(String change, Predicate<Responder> expected) throws IOException {
         long formerTerm = leader.term();
         var successor = expected.and(next -> next.term() > formerTerm);
         client.awaitResponder(successor);
         release.awaitSettled();
         leader = client.awaitResponder(successor);
-        var requests = client.takeRequests();
-        report(change, requests);
-        softly.assertThat(responders(requests))
+        var traffic = client.takeTraffic(change);
+        softly.assertThat(traffic.responders())
                 .as("the term header in the %s", change)
                 .allMatch(responder -> responder.termHeader().equals(Long.toString(responder.term())));
-        return requests;
-    }
-
-    private void report(String change, List<Request> requests) {
-        System.out.printf(
-                "kube: %s, %s: %d of %d requests failed, and the slowest took %d ms%n",
-                namespace.name(),
-                change,
-                failures(requests).size(),
-                requests.size(),
-                requests.stream()
-                        .mapToLong(request -> request.endedMillis() - request.sentMillis())
-                        .max()
-                        .orElse(0));
-    }
-
-    private static List<Request> failures(List<Request> requests) {
-        return requests.stream().filter(Request::failed).toList();
-    }
-
-    private static List<Responder> responders(List<Request> requests) {
-        return requests.stream()
-                .filter(request -> !request.failed())
-                .map(Request::responder)
-                .distinct()
-                .toList();
+        return traffic;
     }
 }

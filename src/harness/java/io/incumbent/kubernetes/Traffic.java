@@ -1,0 +1,40 @@
+package io.incumbent.kubernetes;
+
+import io.incumbent.kubernetes.ApplicationClient.Request;
+import io.incumbent.kubernetes.ApplicationClient.Responder;
+import java.util.List;
+
+/** The requests of an {@link ApplicationClient} during one event, in the order in which they were sent. */
+record Traffic(List<Request> requests) {
+
+    List<Request> failures() {
+        return requests.stream().filter(Request::failed).toList();
+    }
+
+    List<Responder> responders() {
+        return requests.stream()
+                .filter(request -> !request.failed())
+                .map(Request::responder)
+                .distinct()
+                .toList();
+    }
+
+    Traffic onReusedConnections() {
+        return new Traffic(requests.stream().filter(Request::reused).toList());
+    }
+
+    String summary() {
+        var failures = failures();
+        var period = failures.isEmpty()
+                ? ""
+                : " within %d ms"
+                        .formatted(failures.getLast().sentMillis()
+                                - failures.getFirst().sentMillis());
+        long slowest = requests.stream()
+                .mapToLong(request -> request.endedMillis() - request.sentMillis())
+                .max()
+                .orElse(0);
+        return "%d of %d requests failed%s, and the slowest took %d ms"
+                .formatted(failures.size(), requests.size(), period, slowest);
+    }
+}

@@ -1,0 +1,64 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"strconv"
+	"syscall"
+	"time"
+)
+
+const (
+	tickInterval = 50 * time.Millisecond
+	tickPort     = "3001"
+	// Like Node-RED, the timer responds with 404 for a moment after it has opened its port.
+	loadingTime = 500 * time.Millisecond
+)
+
+// runTimer behaves like node-red/flows.json. It ticks for as long as it runs, and SIGTERM kills it immediately.
+func runTimer() {
+	term, _ := strconv.Atoi(os.Getenv("INCUMBENT_TERM"))
+	identity := fmt.Sprintf(`{"pod":%q,"term":%d}`, os.Getenv("HOSTNAME"), term)
+	go sendTicks(identity)
+	time.AfterFunc(loadingTime, func() {
+		http.HandleFunc("/freeze", func(http.ResponseWriter, *http.Request) {
+			time.AfterFunc(time.Second, func() { syscall.Kill(os.Getpid(), syscall.SIGSTOP) })
+		})
+		http.HandleFunc("/", func(response http.ResponseWriter, request *http.Request) {
+			io.Copy(io.Discard, request.Body)
+			time.Sleep(processingTime)
+			io.WriteString(response, identity)
+		})
+	})
+	log.Fatal(http.ListenAndServe(":3000", nil))
+}
+
+func sendTicks(identity string) {
+	connection, err := net.Dial("udp", net.JoinHostPort(os.Getenv("TICKS_SERVICE_HOST"), tickPort))
+	if err != nil {
+		log.Fatal(err)
+	}
+	for ; ; time.Sleep(tickInterval) {
+		io.WriteString(connection, identity)
+	}
+}
+
+// recordTicks prints each tick on a line, after the time of its arrival.
+func recordTicks() {
+	socket, err := net.ListenPacket("udp", ":"+tickPort)
+	if err != nil {
+		log.Fatal(err)
+	}
+	buffer := make([]byte, 1024)
+	for {
+		length, _, err := socket.ReadFrom(buffer)
+		if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Printf("%d %s\n", time.Now().UnixMilli(), buffer[:length])
+	}
+}
