@@ -98,6 +98,7 @@
 {{- range $block, $keys := omit .Values.incumbent "routing" }}
 {{- range $key, $value := $keys }}
 {{- if and (or (eq $block "redis") (eq $key "redis-outage")) (not (include "incumbent.usesRedis" $)) }}{{ continue }}{{ end }}
+{{- if and (eq $key "await-successor") $.omitsSuccessorWait }}{{ continue }}{{ end }}
 {{- if kindIs "map" $value }}{{ include "incumbent.namedKeys"
     (list (printf "incumbent.%s.%s" $block $key) $value) }}{{ continue }}{{ end }}
 {{- if and (eq $block "election") (eq $key "group") }}{{ $value = include "incumbent.group" $ }}{{ end }}

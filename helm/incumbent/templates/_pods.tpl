@@ -159,7 +159,7 @@ resources:
 
 {{- /* The longest that a terminating leader waits for a standby. */ -}}
 {{- define "incumbent.successorSeconds" -}}
-{{- include "incumbent.totalSeconds" (list . (dict "shutdown.await-successor" "5s")) -}}
+{{- include "incumbent.seconds" (index .Values.incumbent.shutdown "await-successor") -}}
 {{- end -}}
 
 {{- /* The longest that a graceful shutdown can take. The drain delay applies twice, before and after stepping down.

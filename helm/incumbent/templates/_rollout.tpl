@@ -20,9 +20,9 @@
 {{- end -}}
 {{- $_ := set $spec "strategy" (include "incumbent.strategy" . | fromJson) -}}
 {{- if and (eq $spec.strategy.type "Recreate") (gt (include "incumbent.successorSeconds" $root | int) 5) -}}
-{{- /* No successor can start. Unlike 0s, the default still hands over to a running standby, which these pods need if the
-     next upgrade is a rolling one. */ -}}
-{{- $_ := unset $root.Values.incumbent.shutdown "await-successor" -}}
+{{- /* No successor can start. Unlike 0s, Incumbent's default of 5 s still hands over to a running standby, which these
+     pods need if the next upgrade is a rolling one. */ -}}
+{{- $_ := set $root "omitsSuccessorWait" true -}}
 {{- end -}}
 {{- if not $writesRoute -}}
 {{- /* The controller treats this value as "no deadline", which is needed because this rollout never completes. */ -}}

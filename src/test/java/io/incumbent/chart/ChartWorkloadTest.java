@@ -116,7 +116,7 @@ class ChartWorkloadTest {
         assertThat(names(pod.path("imagePullSecrets"))).containsExactly("a", "b");
         assertThat(names(pod.path("volumes"))).contains("runtime-directory", "incumbent-token");
         assertThat(toStringMap(pod)).containsEntry("automountServiceAccountToken", "false");
-        assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(92 + 5);
+        assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(147 + 5);
     }
 
     /** A wait of 0s would also skip the handover in the rolling upgrade that follows an adoption. */
