@@ -14,6 +14,7 @@
 {{- /* The options depend on which settings the user has set, so they come before the derived settings. */ -}}
 {{- $probes := include "incumbent.probeOptions" (list $root $container) | fromJsonArray -}}
 {{- include "incumbent.deriveTimings" (list $root $container $pod.terminationGracePeriodSeconds) -}}
+{{- include "incumbent.deriveWaitTimeout" $root -}}
 {{- include "incumbent.injectInstance" (list $root $pod) -}}
 {{- $instance := first $pod.containers -}}
 {{- include "incumbent.wrap" (list $root $container $instance $probes) -}}
@@ -21,6 +22,15 @@
 {{- $_ := set $pod "initContainers" (append (default list $pod.initContainers)
     (include "incumbent.copyContainer" (list $container $instance) | fromYaml)) -}}
 {{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "incumbent-binary" "emptyDir" dict)) -}}
+{{- end -}}
+
+{{- /* In a handover, new requests wait for the open ones, for the program to stop, and for its successor to start. The
+     setting allows at most an hour. Takes a copy of the root context. */ -}}
+{{- define "incumbent.deriveWaitTimeout" -}}
+{{- if and (include "incumbent.proxyPort" .) (not (include "incumbent.isConfigured" (list . "proxy.wait-timeout"))) -}}
+{{- $stop := include "incumbent.totalSeconds" (list . (dict "application.stop-timeout" "10s")) -}}
+{{- $_ := set .Values.incumbent.proxy "wait-timeout" (add $stop $stop 30 | min 3600 | printf "%ds") -}}
+{{- end -}}
 {{- end -}}
 
 {{- /* Merges Incumbent's container into the application's. Takes a list: the root context, the application's container,

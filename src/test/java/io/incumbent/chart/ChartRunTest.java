@@ -106,9 +106,9 @@ class ChartRunTest {
                 .isEqualTo(3000);
     }
 
-    /** The grace period is 118 s for the handover, a stop timeout each for requests and program, and the pod's time. */
+    /** The grace period is 88 s for the handover, the wait timeout, two stop timeouts, and the pod's own time. */
     @ParameterizedTest
-    @CsvSource({"null, '', 30s, 208", "100, '', 100s, 418", "0, '', 1s, 120", "5, 2m, 2m, 363"})
+    @CsvSource({"null, '', 30s, 268", "100, '', 100s, 618", "0, '', 1s, 122", "5, 2m, 2m, 603"})
     void gracePeriodCoversStopTimeout(String own, String setting, String timeout, int grace) throws Exception {
         var field = "      terminationGracePeriodSeconds: " + own + "\n";
         chart.edit(DEPLOYMENT, text -> text.replace("      containers:", field + "      containers:"));
@@ -118,6 +118,14 @@ class ChartRunTest {
         assertThat(command(pod)).contains("--stop-timeout=" + timeout);
         assertThat(environment(pod.at("/containers/0"))).doesNotContainKey("INCUMBENT_APPLICATION_STOP_TIMEOUT");
         assertThat(pod.path("terminationGracePeriodSeconds").asInt()).isEqualTo(grace);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"application.stop-timeout=, 90s", "application.stop-timeout=1h, 3600s", "proxy.wait-timeout=5s, 5s"})
+    void requestsOutwaitSlowStopByDefault(String setting, String wait) throws Exception {
+        var container = pod(chart.render("incumbent.incumbent." + setting)).at("/containers/0");
+
+        assertThat(environment(container)).containsEntry("INCUMBENT_PROXY_WAIT_TIMEOUT", wait);
     }
 
     @Test
@@ -148,7 +156,7 @@ class ChartRunTest {
             extraEnv[0].name=POD_NAME | would also reach the program
             extraEnv[0].name=INCUMBENT_APPLICATION_STOP_TIMEOUT | Set the value
             ports.http=3000 | Set ports.http to a free port
-            rollout.terminationGracePeriodSeconds=100 | can take 178 seconds
+            rollout.terminationGracePeriodSeconds=100 | can take 238 seconds
             """)
     void rejectsValuesThatCannotWork(String value, String message) throws Exception {
         assertThat(chart.template("incumbent." + value).output()).contains(message);
