@@ -96,7 +96,7 @@ class PortableCopyTest {
                     "--liveness-probe={\"exec\": {\"command\": [\"/program\", \"not a port\"]}}",
                     "/program");
 
-            instance.awaitLog("started as \\d+\\n");
+            instance.awaitLog("started as \\d+");
             cluster.awaitRows("SELECT work FROM instance_metadata", "running");
             assertThat(cluster.execute(settings, 0, "status", "--url=127.0.0.1:" + port))
                     .contains("Leader");
