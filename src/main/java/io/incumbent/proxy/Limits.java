@@ -34,4 +34,14 @@ record Limits(int requests, long memoryBytes, OptionalLong containerBytes) {
     int connections() {
         return requests + Math.ceilDiv(requests, 4);
     }
+
+    /** A supervised program owns most of its container, so count only what the Helm chart adds: 3.5 times the heap. */
+    Limits besideProgram(long heapBytes) {
+        return containerBytes.isEmpty()
+                ? this
+                : new Limits(
+                        requests,
+                        memoryBytes,
+                        OptionalLong.of(Math.min(containerBytes.getAsLong(), heapBytes / 2 * 7)));
+    }
 }

@@ -4,6 +4,7 @@ import io.incumbent.election.Leadership;
 import io.incumbent.election.LeadershipEvents;
 import io.incumbent.election.TermWork;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
@@ -18,6 +19,7 @@ public final class ProxyService implements TermWork {
     private static final Log LOG = Log.of(ProxyService.class);
 
     private final Optional<ProxySettings> settings;
+    private final RunMode runMode;
     private final Leadership leadership;
     private final LeadershipEvents events;
     private final InstanceIdentity identity;
@@ -27,12 +29,14 @@ public final class ProxyService implements TermWork {
 
     ProxyService(
             ProxyBeans beans,
+            RunMode runMode,
             Leadership leadership,
             LeadershipEvents events,
             InstanceIdentity identity,
             ConnectionPool pool,
             MeterRegistry registry) {
         this.settings = beans.settings();
+        this.runMode = runMode;
         this.leadership = leadership;
         this.events = events;
         this.identity = identity;
@@ -47,7 +51,10 @@ public final class ProxyService implements TermWork {
     /** Starts listening. Call this before the instance joins the election, because the port may be in use. */
     public void start(ProxyTarget target) {
         settings.ifPresent(it -> {
-            var limits = Limits.ofThisProcess();
+            var available = Limits.ofThisProcess();
+            var limits = runMode == RunMode.RUN
+                    ? available.besideProgram(Runtime.getRuntime().maxMemory())
+                    : available;
             var routes = new Routes(leadership, identity, target, it.target(), new LeaderQuery(pool, identity));
             var started = new ProxyServer(it, limits, identity, target, routes, registry);
             started.listen();

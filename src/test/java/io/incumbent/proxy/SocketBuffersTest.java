@@ -9,6 +9,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SocketBuffersTest {
 
@@ -44,5 +46,14 @@ class SocketBuffersTest {
         } finally {
             loop.parent().shutdownGracefully(0, 0, TimeUnit.SECONDS).get();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2048, 224", "128, 128"})
+    void leavesTheMemoryOfASupervisedProgramAlone(long container, long share) {
+        assertThat(new Limits(REQUESTS, 0, OptionalLong.of(container))
+                        .besideProgram(64)
+                        .containerBytes())
+                .hasValue(share);
     }
 }
