@@ -54,6 +54,8 @@ public final class Main {
         DnsCache.configure();
         if (PortableLayout.current().isPresent()) {
             NameService.useHostsFileThenDns();
+            // Nothing is written there, but Netty creates /tmp if the image has none, or else logs a warning.
+            System.setProperty("io.netty.tmpdir", "/");
         }
         AcceptedConnections.enable();
         // Run CLI commands before validating the environment, so that an unknown variable does not fail a container

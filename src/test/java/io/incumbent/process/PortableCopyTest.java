@@ -104,7 +104,12 @@ class PortableCopyTest {
             var log = cluster.log(instance);
             VARIABLES_OF_IMAGE.forEach((name, value) ->
                     assertThat(log).containsOnlyOnce("variable " + name + "=").contains(name + "=" + value + "\n"));
-            assertThat(log).doesNotContain("PROGRAM:", "variable INCUMBENT_DATABASE", "variable INCUMBENT_QUARKUS");
+            assertThat(log)
+                    .doesNotContain(
+                            "temporary directory",
+                            "PROGRAM:",
+                            "variable INCUMBENT_DATABASE",
+                            "variable INCUMBENT_QUARKUS");
 
             var program = ProcessHandle.of(Long.parseLong(log.replaceFirst("(?s).*started as (\\d+).*", "$1")))
                     .orElseThrow();

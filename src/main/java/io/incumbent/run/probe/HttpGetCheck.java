@@ -41,7 +41,7 @@ final class HttpGetCheck implements Callable<Optional<String>> {
     private void setDefault(String name, String value) {
         if (!headers.contains(name)) {
             headers.set(name, value);
-        } else if (headers.get(name).isEmpty()) {
+        } else if ("".equals(headers.get(name))) {
             headers.remove(name);
         }
     }
