@@ -20,8 +20,8 @@ enum { STDERR = 2, CANNOT_EXECUTE = 126, LOADER_ARGUMENTS = 4 };
 
 /* The prefixes of the variables that configure the C library or Quarkus. */
 static const char *const HIDDEN_PREFIXES[] = {
-    "LD_",      "GLIBC_",   "GCONV_PATH=", "LOCPATH=",  "LANG",          "LC_",          "MP_", "mp.",
-    "QUARKUS_", "quarkus.", "SMALLRYE_",   "smallrye.", "_PROD_QUARKUS", OWN "QUARKUS_", NULL,
+    "LD_",      "GLIBC_",  "GCONV_PATH=",   "LOCPATH=",  "LANG",     "LC_",          "MP_", "mp.",
+    "QUARKUS_", "quarkus", "_PROD_QUARKUS", "SMALLRYE_", "smallrye", OWN "QUARKUS_", NULL,
 };
 
 #if defined(__x86_64__)

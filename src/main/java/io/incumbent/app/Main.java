@@ -10,6 +10,7 @@ import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.NameService;
+import io.incumbent.platform.os.ProcessTitle;
 import io.incumbent.run.CommandLineException;
 import io.incumbent.run.InheritedState;
 import io.incumbent.run.JobOptions;
@@ -171,7 +172,12 @@ public final class Main {
                     "incumbent run needs Linux with /proc mounted. On other systems, run it in a Linux container.");
             System.exit(1);
         }
-        var options = decoded.withRawCommand(ProgramOptions.rawArguments(args));
+        var raw = ProgramOptions.rawArguments(args);
+        var options = decoded.withRawCommand(raw);
+        if (PortableLayout.current().isPresent()) {
+            // An image's scripts and probes may look for their program with pgrep -f, and must not find this process.
+            ProcessTitle.erase(raw.subList(1, raw.size()));
+        }
         try {
             options.validate();
             if (!options.http()) {

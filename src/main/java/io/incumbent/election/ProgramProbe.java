@@ -19,4 +19,7 @@ public interface ProgramProbe {
 
     /** Returns the blocking checks that the command line specifies. A check returns the problem, if any. */
     Map<Kind, Callable<Optional<String>>> checks(Duration defaultTimeout);
+
+    /** Returns the time after each start during which a liveness check cannot fail, and another check cannot pass. */
+    Map<Kind, Duration> initialDelays();
 }

@@ -10,6 +10,7 @@ import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.incumbent.webhook.dispatch.delivery.http.CertificateFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -53,11 +54,18 @@ class PortableCopyTest {
     private static final String FOREIGN_LIBRARY = "__attribute__((constructor)) void crash(void) { __builtin_trap(); }";
 
     private static final Map<String, String> VARIABLES_OF_IMAGE = Map.of(
-            "LD_PRELOAD", "/foreign/libc.so.6",
-            "LD_LIBRARY_PATH", "/foreign",
-            "LANG", "de_DE.UTF-8",
-            "QUARKUS_HTTP_PORT", "not a port",
-            "QUARKUS_DATASOURCE_PASSWORD", "the program's");
+            "LD_PRELOAD",
+            "/foreign/libc.so.6",
+            "LD_LIBRARY_PATH",
+            "/foreign",
+            "quarkus_log_level",
+            "not a level",
+            "LANG",
+            "de_DE.UTF-8",
+            "QUARKUS_HTTP_PORT",
+            "not a port",
+            "QUARKUS_DATASOURCE_PASSWORD",
+            "the program's");
 
     @TempDir
     private Path root;
@@ -101,6 +109,8 @@ class PortableCopyTest {
             assertThat(cluster.execute(settings, 0, "status", "--url=127.0.0.1:" + port))
                     .contains("Leader");
             assertThat(dns.hasAnswered("localhost")).isTrue();
+            assertThat(Files.readString(Path.of("/proc/" + instance.pid() + "/cmdline")))
+                    .doesNotContain("/program");
             var log = cluster.log(instance);
             VARIABLES_OF_IMAGE.forEach((name, value) ->
                     assertThat(log).containsOnlyOnce("variable " + name + "=").contains(name + "=" + value + "\n"));

@@ -57,10 +57,10 @@ public final class ApplicationHealth {
     public void check(long run) throws InterruptedException {
         var current = work.current().run();
         var kind = current.awaitsCheck() && check.probes().containsKey(Kind.STARTUP) ? Kind.STARTUP : Kind.LIVENESS;
-        var problem = check.run(kind);
+        var problem = check.run(kind, current);
         if (problem.isEmpty() && current.awaitsReadiness()) {
             kind = Kind.READINESS;
-            problem = check.run(kind);
+            problem = check.run(kind, current);
         }
         recordResult(run, kind, problem);
     }

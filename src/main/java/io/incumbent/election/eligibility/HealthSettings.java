@@ -6,6 +6,7 @@ import io.incumbent.platform.config.ConfigRules;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
@@ -47,7 +48,8 @@ public record HealthSettings(ApplicationConfig config, Duration renewInterval) {
         if (!probes.containsKey(ProgramProbe.Kind.LIVENESS)) {
             urlProbe(vertx).ifPresent(probe -> probes.put(ProgramProbe.Kind.LIVENESS, probe));
         }
-        return probes.isEmpty() ? Optional.empty() : Optional.of(new HealthCheck(probes, policy));
+        var delays = program.map(ProgramProbe::initialDelays).orElse(Map.of());
+        return probes.isEmpty() ? Optional.empty() : Optional.of(new HealthCheck(probes, delays, policy));
     }
 
     private Duration timeout() {

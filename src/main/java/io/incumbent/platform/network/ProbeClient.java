@@ -27,6 +27,8 @@ import java.util.function.Function;
 /** Sends health checks the way Kubernetes does: each on a new connection, and without verifying certificates. */
 public final class ProbeClient {
 
+    private static final int MAX_HEADER_BYTES = 256 * 1024;
+
     private final Vertx vertx;
     private final HttpClient http;
     private final NetClient tcp;
@@ -39,6 +41,7 @@ public final class ProbeClient {
         this.timeout = timeout;
         this.http = vertx.createHttpClient(new HttpClientOptions()
                 .setKeepAlive(false)
+                .setMaxHeaderSize(MAX_HEADER_BYTES)
                 .setTrustAll(true)
                 .setVerifyHost(false)
                 .setConnectTimeout(millis));

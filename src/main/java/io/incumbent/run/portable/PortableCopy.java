@@ -1,5 +1,6 @@
 package io.incumbent.run.portable;
 
+import io.incumbent.platform.config.TextFile;
 import io.incumbent.run.process.ElfLoader;
 import io.incumbent.run.process.PortableLayout;
 import java.io.ByteArrayInputStream;
@@ -49,6 +50,9 @@ public final class PortableCopy {
                 .orElseThrow(() -> new IOException("this binary is statically linked. Copy the file itself instead.")));
         var libraries = listLibraries(loader, binary);
         var copy = PortableLayout.in(directory.toAbsolutePath());
+        if (copy.libraries().toString().matches("(?s).*[:;$].*")) {
+            throw new IOException("libraries cannot be loaded from a path with :, ; or $. Specify another directory.");
+        }
         try {
             createDirectories(copy.libraries());
             for (var library : libraries.entrySet()) {
@@ -59,7 +63,7 @@ public final class PortableCopy {
             install(new ByteArrayInputStream(entryPoint), copy.entryPoint());
         } catch (IOException e) {
             throw new IOException(
-                    "cannot copy to " + directory + " (" + e + ")."
+                    "cannot copy to " + directory + " (" + TextFile.describe(e) + ")."
                             + " Specify a directory that this user can write to, with 150 MB of free space.",
                     e);
         }
@@ -99,6 +103,9 @@ public final class PortableCopy {
 
     private static void createDirectories(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
+            if (Files.exists(directory)) {
+                throw new IOException(directory + " is not a directory");
+            }
             createDirectories(Objects.requireNonNull(directory.getParent()));
             allowEveryUser(Files.createDirectory(directory));
         }

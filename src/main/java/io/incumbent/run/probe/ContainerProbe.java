@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a Kubernetes probe checks. The settings of {@code incumbent.application} determine when it runs.
+ * What a Kubernetes probe checks. The settings of {@code incumbent.application} determine how often it runs.
  *
  * @param timeout the probe's own time limit, if it has one
  */
-public record ContainerProbe(Handler handler, Optional<Duration> timeout) {
+public record ContainerProbe(Handler handler, Optional<Duration> timeout, Duration initialDelay) {
 
     public sealed interface Handler {}
 

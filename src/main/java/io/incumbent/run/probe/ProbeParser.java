@@ -17,14 +17,13 @@ final class ProbeParser {
 
     private static final String EXAMPLE = "Example: {\"httpGet\": {\"path\": \"/health\", \"port\": 3000}}";
     private static final int MAX_PORT = 65_535;
-    private static final int MAX_TIMEOUT_SECONDS = 86_400;
+    private static final int MAX_SECONDS = 86_400;
 
     /** The fixes for the fields that Kubernetes has, but Incumbent does not. */
     private static final Map<String, String> ALTERNATIVES = Map.of(
             "grpc", "Use tcpSocket, or exec with a gRPC client.",
             "periodSeconds", "Set incumbent.application.health-interval instead.",
             "failureThreshold", "Set incumbent.application.health-failure-threshold instead.",
-            "initialDelaySeconds", "Set incumbent.application.start-timeout instead.",
             "successThreshold", "Remove it, because one success is enough.",
             "terminationGracePeriodSeconds", "Use --stop-timeout instead.");
 
@@ -32,11 +31,17 @@ final class ProbeParser {
 
     static ContainerProbe parse(String json) {
         var probe = readJson(json);
-        requireOnly(probe, "httpGet", "tcpSocket", "exec", "timeoutSeconds");
-        Optional<Duration> timeout = probe.has("timeoutSeconds")
-                ? Optional.of(Duration.ofSeconds(number(probe, "timeoutSeconds", MAX_TIMEOUT_SECONDS)))
+        requireOnly(probe, "httpGet", "tcpSocket", "exec", "timeoutSeconds", "initialDelaySeconds");
+        return new ContainerProbe(
+                handler(probe),
+                seconds(probe, "timeoutSeconds", 1),
+                seconds(probe, "initialDelaySeconds", 0).orElse(Duration.ZERO));
+    }
+
+    private static Optional<Duration> seconds(JsonNode probe, String field, int min) {
+        return probe.has(field)
+                ? Optional.of(Duration.ofSeconds(number(probe, field, min, MAX_SECONDS)))
                 : Optional.empty();
-        return new ContainerProbe(handler(probe), timeout);
     }
 
     private static JsonNode readJson(String json) {
@@ -67,7 +72,7 @@ final class ProbeParser {
         requireOnly(get, "scheme", "host", "port", "path", "httpHeaders");
         var scheme = text(get, "scheme", "HTTP").toLowerCase(Locale.ROOT);
         require(scheme.matches("https?"), "scheme must be HTTP or HTTPS.");
-        var path = text(get, "path", "/");
+        var path = text(get, "path", "/").replace("[", "%5B").replace("]", "%5D");
         var url = HttpGetCheck.parseUrl(scheme + "://" + address(get) + (path.startsWith("/") ? "" : "/") + path)
                 .orElseThrow(() -> new IllegalArgumentException("path must be valid in a URL. " + EXAMPLE));
         require(
@@ -101,7 +106,7 @@ final class ProbeParser {
     }
 
     private static ServerAddress address(JsonNode handler) {
-        var address = new ServerAddress(text(handler, "host", "localhost"), number(handler, "port", MAX_PORT));
+        var address = new ServerAddress(text(handler, "host", "localhost"), number(handler, "port", 1, MAX_PORT));
         var parsed = HttpGetCheck.parseUrl("http://" + address).flatMap(ServerAddress::of);
         require(parsed.equals(Optional.of(address)), "host must be a host name or an IP address.");
         return address;
@@ -113,11 +118,11 @@ final class ProbeParser {
         return text.isEmpty() ? fallback : text;
     }
 
-    private static int number(JsonNode object, String field, int max) {
+    private static int number(JsonNode object, String field, int min, int max) {
         var value = object.path(field);
         require(
-                value.isInt() && value.asInt() >= 1 && value.asInt() <= max,
-                field + " must be a number from 1 to " + max + ".");
+                value.isInt() && value.asInt() >= min && value.asInt() <= max,
+                field + " must be a number from " + min + " to " + max + ".");
         return value.asInt();
     }
 

@@ -55,6 +55,14 @@ public record ProgramChecks(
         return checks;
     }
 
+    @Override
+    public Map<Kind, Duration> initialDelays() {
+        var delays = new EnumMap<Kind, Duration>(Kind.class);
+        probes.forEach(
+                (kind, json) -> delays.put(kind, ContainerProbe.parse(json).initialDelay()));
+        return delays;
+    }
+
     private Callable<Optional<String>> check(ContainerProbe.Handler handler, Duration timeout) {
         return switch (handler) {
             case ContainerProbe.Exec(var command) -> () -> commands.run(command, "", timeout);

@@ -4,12 +4,14 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.Bid;
 import io.incumbent.election.ProgramProbe.Kind;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.loop.HealthCheckTask;
+import io.incumbent.election.protocol.Role;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -244,19 +247,36 @@ class WorkTrackerTest {
         assertThat(work.state()).contains(WorkState.FAILED);
     }
 
+    @Test
+    void initialDelaysProtectAProgramThatOpensItsPortEarly() {
+        var task = probeProgram(
+                EnumSet.of(Kind.LIVENESS), Map.of(Kind.READINESS, ofMinutes(1), Kind.LIVENESS, ofMinutes(2)));
+        for (var expected : List.of(WorkState.STARTING, WorkState.RUNNING, WorkState.FAILED)) {
+            for (int check = 0; check < 3; check++) {
+                runCheck(task);
+            }
+            assertThat(work.state()).contains(expected);
+            now += ofMinutes(1).toNanos();
+        }
+    }
+
     private HealthCheckTask probeProgram(Set<Kind> failing) {
+        return probeProgram(failing, Map.of());
+    }
+
+    private HealthCheckTask probeProgram(Set<Kind> failing, Map<Kind, Duration> delays) {
         var probes = new EnumMap<Kind, Callable<Optional<String>>>(Kind.class);
         for (var kind : Kind.values()) {
             probes.put(kind, () -> failing.contains(kind) ? Optional.of("HTTP 503") : Optional.empty());
         }
-        var check = new HealthCheck(probes, new HealthPolicy(RENEW_INTERVAL, 2, Optional.of(ofMinutes(5))));
+        var check = new HealthCheck(probes, delays, new HealthPolicy(RENEW_INTERVAL, 2, Optional.of(ofMinutes(5))));
         var health = new ApplicationHealth(eligibility, check);
         start();
         return new HealthCheckTask(health, work, () -> now, Runnable::run, _ -> {});
     }
 
     private void runCheck(HealthCheckTask task) {
-        task.run(null, now);
+        task.run(new Role.Stopped(new Bid("a", 0)), now);
     }
 
     private void checkProgram() {

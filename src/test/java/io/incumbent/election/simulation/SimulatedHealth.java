@@ -5,6 +5,7 @@ import io.incumbent.election.eligibility.HealthCheck;
 import io.incumbent.election.work.HealthPolicy;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +43,8 @@ final class SimulatedHealth {
             probes.put(
                     ProgramProbe.Kind.READINESS, () -> ++readinessChecks % 2 == 0 ? probe() : Optional.of("loading"));
         }
-        return Optional.of(
-                new HealthCheck(probes, new HealthPolicy(instance.timing().renewInterval(), 3, startTimeout)));
+        return Optional.of(new HealthCheck(
+                probes, Map.of(), new HealthPolicy(instance.timing().renewInterval(), 3, startTimeout)));
     }
 
     void setHealthy(boolean isHealthy) {

@@ -61,14 +61,14 @@ class ProgramChecksTest {
 
     @Test
     void sendsThePathAndTheHeaders() throws Exception {
-        program.respondWith(_ -> Reply.status(200));
+        program.respondWith(_ -> new Reply.Status(200, Map.of("Set-Cookie", "x".repeat(20_000)), ""));
 
         assertThat(check("""
-                {'httpGet': {'path': 'a b%2Fc?q={1}', 'port': PORT, 'scheme': 'HTTP', 'httpHeaders': [
+                {'httpGet': {'path': 'a b%2Fc[0]?q={1}', 'port': PORT, 'scheme': 'HTTP', 'httpHeaders': [
                     {'name': 'Host', 'value': 'shop.example'}, {'name': 'Accept', 'value': ''}]}}""")).isEmpty();
 
         var request = program.requests().getLast();
-        assertThat(request.path()).isEqualTo("/a%20b%2Fc?q=%7B1%7D");
+        assertThat(request.path()).isEqualTo("/a%20b%2Fc%5B0%5D?q=%7B1%7D");
         assertThat(request.headers())
                 .containsEntry("host", List.of("shop.example"))
                 .doesNotContainKey("accept");
@@ -87,6 +87,13 @@ class ProgramChecksTest {
     void runsACommandWithoutAShellAndWithItsOwnTimeout() throws Exception {
         assertThat(check("{'exec': {'command': ['ping', '$A b']}, 'timeoutSeconds': 7}"))
                 .contains("[ping, $A b] PT7S");
+    }
+
+    @Test
+    void readsTheInitialDelay() {
+        assertThat(ContainerProbe.parse("{\"tcpSocket\": {\"port\": 80}, \"initialDelaySeconds\": 9}")
+                        .initialDelay())
+                .hasSeconds(9);
     }
 
     @Test
@@ -123,8 +130,6 @@ class ProgramChecksTest {
                 Map.of(ProgramProbe.Kind.LIVENESS, json),
                 (command, _, timeout) -> Optional.of(command + " " + timeout),
                 vertx);
-        return checks.checks(Duration.ofMinutes(1))
-                .get(ProgramProbe.Kind.LIVENESS)
-                .call();
+        return checks.checks(Duration.ofMinutes(1)).values().iterator().next().call();
     }
 }
