@@ -35,6 +35,12 @@
 {{- end -}}
 {{- end -}}
 
+{{- /* Returns a non-empty string for the proxy's target. Takes a list: the root context and a container port. */ -}}
+{{- define "incumbent.isProxyTarget" -}}
+{{- if and (eq (toString (index . 1).containerPort) (include "incumbent.proxyTargetPort" (index . 0)))
+    (eq (default "TCP" (index . 1).protocol) "TCP") }}yes{{ end -}}
+{{- end -}}
+
 {{- /* Advertises the pod's IP address to the other proxies, unless the user has chosen an address. */ -}}
 {{- define "incumbent.proxyAddressEnv" -}}
 {{- if and (include "incumbent.proxyPort" .) (not (include "incumbent.isConfigured" (list . "proxy.advertised-address"))) }}
@@ -105,8 +111,7 @@
 {{- $automatic := and (include "incumbent.runContainer" $root) (not (include "incumbent.proxiedPortName" $root)) -}}
 {{- range $container := index . 1 -}}
 {{- range $port := .ports -}}
-{{- $isTarget := and (eq (toString .containerPort) (include "incumbent.proxyTargetPort" $root))
-    (eq (default "TCP" .protocol) "TCP") -}}
+{{- $isTarget := include "incumbent.isProxyTarget" (list $root .) -}}
 {{- if and $automatic $isTarget (not $name) }}{{ $name = default "" .name }}{{ end -}}
 {{- if and $name (eq (toString .name) $name) -}}
 {{- if not $isTarget -}}

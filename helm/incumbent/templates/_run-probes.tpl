@@ -10,6 +10,17 @@
 {{- $replaced := and (eq $kind "liveness") (include "incumbent.isConfigured" (list $root "application.health-url")) -}}
 {{- if and $probe (not $replaced) -}}
 {{- $check := include "incumbent.probeHandler" (list $container (print $kind "Probe")) | fromJson -}}
+{{- with default $check.httpGet $check.tcpSocket -}}
+{{- if has .host (list "" "localhost" "127.0.0.1" "::1") -}}
+{{- /* A container can listen on a port that it does not declare. */ -}}
+{{- include "incumbent.checkPortCollisions"
+    (list $root (list (dict "name" $container.name "ports" (list (dict "containerPort" .port))))) -}}
+{{- end -}}
+{{- end -}}
+{{- /* Delaying another probe lengthens every failover, so only an open port, which proves little, justifies it. */ -}}
+{{- if and $probe.initialDelaySeconds (or (eq $kind "liveness") $check.tcpSocket) -}}
+{{- $_ := set $check "initialDelaySeconds" (int $probe.initialDelaySeconds) -}}
+{{- end -}}
 {{- if not (include "incumbent.isConfigured" (list $root "application.health-timeout")) -}}
 {{- $_ := set $check "timeoutSeconds" (default 1 $probe.timeoutSeconds | int) -}}
 {{- end -}}

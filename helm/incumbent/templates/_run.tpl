@@ -125,8 +125,16 @@ resources:
 {{- fail (printf "The container '%s' has a %s hook, which Kubernetes would also run on standbys, and not when leadership changes. Remove the hook, or move its work into a script in run.command. Only a hook that sleeps can stay." $container.name $name) -}}
 {{- end -}}
 {{- end -}}
+{{- if or $container.stdin $container.tty -}}
+{{- fail (printf "The container '%s' sets stdin or tty, but a wrapped program has no input or terminal. Remove both, and run the program in its noninteractive mode." $container.name) -}}
+{{- end -}}
+{{- range $container.ports -}}
+{{- if and .hostPort (include "incumbent.isProxyTarget" (list (index $ 0) .)) -}}
+{{- fail (printf "The container '%s' has the hostPort %v, which bypasses the proxy and is closed on standbys. Remove it, and use a NodePort or LoadBalancer Service." $container.name .hostPort) -}}
+{{- end -}}
+{{- end -}}
 {{- if ne (default "SIGTERM" ($container.lifecycle).stopSignal) "SIGTERM" -}}
-{{- fail (printf "The container '%s' sets lifecycle.stopSignal, but Incumbent stops the program with SIGTERM. Remove it, and translate the signal in a script in run.command if necessary." $container.name) -}}
+{{- fail (printf "The container '%s' sets lifecycle.stopSignal, but Incumbent stops the program with SIGTERM. Set it to SIGTERM, and translate the signal in a script in run.command if necessary." $container.name) -}}
 {{- end -}}
 {{- end -}}
 

@@ -86,7 +86,7 @@ class ChartRunContainerTest {
     void translatesEachProbe() throws Exception {
         var container = wrap("""
                 ports: [{name: web, containerPort: 80}]
-                startupProbe: {httpGet: null, tcpSocket: {port: web}, initialDelaySeconds: 7, failureThreshold: 30}
+                startupProbe: {httpGet: null, tcpSocket: {port: web}, failureThreshold: 30}
                 livenessProbe: {exec: {command: [check]}, periodSeconds: 5, timeoutSeconds: 2, failureThreshold: 4}
                 readinessProbe: {httpGet: {port: 81, host: a, scheme: HTTPS, httpHeaders: [{name: B, value: c}]}}
                 """);
@@ -97,7 +97,7 @@ class ChartRunContainerTest {
                         "--liveness-probe={'exec':{'command':['check']},'timeoutSeconds':2}",
                         "--readiness-probe={'httpGet':{'host':'a','httpHeaders':[{'name':'B','value':'c'}],"
                                 + "'port':81,'scheme':'HTTPS'},'timeoutSeconds':1}");
-        assertThat(timings(container)).containsExactly("5s", "2s", "4", "307s");
+        assertThat(timings(container)).containsExactly("5s", "2s", "4", "300s");
         assertThat(environment(container)).containsKey("INCUMBENT_POD_IP");
     }
 
@@ -105,6 +105,29 @@ class ChartRunContainerTest {
     void livenessProbeHasKubernetesDefaultsAndLimitsStartup() throws Exception {
         assertThat(timings(wrap("livenessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 15}")))
                 .containsExactly("10s", "1s", "3", "45s");
+    }
+
+    @Test
+    void delaysOnlyLivenessAndTcpProbes() throws Exception {
+        var container = wrap("""
+                startupProbe: {httpGet: {port: 80}, initialDelaySeconds: 7}
+                livenessProbe: {httpGet: {port: 80}, initialDelaySeconds: 8}
+                readinessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 9}
+                """);
+
+        assertThat(String.join(" ", probes(container).toList()))
+                .contains("'initialDelaySeconds':8", "'initialDelaySeconds':9")
+                .doesNotContain("'initialDelaySeconds':7");
+        assertThat(timings(container)).endsWith("37s");
+    }
+
+    @Test
+    void rejectsHostPortThatBypassesProxy() throws Exception {
+        var arguments = arguments(
+                "ports: [{containerPort: 53, hostPort: 53}, {containerPort: 80, hostPort: 80}]",
+                "incumbent.proxy.port=8081,incumbent.proxy.target=http://localhost");
+
+        assertThat(HelmChart.template(arguments).output()).contains("hostPort 80, which bypasses the proxy");
     }
 
     @Test
@@ -166,6 +189,8 @@ class ChartRunContainerTest {
             lifecycle: {preStop: {exec: {command: [sh, -c, sleep 5; kill 1]}}} | has a preStop hook
             lifecycle: {postStart: {httpGet: {port: 1}}} | has a postStart hook
             lifecycle: {stopSignal: SIGUSR1} | sets lifecycle.stopSignal
+            livenessProbe: {httpGet: {port: 8080}} | Set ports.http to a free port
+            stdin: true | sets stdin or tty
             env: [{name: INCUMBENT_ROUTING}] | in its env
             ports: [{name: incumbent-http, containerPort: 1}] | in its ports
             volumeMounts: [{name: a, mountPath: /run/incumbent/}] | in its volumeMounts
