@@ -1,4 +1,6 @@
-resources: [application.yaml] # Your manifests, or the output of `helm template`
+resources:
+  - application.yaml # Your manifests, or the output of `helm template`
+  - budget.yaml
 patches:
   - path: incumbent.yaml
   - target: {kind: Service, name: orders} # Your Service. The patch sends its first port to the proxy.

@@ -70,9 +70,13 @@ class AdoptionTest {
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMinutes(1));
             client.takeTraffic("rollout with Recreate");
 
-            upgrade(orders, "--atomic").expectSuccess();
-            awaitTermAfter(term, orders, client);
-            assertThat(client.takeTraffic("next rolling upgrade").failures()).isEmpty();
+            // After an outage, conntrack sends some of the client's source ports to deleted pods for two minutes.
+            namespace.kubectl("delete", "pod", NAME + "-client");
+            try (var fresh = new ApplicationClient(namespace, NAME, "", directory)) {
+                upgrade(orders, "--atomic").expectSuccess();
+                awaitTermAfter(term, orders, fresh);
+                assertThat(fresh.takeTraffic("next rolling upgrade").failures()).isEmpty();
+            }
             var runs = new TickRecorder(namespace).runs();
             assertThat(runs.stream().map(Run::term).dropWhile(number -> number == 0))
                     .isNotEmpty()

@@ -68,7 +68,9 @@ record WrappedProgram(String image, List<String> command, boolean defaultTimings
             patch = replace(patch, "env:\n", "env:\n" + PATCH_TIMINGS.indent(12));
         }
         Files.writeString(directory.resolve("incumbent.yaml"), patch);
-        Files.copy(KUSTOMIZATION.resolve("kustomization.yaml"), directory.resolve("kustomization.yaml"));
+        for (var file : List.of("kustomization.yaml", "budget.yaml")) {
+            Files.copy(KUSTOMIZATION.resolve(file), directory.resolve(file));
+        }
         Files.writeString(
                 directory.resolve("application.yaml"), orders.template(image, values(directory, APPLICATION_VALUES)));
         namespace.kubectl("apply", "--kustomize", directory.toString());
