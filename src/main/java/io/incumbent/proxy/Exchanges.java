@@ -44,7 +44,7 @@ final class Exchanges implements Exchange.Listener {
     private Duration waitTimeout;
     private int open;
     private boolean pollScheduled;
-    private long lastArrival = System.nanoTime() - Duration.ofDays(1).toNanos();
+
     private Optional<Route> failedRoute = Optional.empty();
     private Deadline retryAt = new Deadline(System.nanoTime());
     private Deadline standbyHalfFullUntil = new Deadline(System.nanoTime());
@@ -71,7 +71,6 @@ final class Exchanges implements Exchange.Listener {
 
     @Override
     public void onStarted(Exchange exchange) {
-        lastArrival = System.nanoTime();
         metrics.setLoad(++open, queue.size());
         var request = exchange.request();
         var rejection = request.rejectionBy(identity);
@@ -80,7 +79,7 @@ final class Exchanges implements Exchange.Listener {
             return;
         }
         if (request.isFromHalfFullQueue()) {
-            standbyHalfFullUntil = Deadline.after(REPORT_LIFETIME, lastArrival);
+            standbyHalfFullUntil = Deadline.after(REPORT_LIFETIME, System.nanoTime());
         }
         if (open > limits.requests() && !halfClosed.isEmpty()) {
             halfClosed.getFirst().connection().abort();
@@ -248,11 +247,6 @@ final class Exchanges implements Exchange.Listener {
     /** Returns whether the queue of this proxy, or of one that forwards to it, is at least half full. */
     boolean isAnyQueueHalfFull(long now) {
         return isQueueHalfFull() || !standbyHalfFullUntil.hasPassed(now);
-    }
-
-    /** Returns whether no request is waiting, and none has arrived for the given time. */
-    boolean isQuietFor(Duration duration) {
-        return queue.isEmpty() && System.nanoTime() - lastArrival >= duration.toNanos();
     }
 
     /** Rejects all requests that are waiting or would have to wait. */

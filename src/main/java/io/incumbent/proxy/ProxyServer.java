@@ -26,10 +26,11 @@ final class ProxyServer {
     private static final int SWEEP_MILLIS = 200;
     private static final int POLL_MILLIS = 10;
 
-    /** A stopping proxy listens until no request has arrived for this long, up to {@link #MAX_LINGER}. */
-    private static final Duration QUIET_TIME = Duration.ofSeconds(1);
+    /** The time to end the remaining requests after their deadline. */
+    private static final Duration CLEANUP_TIME = Duration.ofSeconds(1);
 
-    private static final Duration MAX_LINGER = Duration.ofSeconds(3);
+    /** A stopping proxy listens this long even if it is idle, because Services and load balancers still route to it. */
+    private static final Duration LINGER = Duration.ofSeconds(3);
 
     private final EventLoop loop = new NioEventLoopGroup(1, new DefaultThreadFactory("proxy", true)).next();
     private final ProxySettings settings;
@@ -133,7 +134,7 @@ final class ProxyServer {
     /** Runs the second phase of a {@link Drain}. The time limit here applies only if the event loop is stuck. */
     void drain() throws InterruptedException {
         routes.setPaused(true);
-        await(target.stopTimeout().plus(QUIET_TIME), () -> drain.tryFinish(System.nanoTime()));
+        await(target.stopTimeout().plus(CLEANUP_TIME), () -> drain.tryFinish(System.nanoTime()));
     }
 
     void resume() {
@@ -147,15 +148,15 @@ final class ProxyServer {
 
     /** Forwards the remaining requests, and returns when all connections are closed or the time is up. */
     void finishRequests() throws InterruptedException {
-        await(MAX_LINGER, () -> exchanges.isQuietFor(QUIET_TIME));
+        await(LINGER, () -> false);
         loop.execute(connections::stopAccepting);
-        var limit = Collections.max(List.of(settings.waitTimeout().plus(QUIET_TIME), target.stopTimeout()))
+        var limit = Collections.max(List.of(settings.waitTimeout().plus(CLEANUP_TIME), target.stopTimeout()))
                 .minus(spentInShutdown);
-        var rejectAt = Deadline.after(limit.minus(QUIET_TIME), System.nanoTime());
+        var rejectAt = Deadline.after(limit.minus(CLEANUP_TIME), System.nanoTime());
         await(limit, () -> {
             long now = System.nanoTime();
             sent.closeStreams();
-            if (rejectAt.hasPassed(now) || now - leaderSeenAt > MAX_LINGER.toNanos()) {
+            if (rejectAt.hasPassed(now) || now - leaderSeenAt > LINGER.toNanos()) {
                 exchanges.stopWaiting(); // There may be no leader until this instance has restarted.
             }
             return connections.isEmpty();

@@ -151,6 +151,17 @@ class ProxyRoutingTest {
     }
 
     @Test
+    void idleProxyKeepsListeningUntilServicesHaveRemovedIt() throws Exception {
+        var standby = group.standby();
+        long start = System.nanoTime();
+
+        standby.proxy.beginShutdown();
+        standby.proxy.finishRequests();
+
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(3));
+    }
+
+    @Test
     void exportsDocumentedMetrics() throws IOException {
         var replica = group.standby();
         var client = replica.request(GET);
