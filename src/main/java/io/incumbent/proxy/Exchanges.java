@@ -44,7 +44,6 @@ final class Exchanges implements Exchange.Listener {
     private Duration waitTimeout;
     private int open;
     private boolean pollScheduled;
-
     private Optional<Route> failedRoute = Optional.empty();
     private Deadline retryAt = new Deadline(System.nanoTime());
     private Deadline standbyHalfFullUntil = new Deadline(System.nanoTime());

@@ -32,7 +32,8 @@ public final class PortableCopy {
 
     /**
      * The strings with which glibc finds the preloaded libraries and name service modules of an image. It has no option
-     * to skip them, so they are overwritten with a name that cannot exist. Host files and DNS need no module.
+     * to skip them, so they are overwritten with a name that cannot exist. The hosts file and DNS need no module.
+     * Each replacement has the same length, so that no address in the library changes.
      */
     private static final Map<String, String> FOREIGN_CODE =
             Map.of("/etc/ld.so.preload\0", "/dev/null/.preload\0", "libnss_%s.so", "/dev/null/%s");
