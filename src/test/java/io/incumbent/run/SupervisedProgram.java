@@ -2,6 +2,7 @@ package io.incumbent.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.ProgramProbe;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.process.DiscardedInput;
@@ -107,6 +108,7 @@ final class SupervisedProgram implements AutoCloseable {
                 Supervision.class,
                 DiscardedInput.class,
                 ExitZero.class,
+                ProgramProbe.class,
                 Kernel.class,
                 SupervisedProgram.class,
                 ImageMode.class,
