@@ -69,7 +69,6 @@ final class HealthCommandRunner {
         var process = builder.start();
         var startedAt = process.info().startInstant().orElse(Instant.MAX);
         try {
-
             try (var input = process.outputWriter(StandardCharsets.UTF_8)) {
                 input.write(probe.input());
             }

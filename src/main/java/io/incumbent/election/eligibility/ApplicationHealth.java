@@ -68,11 +68,12 @@ public final class ApplicationHealth {
     private synchronized void recordResult(long run, Kind kind, Optional<String> problem) {
         var before = work.current();
         boolean notReady = kind == Kind.READINESS && problem.isPresent();
-        work.apply(notReady ? new WorkEvent.NotReady(run) : new WorkEvent.Checked(run, problem.isEmpty()));
+        var after = work.applyAndGet(
+                notReady ? new WorkEvent.NotReady(run) : new WorkEvent.Checked(run, problem.isEmpty()));
         if (!before.acceptsCheck(run)) {
             return;
         }
-        boolean healthy = work.current().isHealthy();
+        boolean healthy = after.isHealthy();
         var now = Instant.now();
         if (before.run().awaitsCheck()) {
             failingSince = now.minus(before.run().age());
@@ -83,7 +84,7 @@ public final class ApplicationHealth {
         status = new LeadershipState.Application(
                 healthy, problem.orElse("healthy"), healthy ? healthySince : failingSince);
         if (check.policy().checksProgram()) {
-            logProgram(kind, before.run(), work.current().run());
+            logProgram(kind, before.run(), after.run());
         } else {
             updateEligibility(problem, healthy != before.isHealthy() || !firstCheckDone);
         }

@@ -105,6 +105,11 @@ public final class WorkTracker implements WorkMonitor {
     }
 
     public void apply(WorkEvent event) {
+        var _ = applyAndGet(event);
+    }
+
+    /** Returns the state right after the event. Other threads may already have changed it in response. */
+    WorkMachine applyAndGet(WorkEvent event) {
         WorkMachine before;
         WorkMachine.Step step;
         synchronized (this) {
@@ -125,6 +130,7 @@ public final class WorkTracker implements WorkMonitor {
             LOG.warn("the work has recovered, and has run for "
                     + DurationText.of(after.streak().recoveryTime()) + " without failing");
         }
+        return after;
     }
 
     private boolean hasRecentFailures() {
