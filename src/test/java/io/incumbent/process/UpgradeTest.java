@@ -50,7 +50,8 @@ class UpgradeTest {
             "2d37b251",
             "888cc0f8",
             "41453148",
-            "2e6134af");
+            "2e6134af",
+            "ec34139b");
 
     private record Scenario(String release, boolean rolling, int roles) {
         boolean isRollingFromLatest() {
