@@ -153,7 +153,7 @@ class SqlStatementsTest {
             """)
     void electionRepeatsExpressionsUnchanged(String marker, String expression) throws IOException {
         var sql = read(SQL_DIRECTORY.resolve("election"))
-                + read(Path.of("src/main/resources/db/migration/V18__fence_lock_timeout.sql"));
+                + read(Path.of("src/main/resources/db/migration/V23__fence_keepalives.sql"));
         long markers =
                 Pattern.compile(marker, Pattern.LITERAL).matcher(sql).results().count();
 

@@ -8,6 +8,7 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
 import io.incumbent.election.protocol.TermResponse.Granted;
+import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.Connection;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +85,27 @@ class FenceFunctionTest {
         assertRejected(
                 () -> execute(FENCE_SQL), "term 1 of group \"orders\" is not current: b is the leader in term 2");
         assertThat(store.rows("SELECT * FROM effect")).hasSize(1);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void probesClientHostUntilTransactionEnds() throws SQLException {
+        var before = keepaliveSettings();
+
+        execute(FENCE_SQL);
+        assertThat(keepaliveSettings()).isEqualTo("3000 1 1");
+        appConnection.commit();
+        assertThat(keepaliveSettings()).isEqualTo(before);
+
+        execute("SET tcp_user_timeout = 2500", FENCE_SQL);
+        assertThat(keepaliveSettings()).isEqualTo("2500 1 1");
+    }
+
+    private String keepaliveSettings() throws SQLException {
+        return Sql.queryOne(appConnection, """
+                SELECT concat_ws(' ', current_setting('tcp_user_timeout'), current_setting('tcp_keepalives_idle'),
+                                 current_setting('tcp_keepalives_interval'))
+                """, row -> row.getString(1));
     }
 
     @Test
