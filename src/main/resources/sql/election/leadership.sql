@@ -5,14 +5,18 @@
 -- expiry as 100 years.
 
 -- name: begin_claim
--- Sets the timeouts, and uses generic plans so that the statements are planned only once.
+-- Sets the timeouts, and uses generic plans so that the statements are planned only once. transaction_timeout requires
+-- PostgreSQL 17. It does not apply while a commit waits for a synchronous replica.
 SELECT set_config('lock_timeout', :timeout, true), set_config('statement_timeout', :timeout, true),
-       set_config('plan_cache_mode', 'force_generic_plan', true)
+       set_config('plan_cache_mode', 'force_generic_plan', true),
+       CASE WHEN current_setting('transaction_timeout', true) IS NOT NULL
+            THEN set_config('transaction_timeout', :transaction_timeout_ms::text, true) END
    FOR KEY SHARE;
 -- Takes the fence lock, which waits for fenced work in progress. This happens only if the term is free, because later
--- fenced work queues behind the lock.
+-- fenced work queues behind the lock. A heartbeat has the empty group name, whose lock all groups would share.
 SELECT pg_advisory_xact_lock(hashtextextended(:group_name, 'leadership'::regclass::oid::bigint))
- WHERE NOT EXISTS (SELECT FROM leadership l
+ WHERE :group_name <> ''
+   AND NOT EXISTS (SELECT FROM leadership l
                     WHERE l.group_name = :group_name AND l.released_at IS NULL AND l.expires_at > clock_timestamp())
    FOR KEY SHARE;
 

@@ -1,4 +1,4 @@
--- The statements of Retirement. They are sent and committed in one round trip, so a stalled client holds no lock.
+-- The statements of Retirement. They are sent and committed in one round trip, so the table lock is brief.
 
 -- name: lock_jobs
 -- A job that starts does not write or lock its row if the row is up to date. With this lock, either the next statement

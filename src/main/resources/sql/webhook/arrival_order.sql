@@ -1,6 +1,8 @@
 -- The statements of ArrivalOrder.
 
 -- name: lock_source
+-- The table lock shows other instances that this is Incumbent's transaction; see lock_holders.sql.
+LOCK TABLE signals IN ROW EXCLUSIVE MODE;
 SELECT pg_advisory_xact_lock(hashtextextended('incumbent arrivals ' || :group_name || ' ' || :source, 0)) FOR KEY SHARE;
 
 -- name: backdate

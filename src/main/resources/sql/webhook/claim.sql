@@ -118,7 +118,9 @@ claimed AS (
      WHERE d.ctid = ANY (ARRAY(SELECT place FROM given))
     RETURNING d.signal, d.attempt, d.ordering_key, d.arrival, d.retried_at, d.replay)
 SELECT s.id, c.attempt, s.source, s.key, c.ordering_key, s.content_type, s.traceparent, s.tracestate,
-       s.headers, s.json, s.body, s.received_at, c.replay,
+       s.headers, s.json, s.received_at, c.replay,
+       -- LargeBodies reads the bodies of a large batch after the commit.
+       CASE WHEN (SELECT max(total) FROM given) <= :inline_bytes THEN s.body END AS body,
        (1000 * extract(epoch FROM clock.at - s.received_at))::bigint AS age_millis,
        (1000 * extract(epoch FROM clock.at - greatest(s.received_at, c.retried_at)))::bigint AS tried_millis,
        (SELECT count(*) FROM given WHERE status = 'PROCESSING') AS lost,

@@ -11,6 +11,8 @@ RETURNING id;
 
 -- name: lock_beginnings
 -- Makes the first requests of bulk operations take turns, so that a repeated request sees the original one.
+-- The table lock shows other instances that this is Incumbent's transaction; see lock_holders.sql.
+LOCK TABLE leadership_orders IN ROW EXCLUSIVE MODE;
 SELECT pg_advisory_xact_lock(hashtextextended(:group_name, 'leadership_orders'::regclass::oid::bigint)) FOR KEY SHARE;
 
 -- name: select_by_key

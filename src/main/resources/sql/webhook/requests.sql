@@ -3,6 +3,9 @@
 -- name: lock_bodies
 -- Serializes the transactions that handle the same body. Bodies share 64 locks, so that a large batch cannot exhaust the
 -- lock table. The locks are taken in order, which prevents deadlocks.
+--
+-- The table lock shows other instances that this is Incumbent's transaction; see lock_holders.sql.
+LOCK TABLE signal_requests IN ROW EXCLUSIVE MODE;
 SELECT pg_advisory_xact_lock(hashtextextended('incumbent requests ' || :group_name, stripe))
   FROM (SELECT) route,
        (SELECT DISTINCT get_byte(digest, 0) % 64 AS stripe FROM unnest(:digests::bytea[]) AS digest ORDER BY 1) AS s

@@ -26,6 +26,8 @@ final class StatementLog {
         SAMPLE,
         /** Every instance's periodic query for the failures of the work. */
         WORK_SAMPLE,
+        /** Every instance's periodic query for the transactions of lost hosts. */
+        LOCK_INSPECTION,
         /** The end of a read-only transaction. On an idle instance, only a sample has one. */
         ROLLBACK,
         /** Transaction overhead in the traffic pool: begin, commit, and the session reset. */
@@ -34,6 +36,9 @@ final class StatementLog {
         static Purpose of(String sql) {
             if (sql.contains("pg_is_in_recovery() AS granted") || sql.startsWith("SET ") || sql.startsWith("SHOW ")) {
                 return SPLIT_BRAIN_CHECK;
+            }
+            if (sql.startsWith("WITH locks AS")) {
+                return LOCK_INSPECTION;
             }
             if (sql.startsWith("ROLLBACK")) {
                 return ROLLBACK;

@@ -25,6 +25,7 @@ public final class TcpProxy implements AutoCloseable {
     private final AtomicInteger blackholedConnections = new AtomicInteger();
     private volatile boolean blackholing;
     private volatile Duration responseDelay = Duration.ZERO;
+    private volatile Duration timePerByte = Duration.ZERO;
 
     public TcpProxy(int target) {
         this(() -> target);
@@ -83,6 +84,11 @@ public final class TcpProxy implements AutoCloseable {
         responseDelay = delay;
     }
 
+    /** Limits each direction of each connection. */
+    public void limitRate(int bytesPerSecond) {
+        timePerByte = Duration.ofSeconds(1).dividedBy(bytesPerSecond);
+    }
+
     /** Returns the number of connections that have stopped forwarding data. */
     public int blackholedConnections() {
         return blackholedConnections.get();
@@ -130,6 +136,9 @@ public final class TcpProxy implements AutoCloseable {
                 }
                 if (isResponse && responseDelay.isPositive()) {
                     Thread.sleep(responseDelay); // Simulates network latency.
+                }
+                if (timePerByte.isPositive()) {
+                    Thread.sleep(timePerByte.multipliedBy(count));
                 }
                 if (!blackholed) {
                     out.write(buffer, 0, count);

@@ -2,6 +2,7 @@ package io.incumbent.app;
 
 import io.incumbent.api.connection.ServerConnections;
 import io.incumbent.election.handover.Handover;
+import io.incumbent.election.postgres.LockWatch;
 import io.incumbent.election.redis.RedisStartupCheck;
 import io.incumbent.election.routing.Routing;
 import io.incumbent.election.wiring.Coordinator;
@@ -62,6 +63,7 @@ class ServiceLifecycle {
     private final RunMode runMode;
     private final InstanceIdentity identity;
     private final Coordinator coordinator;
+    private final LockWatch locks;
     private final RedisStartupCheck redisCheck;
     private final Handover handover;
     private final DispatchService dispatch;
@@ -88,6 +90,7 @@ class ServiceLifecycle {
             RunMode runMode,
             InstanceIdentity identity,
             Coordinator coordinator,
+            LockWatch locks,
             RedisStartupCheck redisCheck,
             Handover handover,
             DispatchService dispatch,
@@ -109,6 +112,7 @@ class ServiceLifecycle {
         this.runMode = runMode;
         this.identity = identity;
         this.coordinator = coordinator;
+        this.locks = locks;
         this.redisCheck = redisCheck;
         this.handover = handover;
         this.dispatch = dispatch;
@@ -191,6 +195,7 @@ class ServiceLifecycle {
                     new LeaderWork(dispatch, proxy, program, sessions),
                     routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay());
             coordinator.start();
+            locks.start();
             redisCheck.start();
             dispatch.start();
             program.ifPresent(ProgramLoop::start);
@@ -267,6 +272,7 @@ class ServiceLifecycle {
             handover.leaveElection();
             intake.stop();
             coordinator.close();
+            locks.stop();
             schedules.stop();
             sampler.stop();
             housekeeping.stop();

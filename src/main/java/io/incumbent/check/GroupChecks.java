@@ -80,6 +80,10 @@ final class GroupChecks {
         return results;
     }
 
+    String name() {
+        return identity.group();
+    }
+
     boolean ridesThroughRedisOutage() {
         return timing.redisOutage() == Timing.RedisOutage.RIDE_THROUGH;
     }

@@ -153,6 +153,9 @@ final class PostgresChecks implements Check {
             }
             check("postgresql.pooler", () -> List.of(PoolerChecks.pooler(connection, pooled, connections)));
             check(SCHEMA, this::schemaVersion);
+            if (!onStandby) {
+                check(LockCheck.NAME, () -> LockCheck.run(connection, group.name()));
+            }
             boolean usable = compatibility
                     .filter(found -> found == Compatibility.CURRENT || found == Compatibility.NEWER)
                     .isPresent();

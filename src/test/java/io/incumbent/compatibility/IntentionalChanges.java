@@ -16,6 +16,8 @@ final class IntentionalChanges {
             "incumbent.signals.max-body=1M", // The old value caused ordinary GitHub events to be rejected.
             // With the old value, a migration could cause every leader to lose leadership.
             "incumbent.schema.lock-timeout=10s",
+            // With the old value, a lost host could block all instances for longer than a TTL.
+            "incumbent.schema.lock-holder-idle-timeout=30s",
             "incumbent.sources.*.secret-pointer=/secret", // These three defaults now come from the scheme.
             "incumbent.sources.*.signature-encoding=hex",
             "incumbent.sources.*.signed={body}",

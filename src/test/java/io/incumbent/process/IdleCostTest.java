@@ -1,5 +1,6 @@
 package io.incumbent.process;
 
+import static io.incumbent.process.StatementLog.Purpose.LOCK_INSPECTION;
 import static io.incumbent.process.StatementLog.Purpose.POOL_CHECK;
 import static io.incumbent.process.StatementLog.Purpose.RENEWAL;
 import static io.incumbent.process.StatementLog.Purpose.ROLLBACK;
@@ -141,6 +142,7 @@ class IdleCostTest {
         long standbyStatements = standbySql.of(RENEWAL);
         var sampleTransactions = List.of(leaderSql.of(ROLLBACK), standbySql.of(ROLLBACK));
         var workSamples = List.of(leaderSql.of(WORK_SAMPLE), standbySql.of(WORK_SAMPLE));
+        var inspections = List.of(leaderSql.of(LOCK_INSPECTION), standbySql.of(LOCK_INSPECTION));
         long dispatcherStatements = dispatcherSql.all();
         var elapsed = leaderCpu.elapsed();
         var cpuPercentages = List.of(leaderCpu.percent(), standbyCpu.percent(), dispatcherCpu.percent());
@@ -164,6 +166,8 @@ class IdleCostTest {
         assertThat(leaderSamples).isBetween(1L, 2 * maxSamples);
         assertThat(sampleTransactions).allSatisfy(count -> assertThat(count).isBetween(1L, maxSamples));
         assertThat(workSamples).allSatisfy(count -> assertThat(count).isBetween(1L, maxSamples));
+        // An inspection that meets a transaction in progress is followed by an earlier one.
+        assertThat(inspections).allSatisfy(count -> assertThat(count).isBetween(1L, 2 * maxRenewals));
         assertThat(standbySql.of(SAMPLE)).isZero();
         assertThat(standbyCommands).isBetween(1L, maxRenewals);
         // The standby reads the term after each rejected bid.

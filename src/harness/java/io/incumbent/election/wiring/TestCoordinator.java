@@ -28,6 +28,7 @@ import io.incumbent.election.monitoring.LeadershipLogConfig;
 import io.incumbent.election.postgres.ElectionConnections;
 import io.incumbent.election.postgres.InstanceHeartbeatConfig;
 import io.incumbent.election.postgres.LeadershipStore;
+import io.incumbent.election.postgres.LockWatch;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.redis.RedisClients;
 import io.incumbent.election.redis.RedisConfig;
@@ -47,6 +48,7 @@ import io.incumbent.platform.database.query.QueryConfig;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.schema.DatabaseStatus;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
+import io.incumbent.platform.database.schema.SchemaConfig;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.stores.PostgresServer;
@@ -113,21 +115,10 @@ public final class TestCoordinator implements AutoCloseable {
 
         var advertisement = beans.advertisement(instance, new AdvertisedAddress(Optional.empty()), ticker, inbox);
         var syncMeters = new SyncMeters(meters, ticker, config.leaseStore());
+        var electionConnections = new ElectionConnections(
+                electionPool, readBackDataSource, new SearchPath(Optional.empty()), connections, timing, syncMeters);
         var store = new LeadershipStore(
-                new ElectionConnections(
-                        electionPool,
-                        readBackDataSource,
-                        new SearchPath(Optional.empty()),
-                        connections,
-                        timing,
-                        syncMeters),
-                connections,
-                identity,
-                timing,
-                heartbeatConfig,
-                ticker,
-                advertisement,
-                syncMeters);
+                electionConnections, connections, identity, timing, heartbeatConfig, ticker, advertisement, syncMeters);
         var fence = new Fence(
                 connections,
                 identity,
@@ -135,6 +126,16 @@ public final class TestCoordinator implements AutoCloseable {
                 poolConfig,
                 new FenceMeters(meters, ticker));
         var loops = new Loops(ticker, meters);
+        // The watch is not started, because tests hold locks on purpose. Process tests cover it.
+        var locks = new LockWatch(
+                electionConnections,
+                () -> READY,
+                identity,
+                timing,
+                TestConfig.of(FenceConfig.class, settings)::limit,
+                TestConfig.of(SchemaConfig.class, settings),
+                ticker,
+                loops);
         var storeBeans = new StoreBeans(config, identity, timing, ticker);
         var stores = storeBeans.stores(
                 storeBeans.calls(
@@ -146,6 +147,7 @@ public final class TestCoordinator implements AutoCloseable {
                 new ChannelListener(FreshConnections.withSettingsOf(readBackDataSource), loops),
                 () -> READY,
                 fence,
+                locks,
                 new PostgresLeadershipQueries(
                         new QueryRunner(connections, identity, TestConfig.of(QueryConfig.class, settings), 40)),
                 syncMeters);

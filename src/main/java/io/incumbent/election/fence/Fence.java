@@ -4,6 +4,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.FenceException;
 import io.incumbent.election.FencedResult;
 import io.incumbent.election.FencedStatement;
+import io.incumbent.election.FencedUpload;
 import io.incumbent.election.FencedWork;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
@@ -15,6 +16,7 @@ import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.connection.SqlStates;
 import io.incumbent.platform.database.connection.TransactionLimits;
+import io.incumbent.platform.database.locks.BodyTransfer;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -36,7 +38,7 @@ import java.util.function.Supplier;
  *
  * <p>The term and its holder are read by a separate statement after the lock is taken, because a statement does not see
  * changes that were committed while it waited for a lock. The lock and the check are sent in the same round trip that
- * begins the transaction.
+ * begins the transaction, except for a {@link FencedUpload}.
  *
  * <p>Both statements fail on a PostgreSQL standby, where no claim waits for the lock and the term can be outdated. Each
  * has its own check, because a connection pooler may choose a server for every statement.
@@ -125,9 +127,11 @@ public class Fence {
     public <T> FencedResult<T> run(Bid bid, Term term, FencedWork<T> work) {
         try {
             // Anything that is not committed here is rolled back when the connection returns to the pool.
-            return connections.withConnection(connection -> work instanceof FencedStatement<?> statement
-                    ? runInOneRoundTrip(connection, bid, term, statement)
-                    : runInTransaction(connection, bid, term, work));
+            return connections.withConnection(connection -> switch (work) {
+                case FencedStatement<?> statement -> runInOneRoundTrip(connection, bid, term, statement);
+                case FencedUpload<T> upload -> runBeforeLocking(connection, bid, term, upload);
+                default -> runInTransaction(connection, bid, term, work);
+            });
         } catch (SQLException e) {
             throw new FenceException("fenced transaction failed term=" + term + " sqlState=" + e.getSQLState(), e);
         }
@@ -140,6 +144,18 @@ public class Fence {
             return new FencedResult.LostLeadership<>(term);
         }
         T value = work.run(connection, term);
+        commit(connection, term);
+        return new FencedResult.Committed<>(value, term);
+    }
+
+    private <T> FencedResult<T> runBeforeLocking(Connection connection, Bid bid, Term term, FencedUpload<T> work)
+            throws SQLException {
+        connection.setAutoCommit(false);
+        BodyTransfer.begin(limits.limit()).execute(connection);
+        T value = work.run(connection, term);
+        if (!lockAndCheckTerm(connection, bid, term)) {
+            return new FencedResult.LostLeadership<>(term);
+        }
         commit(connection, term);
         return new FencedResult.Committed<>(value, term);
     }

@@ -31,7 +31,8 @@ public final class AllGroupsQuery {
             List<Entry> history,
             List<JobRun> runs,
             WorkSnapshot work,
-            Optional<JobRecord> job) {}
+            Optional<JobRecord> job,
+            Optional<Integer> claimBlocker) {}
 
     private AllGroupsQuery() {}
 
@@ -55,6 +56,7 @@ public final class AllGroupsQuery {
                 PostgresLeadershipQueries.runsStatement(Column.NAME, Column.TERM, maxRuns),
                 PostgresLeadershipQueries::readRun);
         var work = runner.queryEach(groups, WorkSnapshotQuery.statement(Column.NAME), WorkSnapshotQuery::readRow);
+        var blockers = ClaimBlockers.read(runner, names.stream().map(snapshots).toList());
         return names.stream()
                 .map(name -> new Group(
                         name,
@@ -62,7 +64,8 @@ public final class AllGroupsQuery {
                         history.apply(name),
                         runs.apply(name),
                         WorkSnapshotQuery.combine(work.apply(name)),
-                        Optional.ofNullable(jobs.get(name))))
+                        Optional.ofNullable(jobs.get(name)),
+                        Optional.ofNullable(blockers.get(name))))
                 .toList();
     }
 

@@ -44,6 +44,9 @@ public interface LeadershipQueries {
     /** Reads the latest term and all registered instances. */
     GroupSnapshot snapshot();
 
+    /** Returns the process ID of a backend that blocks the next claim, if the snapshot has no leader. */
+    Optional<Integer> claimBlocker(GroupSnapshot snapshot);
+
     /** Reads the state and the latest failures of the work. */
     WorkSnapshot work();
 

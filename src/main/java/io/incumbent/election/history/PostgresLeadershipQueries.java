@@ -81,6 +81,11 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
     }
 
     @Override
+    public Optional<Integer> claimBlocker(GroupSnapshot snapshot) {
+        return Optional.ofNullable(ClaimBlockers.read(runner, List.of(snapshot)).get(runner.group()));
+    }
+
+    @Override
     public WorkSnapshot work() {
         try {
             return WorkSnapshotQuery.combine(

@@ -86,6 +86,18 @@ public final class ElectionConnections implements PoolStates {
         return call(operation, pooled(work));
     }
 
+    /** Like {@link #run}, but uses a new connection if blocked calls occupy the whole pool. */
+    <T> T runWithoutQueueing(ConnectionPool.Work<T> work) {
+        if (!electionPool.isFull()) {
+            return run(work);
+        }
+        return call(() -> {
+            try (var connection = freshConnections.open()) {
+                return work.run(connection);
+            }
+        });
+    }
+
     /** Runs idempotent work with a timeout and retries. Do not use this method for term claims or renewals. */
     <T> T runWithRetry(ConnectionPool.Work<T> work) {
         return retry(pooled(work));

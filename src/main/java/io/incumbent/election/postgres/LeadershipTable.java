@@ -20,8 +20,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * The statements for the {@code leadership} table. Each operation is a single round trip in autocommit mode. Statements
- * that are sent together form one transaction, which the server completes without waiting for the client, so a process
- * that is paused at any point cannot leave a lock behind.
+ * that are sent together form one transaction, which the server completes once it has received them all. If only a part
+ * arrives, {@link LockWatch} ends the transaction.
  *
  * @param claimTimeout how long the server lets a claim wait for fenced work
  * @param random generates the unique value for the {@code stamp} column
@@ -63,6 +63,7 @@ record LeadershipTable(
     private TermResponse claim(Connection connection, String group, Bid bid, Term highestTerm) throws SQLException {
         return BEGIN_CLAIM
                 .with("timeout", claimTimeout.toMillis() + "ms")
+                .with("transaction_timeout_ms", timing.callTimeout().multipliedBy(2))
                 .with("group_name", group)
                 .then(instanceTable.heartbeat())
                 .then(capExpiryAndRead(group))
@@ -100,7 +101,7 @@ record LeadershipTable(
      * next real claim, which matters because planning takes longer than execution.
      *
      * <p>Both statements use bid 0, which always counts as released, so no term is granted. The claim uses an empty
-     * group name, so it never waits for the fence lock.
+     * group name, for which it takes no fence lock.
      *
      * @return false if this instance is cordoned, so a real claim would be rejected
      */

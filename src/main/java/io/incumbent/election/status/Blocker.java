@@ -13,6 +13,9 @@ enum Blocker {
             "Restore Redis. Do not restart the instances; they elect a leader within seconds of its recovery."),
     DATABASE_UNREACHABLE(
             "PostgreSQL %s unavailable", "Restore write access to PostgreSQL. Do not restart the instances."),
+    DATABASE_LOCKED(
+            "a transaction in PostgreSQL %s blocking the election",
+            "End that transaction. Do not restart the instances."),
     READ_BACK_UNREACHABLE(
             "PostgreSQL %s not accepting new connections",
             "Check the connection limits of PostgreSQL and of any connection pooler."),

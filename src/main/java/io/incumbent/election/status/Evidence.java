@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param runs the most recent runs of the group's job, newest first. None is newer than the snapshot's term.
  * @param work the state and the failures of the work
  * @param job the record of the group's job, if it has one
+ * @param claimBlocker the process ID of a PostgreSQL backend that keeps the group from electing a leader
  * @param leaderlessImpact a sentence that describes the consequences of having no leader
  */
 public record Evidence(
@@ -32,4 +33,5 @@ public record Evidence(
         List<JobRun> runs,
         WorkSnapshot work,
         Optional<JobRecord> job,
+        Optional<Integer> claimBlocker,
         Optional<String> leaderlessImpact) {}

@@ -57,8 +57,9 @@ public final class StatusReader {
                 .orElse(List.of());
         var work = snapshot.isPresent() ? queries.work() : WorkSnapshot.NONE;
         var job = snapshot.flatMap(_ -> queries.job());
+        var blocker = snapshot.flatMap(queries::claimBlocker);
         return StatusEvaluator.evaluate(
-                new Evidence(group, now(), local, snapshot, history, runs, work, job, leaderlessImpact));
+                new Evidence(group, now(), local, snapshot, history, runs, work, job, blocker, leaderlessImpact));
     }
 
     /** Returns the evidence for the state of every group, by name. It omits past outages and stopped instances. */
@@ -73,6 +74,7 @@ public final class StatusReader {
                         group.runs(),
                         group.work(),
                         group.job(),
+                        group.claimBlocker(),
                         Optional.empty()))
                 .toList();
     }
@@ -87,6 +89,7 @@ public final class StatusReader {
                 List.of(),
                 List.of(),
                 WorkSnapshot.NONE,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty()));
     }

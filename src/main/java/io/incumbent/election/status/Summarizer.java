@@ -12,6 +12,8 @@ import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
+import io.incumbent.platform.database.locks.LockHolder;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.OutageLog;
 import java.time.Duration;
@@ -123,15 +125,21 @@ record Summarizer(
         }
         var waitingFor = evidence.local().flatMap(LeadershipState::waitingFor).filter(wait -> !wait.code()
                 .equals(Blocker.PAUSED.code()));
-        waitingFor.ifPresent(wait -> sentences.add("Election status: " + withPeriod(wait.detail())));
-        if (blocker.isEmpty() && waitingFor.isEmpty() && hasRole(Role.STANDBY)) {
+        var lockHolder = evidence.claimBlocker().map(LockHolder::diagnosis);
+        if (lockHolder.isPresent()) {
+            sentences.add(lockHolder.get().problem());
+        } else if (waitingFor.isPresent()) {
+            sentences.add("Election status: " + withPeriod(waitingFor.get().detail()));
+        } else if (blocker.isEmpty() && hasRole(Role.STANDBY)) {
             sentences.add("A standby is waiting to take over.");
         }
         evidence.leaderlessImpact().ifPresent(sentences::add);
         var start = evidence.job().isPresent()
                 ? "Run the job again. A permanent instance would block it."
                 : "Start an instance.";
-        var action = blocker.map(Blocker::action)
+        var action = lockHolder
+                .map(Diagnosis::fix)
+                .or(() -> blocker.map(Blocker::action))
                 .or(() -> noCandidate ? actionForMissingStandby().or(() -> Optional.of(start)) : Optional.empty())
                 .orElse("If this persists, check the logs of the instances and their connections to the stores.");
         return new Summary(State.NO_LEADER, "No leader", String.join(" ", sentences) + pauseSentence())
@@ -140,6 +148,16 @@ record Summarizer(
     }
 
     Summary leaderUnknown() {
+        var locked = evidence.local().flatMap(LeadershipState::waitingFor).filter(wait -> wait.code()
+                .equals(Blocker.DATABASE_LOCKED.code()));
+        if (locked.isPresent()) {
+            return new Summary(
+                            State.UNKNOWN,
+                            "Leader unknown",
+                            withPeriod(locked.get().detail()))
+                    .withAction(Blocker.DATABASE_LOCKED.action())
+                    .withRunbook("IncumbentNoLeader");
+        }
         var notReady = evidence.local()
                 .flatMap(LeadershipState::waitingFor)
                 .filter(wait -> wait.code().equals("database"))
@@ -227,6 +245,6 @@ record Summarizer(
     }
 
     private static String withPeriod(String text) {
-        return text.endsWith(".") ? text : text + ".";
+        return text.endsWith(".") || text.endsWith(";") ? text : text + ".";
     }
 }

@@ -23,6 +23,8 @@ public record Wait(Code code, String detail, Optional<Duration> remaining) {
         RENEWAL,
         REDIS_UNREACHABLE,
         DATABASE_UNREACHABLE,
+        /** A transaction that this instance cannot end holds a lock that it needs. */
+        DATABASE_LOCKED,
         /** PostgreSQL responds, but the new connection that is needed to verify a term cannot be opened. */
         READ_BACK_UNREACHABLE,
         /** This instance was granted terms that it could not verify. */

@@ -14,12 +14,14 @@ import io.incumbent.election.status.Wait.Code;
 import io.incumbent.election.store.ActiveCommands.Pause;
 import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.OutageLog;
 import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Determines why this instance sees no leader. {@link #waitingFor} is safe to call from any thread. */
 public final class WaitDiagnosis implements TransitionListener {
@@ -28,6 +30,7 @@ public final class WaitDiagnosis implements TransitionListener {
     private final Function<Store, Optional<OutageLog.Status>> storeStatus;
     private final Eligibility eligibility;
     private final Supplier<Optional<Pause>> pause;
+    private final Supplier<Optional<Diagnosis>> lockBlocker;
     private volatile boolean joined;
 
     /** The rejection of the most recent bid, if it was rejected. */
@@ -52,11 +55,13 @@ public final class WaitDiagnosis implements TransitionListener {
             DatabaseReadiness database,
             Function<Store, Optional<OutageLog.Status>> storeStatus,
             Eligibility eligibility,
-            Supplier<Optional<Pause>> pause) {
+            Supplier<Optional<Pause>> pause,
+            Supplier<Optional<Diagnosis>> lockBlocker) {
         this.database = database;
         this.storeStatus = storeStatus;
         this.eligibility = eligibility;
         this.pause = pause;
+        this.lockBlocker = lockBlocker;
     }
 
     @Override
@@ -186,6 +191,7 @@ public final class WaitDiagnosis implements TransitionListener {
 
     private Optional<Wait> waitForUnreachableStore() {
         return waitIfUnreachable(Store.REDIS, Code.REDIS_UNREACHABLE, "Redis is not responding or is rejecting writes")
+                .or(this::waitForLock)
                 .or(() -> waitIfUnreachable(
                         Store.POSTGRES,
                         Code.DATABASE_UNREACHABLE,
@@ -194,6 +200,16 @@ public final class WaitDiagnosis implements TransitionListener {
                         Store.READ_BACK,
                         Code.READ_BACK_UNREACHABLE,
                         "cannot open a new PostgreSQL connection to verify a term"));
+    }
+
+    /** A statement that waits for a lock times out, which looks like an outage. */
+    private Optional<Wait> waitForLock() {
+        boolean failing = Stream.of(Store.POSTGRES, Store.READ_BACK)
+                .flatMap(store -> storeStatus.apply(store).stream())
+                .anyMatch(status -> !status.reachable());
+        return failing
+                ? lockBlocker.get().flatMap(blocker -> indefiniteWait(Code.DATABASE_LOCKED, blocker.publicText()))
+                : Optional.empty();
     }
 
     private Optional<Wait> waitIfUnreachable(Store store, Code code, String description) {

@@ -120,7 +120,8 @@ public final class ElectionFactory {
         var consent = consentCalls.map(
                 it -> new ConsentDriver(timing, ticker, it, outlook.orElseThrow(), canTakeOver, missesRequests));
         var notifier = new LeadershipNotifier();
-        var diagnosis = new WaitDiagnosis(backend.database(), calls::status, eligibility, operators::pause);
+        var diagnosis = new WaitDiagnosis(
+                backend.database(), calls::status, eligibility, operators::pause, backend.lockBlocker());
         var gaps = new GapReport(backend.terms()::recordGapCause, ticker);
         var splitBrains = new SplitBrainLog(environment.meters());
 

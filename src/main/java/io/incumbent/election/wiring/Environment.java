@@ -18,6 +18,7 @@ import io.incumbent.election.store.StoreCalls;
 import io.incumbent.election.store.TermStore;
 import io.incumbent.election.store.Threads;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.time.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -54,6 +56,7 @@ public record Environment(
      *
      * @param consents empty if the lease is in PostgreSQL
      * @param termBefore reads the history entry of the latest term before the given one
+     * @param lockBlocker describes a transaction that blocks this instance and cannot be ended
      */
     public record Stores(
             StoreCalls calls,
@@ -63,7 +66,8 @@ public record Environment(
             BiFunction<ElectionStores, NotificationDispatcher, NotificationSubscription> subscribe,
             DatabaseReadiness database,
             CommandExecutor.Drain fencedWork,
-            Function<Term, Optional<Entry>> termBefore) {}
+            Function<Term, Optional<Entry>> termBefore,
+            Supplier<Optional<Diagnosis>> lockBlocker) {}
 
     /**
      * What runs next to this instance.

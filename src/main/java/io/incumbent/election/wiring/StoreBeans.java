@@ -5,6 +5,7 @@ import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.loop.NotificationDispatcher;
 import io.incumbent.election.loop.NotificationSubscription;
 import io.incumbent.election.postgres.LeadershipStore;
+import io.incumbent.election.postgres.LockWatch;
 import io.incumbent.election.postgres.PostgresLease;
 import io.incumbent.election.postgres.PostgresSubscription;
 import io.incumbent.election.protocol.Timing;
@@ -125,6 +126,7 @@ final class StoreBeans {
             ChannelListener listener,
             DatabaseReadiness database,
             Fence fence,
+            LockWatch locks,
             LeadershipQueries history,
             SyncMeters meters) {
         LeaseStore lease;
@@ -153,6 +155,6 @@ final class StoreBeans {
         var consents = redis.<ConsentStore>map(
                 it -> new RedisConsents(it.connections(), redisKeys(), store::databaseId, replicas));
         return new Environment.Stores(
-                calls, lease, consents, store, subscribe, database, fence::drain, history::termBefore);
+                calls, lease, consents, store, subscribe, database, fence::drain, history::termBefore, locks::blocker);
     }
 }

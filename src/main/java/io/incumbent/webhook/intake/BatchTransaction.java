@@ -1,6 +1,7 @@
 package io.incumbent.webhook.intake;
 
 import io.incumbent.election.Term;
+import io.incumbent.platform.database.locks.BodyTransfer;
 import io.incumbent.webhook.intake.IdempotentInsert.Stored;
 import io.incumbent.webhook.intake.arrival.ArrivalOrder;
 import io.incumbent.webhook.intake.arrival.DatabaseClock;
@@ -80,6 +81,9 @@ class BatchTransaction {
 
         order.backdate(connection, arrivals);
         if (delay.isPositive()) {
+            if (SignalRow.areLarge(batch)) {
+                BodyTransfer.finish(connection);
+            }
             var times = Stream.concat(
                     arrivals.stream().map(SignalArrival::time), rows.stream().flatMap(row -> row.arrivedAt().stream()));
             order.delayAndReorder(

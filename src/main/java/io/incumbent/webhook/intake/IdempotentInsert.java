@@ -196,6 +196,10 @@ class IdempotentInsert {
         return new FencedStatement<>(
                 term -> {
                     var bound = insert.with("term", term.map(Term::number));
+                    if (SignalRow.areLarge(rows)) {
+                        // The idle timeout runs until the first message is complete, so that must be the short Parse.
+                        return bound.uncached();
+                    }
                     return preferGenericPlan && !ordered ? FORCE_GENERIC_PLAN.then(bound) : bound;
                 },
                 _ -> result -> result.getObject(1, UUID.class));

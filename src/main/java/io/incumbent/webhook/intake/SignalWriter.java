@@ -3,12 +3,15 @@ package io.incumbent.webhook.intake;
 import io.incumbent.election.FenceException;
 import io.incumbent.election.FenceTimeout;
 import io.incumbent.election.FencedResult;
+import io.incumbent.election.FencedUpload;
+import io.incumbent.election.FencedWork;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.connection.SqlStates;
 import io.incumbent.platform.database.connection.TransactionLimits;
+import io.incumbent.platform.database.locks.BodyTransfer;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IdempotentInsert.Stored;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
@@ -98,6 +101,7 @@ class SignalWriter {
         var remaining = batch;
         try {
             if (leadership.term().isPresent()
+                    && !SignalRow.areLarge(rows(batch))
                     && batch.stream().allMatch(pending -> pending.row().allowsPlainInsert())) {
                 remaining = insertNew(batch);
             }
@@ -145,8 +149,7 @@ class SignalWriter {
         List<Stored> stored = List.of();
         long startNanos = ticker.nanos();
         try {
-            switch (leadership.runFenced((connection, currentTerm) ->
-                    transaction.store(connection, rows(batch), Optional.of(currentTerm)))) {
+            switch (leadership.runFenced(fencedStore(rows(batch)))) {
                 case FencedResult.Committed(var outcomes, var currentTerm) -> {
                     stored = outcomes;
                     term = Optional.of(currentTerm);
@@ -179,6 +182,11 @@ class SignalWriter {
         }
     }
 
+    private FencedWork<List<Stored>> fencedStore(List<SignalRow> rows) {
+        FencedWork<List<Stored>> work = (connection, term) -> transaction.store(connection, rows, Optional.of(term));
+        return SignalRow.areLarge(rows) ? new FencedUpload<>(work) : work;
+    }
+
     private static List<SignalRow> rows(List<PendingSignal> batch) {
         return batch.stream().map(PendingSignal::row).toList();
     }
@@ -188,7 +196,12 @@ class SignalWriter {
      * transactions on the same key for longer than a leader could.
      */
     private List<Stored> storeUnfenced(Connection connection, List<SignalRow> rows) throws SQLException {
-        new TransactionLimits(fenceTimeout.limit()).begin(connection);
+        if (SignalRow.areLarge(rows)) {
+            connection.setAutoCommit(false);
+            BodyTransfer.begin(fenceTimeout.limit()).execute(connection);
+        } else {
+            new TransactionLimits(fenceTimeout.limit()).begin(connection);
+        }
         var stored = transaction.store(connection, rows, Optional.empty());
         connection.commit();
         return stored;

@@ -157,6 +157,11 @@ public class TestLeadershipQueries implements LeadershipQueries {
     }
 
     @Override
+    public Optional<Integer> claimBlocker(GroupSnapshot snapshot) {
+        return Optional.empty();
+    }
+
+    @Override
     public WorkSnapshot work() {
         return returnOrThrow(WORK);
     }

@@ -12,6 +12,7 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.FenceException;
 import io.incumbent.election.FencedResult;
 import io.incumbent.election.FencedStatement;
+import io.incumbent.election.FencedUpload;
 import io.incumbent.election.Term;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
@@ -95,6 +96,37 @@ class FenceTest {
 
         assertThat(fencedInsert()).isEqualTo(new FencedResult.LostLeadership<Integer>(term));
         assertThat(countInsertedRows()).isZero();
+    }
+
+    @Test
+    void uploadDoesNotDelayClaimAndCommitsOnlyUnderCurrentTerm() {
+        assertThat(fence.run(bid, term, new FencedUpload<>(FenceTest::insert)))
+                .isEqualTo(new FencedResult.Committed<>(1, term));
+
+        var overtaken = fence.run(bid, term, new FencedUpload<>((connection, current) -> {
+            int rows = insert(connection, current);
+            store.advanceTime("11 s");
+            b.claimOrFail(1);
+            return rows;
+        }));
+
+        assertThat(overtaken).isEqualTo(new FencedResult.LostLeadership<Integer>(term));
+        assertThat(countInsertedRows()).isEqualTo(1);
+    }
+
+    /** Earlier releases lock the empty group name in every heartbeat of every group. */
+    @Test
+    void heartbeatNeedsNoFenceLock() throws SQLException {
+        try (var stalled = PostgresServer.connect(store.url);
+                var lock = stalled.createStatement()) {
+            stalled.setAutoCommit(false);
+            lock.execute(LeadershipStoreFixture.lockFenceSql(""));
+            lock.execute(LeadershipStoreFixture.lockFenceSql("orders"));
+
+            b.writeHeartbeat();
+
+            assertThat(store.rows("SELECT instance FROM instance_metadata")).contains("b");
+        }
     }
 
     @Test

@@ -60,8 +60,8 @@ class LeaderlessMonitorTest {
     private final List<GapCause> gapCauses = new ArrayList<>();
     private final GapReport gaps = new GapReport(gapCauses::add, () -> 0);
     private final Eligibility eligibility = new Eligibility(() -> 0, _ -> {}, true);
-    private final WaitDiagnosis diagnosis =
-            new WaitDiagnosis(Unused.of(DatabaseReadiness.class), this::status, eligibility, Optional::empty);
+    private final WaitDiagnosis diagnosis = new WaitDiagnosis(
+            Unused.of(DatabaseReadiness.class), this::status, eligibility, Optional::empty, Optional::empty);
     private final LeaderlessMonitor monitor = new LeaderlessMonitor(TIMING, diagnosis, this::status, gaps);
 
     @BeforeEach

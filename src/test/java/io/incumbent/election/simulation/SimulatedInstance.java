@@ -161,7 +161,8 @@ final class SimulatedInstance {
                         (_, dispatcher) -> new SimulatedSubscription(dispatcher, this::now),
                         () -> TestCoordinator.READY,
                         worker::drain,
-                        _ -> Optional.empty()),
+                        _ -> Optional.empty(),
+                        Optional::empty),
                 new Environment.Host(
                         () -> directory.open(this, simulation.parameters().bug()),
                         health.check(),

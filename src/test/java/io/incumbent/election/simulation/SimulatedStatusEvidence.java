@@ -85,6 +85,7 @@ final class SimulatedStatusEvidence {
                         ? WorkSnapshot.NONE
                         : simulation.stores().workTables().snapshot(store.termRow(this::toInstant), this::toInstant),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -256,7 +256,16 @@ class StatusEvaluatorTest {
 
     private GroupStatus evaluate(Optional<GroupSnapshot> snapshot) {
         return StatusEvaluator.evaluate(new Evidence(
-                "orders", NOW, local, snapshot, history, List.of(), work, Optional.empty(), Optional.empty()));
+                "orders",
+                NOW,
+                local,
+                snapshot,
+                history,
+                List.of(),
+                work,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
     }
 
     private static GroupSnapshot snapshot(TermRow term, InstanceRow... instances) {

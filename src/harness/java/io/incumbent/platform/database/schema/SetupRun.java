@@ -62,9 +62,10 @@ final class SetupRun implements AutoCloseable {
 
     private static SetupRun start(Plan plan, DataSource source, String user, InstanceIdentity identity) {
         var database = TestConfig.of(DatabaseConfig.class, Map.of("incumbent.database.username", user));
+        var config = TestConfig.of(SchemaConfig.class, TestConfig.merged(SHORT_BACKOFF, plan.config()));
         return new SetupRun(new DatabaseSetup(
-                TestConfig.of(SchemaConfig.class, TestConfig.merged(SHORT_BACKOFF, plan.config())),
-                LockTimeouts.fixed(Duration.ofSeconds(20)),
+                config,
+                new LockTimeouts(Duration.ofSeconds(20), Duration.ofSeconds(20), LockTimeouts.idleLimit(config)),
                 plan.runMode(),
                 source::getConnection,
                 () -> source.getConnection().close(),

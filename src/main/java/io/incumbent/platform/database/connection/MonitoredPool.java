@@ -79,11 +79,15 @@ public final class MonitoredPool {
             return connection;
         } catch (SQLException e) {
             // Agroal reports the same timeout for a slow server, so also check that all connections are in use.
-            if (PostgresFailure.of(e) == PostgresFailure.NO_CONNECTION_IN_TIME && inUse() >= size()) {
+            if (PostgresFailure.of(e) == PostgresFailure.NO_CONNECTION_IN_TIME && isFull()) {
                 exhaustedSince = Optional.ofNullable(exhaustedSince).orElseGet(Instant::now);
             }
             throw e;
         }
+    }
+
+    public boolean isFull() {
+        return inUse() >= size();
     }
 
     public PoolState state() {

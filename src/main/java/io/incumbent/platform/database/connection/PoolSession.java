@@ -24,11 +24,21 @@ public class PoolSession implements AgroalPoolInterceptor {
     /** Added to the statement timeout, so that the server cancels a statement before the client times out. */
     private static final Duration NETWORK_TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
-    /** Takes the process ID that the driver received at login, and returns no row behind a pooler. */
+    /** The server drops a connection whose host has been silent for at least this long. */
+    private static final Duration MIN_HOST_SILENCE = Duration.ofSeconds(5);
+
+    /**
+     * Takes the process ID that the driver received at login, and returns no row behind a pooler. The keepalives end
+     * the transactions of a lost host even if no other instance can. Only Linux has {@code tcp_user_timeout}.
+     */
     private static final SqlStatement APPLY_SETTINGS = SqlStatement.of("""
             SELECT set_config('statement_timeout', :statement_timeout_ms::text, false),
                    set_config('idle_in_transaction_session_timeout', :idle_timeout_ms::text, false),
-                   set_config('default_transaction_isolation', 'read committed', false)
+                   set_config('default_transaction_isolation', 'read committed', false),
+                   CASE WHEN version() LIKE '%linux%'
+                        THEN set_config('tcp_user_timeout', :silence_ms::text, false)
+                             || set_config('tcp_keepalives_idle', '2', false)
+                             || set_config('tcp_keepalives_interval', '1', false) END
              WHERE pg_backend_pid() = :backend_pid
                FOR KEY SHARE
             """);
@@ -93,7 +103,8 @@ public class PoolSession implements AgroalPoolInterceptor {
         var settings = APPLY_SETTINGS
                 .with("backend_pid", backendPid)
                 .with("statement_timeout_ms", statementTimeout)
-                .with("idle_timeout_ms", idleInTransactionTimeout);
+                .with("idle_timeout_ms", idleInTransactionTimeout)
+                .with("silence_ms", Math.max(idleInTransactionTimeout.toMillis(), MIN_HOST_SILENCE.toMillis()));
         try {
             return settings.then(INSPECT.with("backend_pid", backendPid).with("statement_timeout_ms", statementTimeout))
                     .queryOne(

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * Sets the isolation level and the timeouts of one transaction. The timeouts cover lock waits, statements, idle time
- * and the transaction as a whole. The server enforces them, so a stalled instance cannot hold locks indefinitely. All
+ * and the transaction as a whole. The server enforces them, except in the middle of a request or a response. All
  * settings are local to the transaction and leave the session unchanged.
  *
  * <p>The isolation level is set explicitly, because the database may have a different default. At repeatable read or

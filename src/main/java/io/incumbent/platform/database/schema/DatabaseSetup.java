@@ -6,6 +6,8 @@ import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.PoolerCheck;
 import io.incumbent.platform.database.connection.SearchPath;
+import io.incumbent.platform.database.locks.LockInspector;
+import io.incumbent.platform.database.locks.StallLimits;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
 import io.incumbent.platform.database.schema.SchemaVersion.Compatibility;
 import io.incumbent.platform.database.waits.TransactionTimeouts;
@@ -232,8 +234,10 @@ public final class DatabaseSetup implements DatabaseReadiness {
         var pollDelay = new Backoff(config.pollInterval(), config.pollInterval(), ThreadLocalRandom.current());
         var pending = new Migrations(migrations, config, status::markMigrating);
         var version = readVersion(connection);
+        var inspector = new LockInspector(identity.group(), StallLimits.forSchemaLock(lockTimeouts.stall()), ticker);
         boolean migrated = false;
         while (version.compatibility() == Compatibility.BEHIND && !migrated) {
+            SchemaLock.useSingleMessages(connection, true);
             if (shouldMigrate && pooled) {
                 SchemaLock.beginTransaction(connection, config, lockTimeout);
             }
@@ -246,10 +250,14 @@ public final class DatabaseSetup implements DatabaseReadiness {
             }
             // Commits the transaction, if there is one. After an exception, closing the connection rolls it back.
             connection.setAutoCommit(true);
+            SchemaLock.useSingleMessages(connection, false);
             if (waitReason.isPresent()) {
                 status.markWaiting(
                         shouldMigrate ? DatabaseState.ACQUIRING_LOCK : DatabaseState.CHECKING_SCHEMA,
                         waitReason.get().toLogMessage());
+                if (shouldMigrate) {
+                    inspector.inspect(connection);
+                }
                 if (isPastDeadline() || awaitStop(pollDelay.delayAfter(1))) {
                     return waitReason;
                 }
@@ -274,7 +282,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
         int previousTimeout = connection.getNetworkTimeout();
         var migrationTimeout = config.statementTimeout().plus(NETWORK_TIMEOUT);
         connection.setNetworkTimeout(Runnable::run, Math.toIntExact(migrationTimeout.toMillis()));
-        boolean done = pending.apply(connection);
+        boolean done = pending.apply(connection, lockTimeouts.stall());
         connection.setNetworkTimeout(Runnable::run, previousTimeout);
         return done;
     }

@@ -16,7 +16,6 @@ final class Grants {
     private static final SqlStatement SELECT_INSTANCE_ROLES =
             SqlStatement.load("platform/schema.sql", "select_instance_roles");
 
-    /** Sent in the same round trip as the script, so that the settings and the script share a transaction. */
     private static final SqlStatement SET_SCRIPT_PARAMETERS = SqlStatement.of("""
             SELECT set_config('incumbent.schema_name', :schema, true), set_config('incumbent.role_name', :role, true)
                FOR KEY SHARE
@@ -31,8 +30,10 @@ final class Grants {
 
     private Grants() {}
 
-    /** Applies {@code deploy/postgresql/grants.sql} to every instance role. */
+    /** Applies {@code deploy/postgresql/grants.sql} to every instance role, in one transaction. */
     static void reapply(Connection connection, String schema) throws SQLException {
+        boolean autoCommit = connection.getAutoCommit();
+        connection.setAutoCommit(false);
         for (var role : instanceRoles(connection)) {
             SET_SCRIPT_PARAMETERS
                     .with("schema", schema)
@@ -40,6 +41,7 @@ final class Grants {
                     .then(SCRIPT)
                     .execute(connection);
         }
+        connection.setAutoCommit(autoCommit); // Commits, unless the caller began the transaction.
     }
 
     /**

@@ -6,6 +6,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -49,9 +50,10 @@ final class Migrations {
      * Applies all pending migrations in autocommit mode. In a transaction, applies only the next one, so that its table
      * locks are not held during later migrations.
      *
+     * @param stallLimit how long a migration may wait for this process
      * @return whether the schema is now up to date
      */
-    boolean apply(Connection lockHolder) throws SQLException, SetupException {
+    boolean apply(Connection lockHolder, Duration stallLimit) throws SQLException, SetupException {
         boolean inTransaction = !lockHolder.getAutoCommit();
         var connection = borrow(lockHolder, inTransaction);
         var location = SchemaLocation.read(connection, config);
@@ -62,6 +64,7 @@ final class Migrations {
         var flyway = createFlyway(connection, location, MigrationVersion.LATEST);
         var info = flyway.info();
         NameConflicts.check(connection, location, List.of(info.pending()));
+        SchemaLock.limitStalls(connection, stallLimit);
         if (info.applied().length > 0 && FirstReleaseUpgrade.isNeeded(connection)) {
             FirstReleaseUpgrade.upgrade(connection, progress);
             info = flyway.info();

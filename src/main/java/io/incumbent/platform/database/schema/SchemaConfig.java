@@ -71,9 +71,11 @@ public interface SchemaConfig {
      */
     Optional<Duration> lockTimeout();
 
-    /** How long the session that holds the migration lock can be idle before PostgreSQL terminates it. */
-    @WithDefault("30s")
-    Duration lockHolderIdleTimeout();
+    /**
+     * How long the session that holds the migration lock can be idle before it is terminated. If unset, it is 30 s, and
+     * within a migration or while another process waits for the lock, half of {@code ttl - margin} but at least 5 s.
+     */
+    Optional<Duration> lockHolderIdleTimeout();
 
     enum Mode {
         SELF,

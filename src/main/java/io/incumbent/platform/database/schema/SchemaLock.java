@@ -2,11 +2,14 @@ package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.locks.LockHolders;
 import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.jdbc.PreferQueryMode;
 
 /**
  * Manages the lock that an instance holds while it migrates the schema. On a direct connection, it is a session-level
@@ -15,9 +18,6 @@ import java.util.Optional;
  * statement holds a snapshot, which could block the lock holder.
  */
 final class SchemaLock {
-
-    /** The lock key that all instances in a database share. It spells {@code incumben} in ASCII. */
-    private static final long LOCK_KEY = 0x696E_6375_6D62_656EL;
 
     private static final SqlStatement TRY_LOCK = SqlStatement.load("platform/schema.sql", "try_lock");
 
@@ -39,6 +39,29 @@ final class SchemaLock {
             "SELECT set_config('client_connection_check_interval', '1s', ?)";
 
     private SchemaLock() {}
+
+    /**
+     * Makes the connection send each statement as a single message. PostgreSQL's idle timeouts run until the first
+     * message of a request is complete, so they then cover a host that is lost at any byte. This matters because the
+     * instances cannot terminate a migration that runs under the owner's role.
+     *
+     * <p>While this is enabled, statements that are sent together in autocommit mode do not form one transaction.
+     */
+    static void useSingleMessages(Connection connection, boolean enabled) throws SQLException {
+        connection
+                .unwrap(BaseConnection.class)
+                .getQueryExecutor()
+                .setPreferQueryMode(enabled ? PreferQueryMode.SIMPLE : PreferQueryMode.EXTENDED);
+    }
+
+    /** Shortens the idle timeout of the transactions that lock tables, because they block running instances. */
+    static void limitStalls(Connection connection, Duration limit) throws SQLException {
+        Sql.execute(
+                connection,
+                "SELECT set_config('idle_in_transaction_session_timeout', ?::text, ?)",
+                limit,
+                !connection.getAutoCommit());
+    }
 
     /** Sets the timeouts of the session that will hold the lock. */
     static void setTimeouts(Connection connection, SchemaConfig config, Duration lockTimeout) throws SQLException {
@@ -71,7 +94,7 @@ final class SchemaLock {
                 .with("local", local)
                 .with("statement_timeout_ms", config.statementTimeout())
                 .with("lock_timeout_ms", lockTimeout)
-                .with("idle_timeout_ms", config.lockHolderIdleTimeout())
+                .with("idle_timeout_ms", LockTimeouts.idleLimit(config))
                 .execute(connection);
     }
 
@@ -85,7 +108,7 @@ final class SchemaLock {
                 : Optional.of(Diagnosis.of("waiting for the schema lock held by", "")
                         .with("pid", row.getString("pid"))
                         .withQuoted("application", row.getString("application_name")));
-        return TRY_LOCK.with("key", LOCK_KEY)
+        return TRY_LOCK.with("key", LockHolders.SCHEMA_LOCK_KEY)
                 .with("local", !connection.getAutoCommit())
                 .with("instance", instance)
                 .queryOne(connection, holderMapper);

@@ -88,7 +88,8 @@ class SetupBeans {
                         .with("value", ConfigRules.formatDuration(timeout))));
         var requested = configured.orElse(renewalTimeout.dividedBy(2));
         var regular = requested.compareTo(max) < 0 ? requested : max;
-        return configured.isPresent() ? LockTimeouts.fixed(regular) : new LockTimeouts(regular, max);
+        return new LockTimeouts(
+                regular, configured.isPresent() ? regular : max, LockTimeouts.stallLimit(config, leadershipValidity));
     }
 
     /**
@@ -103,7 +104,7 @@ class SetupBeans {
         checkRange("incumbent.schema.poll-interval", config.pollInterval());
         checkRange("incumbent.schema.statement-timeout", config.statementTimeout());
         config.lockTimeout().ifPresent(timeout -> checkRange("incumbent.schema.lock-timeout", timeout));
-        checkRange("incumbent.schema.lock-holder-idle-timeout", config.lockHolderIdleTimeout());
+        checkRange("incumbent.schema.lock-holder-idle-timeout", LockTimeouts.idleLimit(config));
         config.giveUpAfter().ifPresent(timeout -> checkRange("incumbent.schema.give-up-after", timeout));
         ConfigRules.requireNotAbove(
                 "incumbent.schema.initial-backoff", config.initialBackoff(),
@@ -111,7 +112,7 @@ class SetupBeans {
         // With a longer poll interval, the server would terminate the session as idle between two polls.
         ConfigRules.requireNotAbove(
                 "incumbent.schema.poll-interval", config.pollInterval(),
-                "incumbent.schema.lock-holder-idle-timeout", config.lockHolderIdleTimeout());
+                "incumbent.schema.lock-holder-idle-timeout", LockTimeouts.idleLimit(config));
     }
 
     private static void checkSchemaName(String name) {

@@ -4,6 +4,7 @@ import io.incumbent.election.FencedStatement;
 import io.incumbent.election.Term;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.locks.BodyTransfer;
 import io.incumbent.webhook.dispatch.queue.LowWaterMarks.Mark;
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.StoredHeaders;
@@ -24,6 +25,8 @@ import java.util.UUID;
 @Singleton
 class ClaimStatement {
 
+    private static final SignalBody OMITTED = new SignalBody(new byte[0]);
+
     private final DispatchConfig config;
 
     ClaimStatement(DispatchConfig config) {
@@ -33,6 +36,7 @@ class ClaimStatement {
     /**
      * The result of a claim.
      *
+     * @param bodiesOmitted whether the bodies are empty placeholders, because {@link LargeBodies} must read them
      * @param takenOver the number of signals whose previous claim expired without an outcome
      * @param lag how long the oldest signal had been due
      * @param nextBodyBytes the body size of the first due signal that exceeded the size limit, if any
@@ -42,6 +46,7 @@ class ClaimStatement {
      */
     record Claimed(
             List<ClaimedSignal> signals,
+            boolean bodiesOmitted,
             int takenOver,
             Duration lag,
             OptionalInt nextBodyBytes,
@@ -52,7 +57,17 @@ class ClaimStatement {
             var first = rows.getFirst();
             var signals = rows.stream().flatMap(row -> row.signals.stream()).toList();
             return new Claimed(
-                    signals, first.takenOver, first.lag, first.nextBodyBytes, first.foundOrphans, first.changedPauses);
+                    signals,
+                    first.bodiesOmitted,
+                    first.takenOver,
+                    first.lag,
+                    first.nextBodyBytes,
+                    first.foundOrphans,
+                    first.changedPauses);
+        }
+
+        Claimed withBodies(List<ClaimedSignal> complete) {
+            return new Claimed(complete, false, takenOver, lag, nextBodyBytes, foundOrphans, changedPauses);
         }
     }
 
@@ -76,6 +91,7 @@ class ClaimStatement {
                 .with("retry_share", request.retryShare())
                 .with("exact_size", exactSize)
                 .with("max_bytes", limit.bytes())
+                .with("inline_bytes", BodyTransfer.LARGE_BYTES)
                 .with("owner", owner)
                 .with("lease_ms", lease);
         return new FencedStatement<>(
@@ -95,8 +111,11 @@ class ClaimStatement {
     }
 
     private static Claimed readRow(ResultSet row, String owner, Optional<Term> term) throws SQLException {
+        boolean hasSignal = row.getObject("id") != null;
+        var body = Optional.ofNullable(row.getBytes("body")).map(SignalBody::new);
         return new Claimed(
-                row.getObject("id") == null ? List.of() : List.of(readSignal(row, owner, term)),
+                hasSignal ? List.of(readSignal(row, owner, term, body.orElse(OMITTED))) : List.of(),
+                hasSignal && body.isEmpty(),
                 row.getInt("lost"),
                 Duration.ofMillis(Math.max(0, row.getLong("late_millis"))),
                 row.getObject("next_size") == null ? OptionalInt.empty() : OptionalInt.of(row.getInt("next_size")),
@@ -109,7 +128,8 @@ class ClaimStatement {
         return names == null ? Optional.empty() : Optional.of(new PausedSources(List.of((String[]) names.getArray())));
     }
 
-    private static ClaimedSignal readSignal(ResultSet row, String owner, Optional<Term> term) throws SQLException {
+    private static ClaimedSignal readSignal(ResultSet row, String owner, Optional<Term> term, SignalBody body)
+            throws SQLException {
         return new ClaimedSignal(
                 new ClaimHandle(row.getObject("id", UUID.class), owner, row.getInt("attempt")),
                 row.getInt("replay"),
@@ -120,7 +140,7 @@ class ClaimStatement {
                 TraceContext.fromStored(Sql.optionalString(row, "traceparent"), Sql.optionalString(row, "tracestate")),
                 Sql.optionalString(row, "headers").map(StoredHeaders::new),
                 row.getBoolean("json"),
-                new SignalBody(row.getBytes("body")),
+                body,
                 Sql.optionalInstant(row, "received_at").orElseThrow(),
                 Duration.ofMillis(Math.max(0, row.getLong("age_millis"))),
                 Duration.ofMillis(Math.max(0, row.getLong("tried_millis"))),

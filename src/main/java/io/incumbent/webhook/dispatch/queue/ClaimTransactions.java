@@ -94,11 +94,15 @@ final class ClaimTransactions {
                     meters.recordClaimed(batch);
                     marks.recordClaim(sources, batch.signals().size());
                 });
-                return result;
+                return result.isPresent() ? Optional.of(withBodies(result.get())) : result;
             }
             paused = changedPauses.get();
             lastSeenPauses = paused;
         }
+    }
+
+    private Claimed withBodies(Claimed batch) throws SQLException {
+        return batch.bodiesOmitted() ? batch.withBodies(LargeBodies.read(connections, batch.signals())) : batch;
     }
 
     private Optional<List<Claimed>> runRetryingConflicts(FencedStatement<Claimed> statement) throws SQLException {

@@ -37,6 +37,24 @@ public record ClaimedSignal(
         Duration retryAge,
         Optional<Term> term) {
 
+    ClaimedSignal withBody(SignalBody newBody) {
+        return new ClaimedSignal(
+                handle,
+                replay,
+                source,
+                key,
+                orderingKey,
+                contentType,
+                trace,
+                headers,
+                json,
+                newBody,
+                receivedAt,
+                age,
+                retryAge,
+                term);
+    }
+
     /** Returns whether this is the signal's first attempt. */
     public boolean isFresh() {
         return handle.attempt() == 1;

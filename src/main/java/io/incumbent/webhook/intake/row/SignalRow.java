@@ -1,6 +1,8 @@
 package io.incumbent.webhook.intake.row;
 
+import io.incumbent.platform.database.locks.BodyTransfer;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongFunction;
@@ -27,6 +29,15 @@ public record SignalRow(UUID id, NewSignal signal, Optional<Arrival> arrival, Op
 
     public SignalRow(UUID id, NewSignal signal, Arrival arrival) {
         this(id, signal, Optional.of(arrival), Optional.empty());
+    }
+
+    /** Returns whether the rows must be stored in a {@link BodyTransfer}. */
+    public static boolean areLarge(List<SignalRow> rows) {
+        long bytes = 0;
+        for (var row : rows) {
+            bytes += row.signal().body().bytes().length;
+        }
+        return bytes > BodyTransfer.LARGE_BYTES;
     }
 
     public SignalRow withKey(SignalKey key) {

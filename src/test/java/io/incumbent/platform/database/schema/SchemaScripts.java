@@ -19,6 +19,7 @@ final class SchemaScripts {
     static final Path SETUP = GRANTS.resolveSibling("setup.sql");
     static final Path SETUP_SELF = GRANTS.resolveSibling("setup-self.sql");
     static final Path MOVE_SCHEMA = GRANTS.resolveSibling("move-schema.sql");
+    static final Path LOCK_HOLDERS = Path.of("src/main/resources/sql/platform/lock_holders.sql");
     static final Path CHECKS = Path.of("src/main/resources/sql/platform/schema.sql");
 
     /** Leaves room for the brackets that close a list. */
@@ -40,20 +41,21 @@ final class SchemaScripts {
         PostgresServer.execute(url, "DROP TABLE IF EXISTS flyway_schema_history"); // Only test databases have it.
         var relations = Relation.readAll(url, grants);
         var indexes = SchemaSnapshot.indexes(url).stream().sorted().toList();
-        var setup = setup(relations);
+        var setup = withTables(SETUP, relations);
         return Map.of(
                 SETUP, setup,
                 SETUP_SELF, setupSelf(setup),
+                LOCK_HOLDERS, withTables(LOCK_HOLDERS, relations),
                 MOVE_SCHEMA, moveSchema(relations),
                 CHECKS, checks(relations, indexes));
     }
 
-    private static String setup(List<Relation> relations) throws IOException {
+    private static String withTables(Path script, List<Relation> relations) throws IOException {
         var tables = relations.stream()
                 .filter(relation -> !relation.isView())
                 .map(Relation::name)
                 .toList();
-        return replaceBetween(Files.readString(SETUP), "c.relname IN (\n", "))", literals(" ".repeat(19), tables));
+        return replaceBetween(Files.readString(script), "relname IN (\n", "))", literals(" ".repeat(19), tables));
     }
 
     /** The single-role setup is the two-role setup in which the application role is also the owner. */

@@ -1,0 +1,61 @@
+package io.incumbent.check;
+
+import io.incumbent.check.Result.Status;
+import io.incumbent.platform.database.locks.LockHolder;
+import io.incumbent.platform.database.locks.LockHolders;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** Reports transactions that keep a lock that the group needs. It never terminates one. */
+final class LockCheck {
+
+    static final String NAME = "postgresql.locks";
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** With the default timings, a lock that is held for this long delays a failover. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(6);
+
+    private LockCheck() {}
+
+    static List<Result> run(Connection connection, String group) throws SQLException {
+        try {
+            var blockers = findBlockers(connection, group);
+            return blockers.isEmpty()
+                    ? List.of(Result.ok(NAME, "No transaction blocks the election."))
+                    : blockers.stream()
+                            .map(holder -> Result.of(NAME, Status.FAILED, holder.diagnosis()))
+                            .toList();
+        } catch (SQLException e) {
+            if (LockHolders.isDenied(e)) {
+                return List.of(Result.of(NAME, Status.WARNING, LockHolders.DENIED));
+            }
+            throw e;
+        }
+    }
+
+    /** Waits for the current holders to finish, and returns those that remain and are in the way. */
+    private static List<LockHolder> findBlockers(Connection connection, String group) throws SQLException {
+        var remaining = LockHolders.read(connection, group);
+        var blocking = new HashSet<String>();
+        for (long polls = MAX_WAIT.dividedBy(POLL_INTERVAL); polls > 0 && !remaining.isEmpty(); polls--) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            var keys = remaining.stream().map(LockHolder::key).toList();
+            remaining = LockHolders.read(connection, group).stream()
+                    .filter(holder -> keys.contains(holder.key()))
+                    .toList();
+            remaining.stream().filter(LockCheck::isBlocking).forEach(holder -> blocking.add(holder.key()));
+        }
+        return remaining.stream()
+                .filter(holder -> blocking.contains(holder.key()))
+                .toList();
+    }
+
+    private static boolean isBlocking(LockHolder holder) {
+        return holder.holdsFence() || holder.hasWaiter() || holder.kind() instanceof LockHolder.Exchange;
+    }
+}

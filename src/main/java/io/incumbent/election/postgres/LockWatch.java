@@ -1,0 +1,117 @@
+package io.incumbent.election.postgres;
+
+import io.incumbent.election.FenceTimeout;
+import io.incumbent.election.postgres.ElectionConnections.LeadershipStoreException;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.locks.LockHolder;
+import io.incumbent.platform.database.locks.LockInspector;
+import io.incumbent.platform.database.locks.StallLimits;
+import io.incumbent.platform.database.schema.DatabaseReadiness;
+import io.incumbent.platform.database.schema.LockTimeouts;
+import io.incumbent.platform.database.schema.SchemaConfig;
+import io.incumbent.platform.logging.Diagnosis;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.loop.Loop;
+import io.incumbent.platform.loop.Loops;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Runs the {@link LockInspector} on every instance, so that a lost host's transactions have ended by the time that its
+ * term expires. A host can be lost just before a renewal, which leaves {@code ttl - renew-interval} for noticing a
+ * transaction and for waiting out its limit.
+ */
+@Singleton
+public final class LockWatch {
+
+    private static final Log LOG = Log.of(LockWatch.class);
+
+    private final ElectionConnections connections;
+    private final DatabaseReadiness database;
+    private final Ticker ticker;
+    private final Duration interval;
+    private final Duration retryDelay;
+    private final LockInspector inspector;
+    private final Loop loop;
+
+    private Duration delay = LockInspector.SHORT_INTERVAL;
+    private volatile Optional<LockHolder> blocker = Optional.empty();
+    private volatile boolean stopped;
+
+    public LockWatch(
+            ElectionConnections connections,
+            DatabaseReadiness database,
+            InstanceIdentity identity,
+            Timing timing,
+            FenceTimeout fence,
+            SchemaConfig schema,
+            Ticker ticker,
+            Loops loops) {
+        this.connections = connections;
+        this.database = database;
+        this.ticker = ticker;
+        this.interval = interval(timing, fence.limit());
+        this.retryDelay = max(timing.callTimeout(), LockInspector.SHORT_INTERVAL);
+        var limits = StallLimits.forInstance(
+                fence.limit(), writeLimit(timing, fence.limit()), LockTimeouts.stallLimit(schema, timing.trust()));
+        this.inspector = new LockInspector(identity.group(), limits, ticker);
+        this.loop = loops.create("lock-watch", Loop.Work.CALLS_STORES);
+    }
+
+    /** Returns the renew interval, or less if the fence limit would otherwise end after the term. */
+    static Duration interval(Timing timing, Duration fenceLimit) {
+        var spare = available(timing).minus(fenceLimit);
+        return max(Collections.min(List.of(spare, timing.renewInterval())), LockInspector.SHORT_INTERVAL);
+    }
+
+    /** Returns the limit for unfenced writes, which is as long as the failover time allows. */
+    static Duration writeLimit(Timing timing, Duration fenceLimit) {
+        return max(available(timing).minus(interval(timing, fenceLimit)), fenceLimit);
+    }
+
+    private static Duration available(Timing timing) {
+        return timing.ttl().minus(timing.renewInterval()).minus(Timing.TAKEOVER_ALLOWANCE);
+    }
+
+    private static Duration max(Duration first, Duration second) {
+        return first.compareTo(second) > 0 ? first : second;
+    }
+
+    public void start() {
+        Thread.ofVirtual().name("lock-watch").start(() -> loop.run(() -> !stopped, this::awaitAndInspect));
+    }
+
+    public void stop() {
+        stopped = true;
+        loop.wake();
+    }
+
+    /** Describes a transaction that blocks Incumbent and could not be ended. */
+    public Optional<Diagnosis> blocker() {
+        return blocker.map(LockHolder::diagnosis);
+    }
+
+    private void awaitAndInspect() throws InterruptedException {
+        loop.await(delay);
+        if (stopped || !database.isReady()) {
+            return;
+        }
+        var regular = Deadline.after(interval, ticker.nanos());
+        try {
+            var result = connections.runWithoutQueueing(inspector::inspect);
+            blocker = result.blocker();
+            delay = result.dueAt().orElse(regular).earlier(regular).remaining(ticker.nanos());
+        } catch (LeadershipStoreException e) {
+            // The election logs outages.
+            LOG.debug("failed to inspect the locks in PostgreSQL", e);
+            blocker = Optional.empty();
+            delay = retryDelay;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.incumbent.platform.database.locks;
+
+import io.incumbent.platform.database.connection.SqlStatement;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/**
+ * A transaction that sends or receives large bodies, which it does without holding the fence lock.
+ *
+ * <p>PostgreSQL does not show how much of a message has been transferred, so a slow link looks like a lost host. The
+ * transaction therefore marks itself with an advisory lock that no other backend uses, and gets a longer limit for as
+ * long as no statement waits for it.
+ */
+public final class BodyTransfer {
+
+    /** A link that carries {@link #LARGE_BYTES} within the default fence limit carries about 30 MB in this time. */
+    static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** For smaller batches, additional round trips would cost more than the transfer. */
+    public static final int LARGE_BYTES = 512 * 1024;
+
+    private static final SqlStatement BEGIN = SqlStatement.of("""
+            SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+            SELECT pg_try_advisory_xact_lock('leadership'::regclass::oid::bigint << 32 | pg_backend_pid()),
+                   set_config('lock_timeout', :wait_ms::text, true),
+                   set_config('idle_in_transaction_session_timeout', :wait_ms::text, true),
+                   set_config('statement_timeout', :limit_ms::text, true),
+                   CASE WHEN current_setting('transaction_timeout', true) IS NOT NULL
+                        THEN set_config('transaction_timeout', '0', true)
+                             || set_config('transaction_timeout', :limit_ms::text, true) END
+               FOR KEY SHARE
+            """);
+
+    /** A transaction cannot release a lock, so it takes the same one in shared mode as well. */
+    private static final SqlStatement FINISH = SqlStatement.of("""
+            SELECT pg_advisory_xact_lock_shared('leadership'::regclass::oid::bigint << 32 | pg_backend_pid())
+               FOR KEY SHARE
+            """);
+
+    private BodyTransfer() {}
+
+    /**
+     * Returns the statement that begins the transaction on a connection that is not in autocommit mode.
+     *
+     * @param maxWait how long the transaction may wait for a lock or be idle
+     */
+    public static SqlStatement begin(Duration maxWait) {
+        return BEGIN.with("wait_ms", maxWait).with("limit_ms", LIMIT);
+    }
+
+    /** Gives up the longer limit. Call this before locking rows that other statements skip instead of waiting. */
+    public static void finish(Connection connection) throws SQLException {
+        FINISH.execute(connection);
+    }
+}

@@ -1,0 +1,35 @@
+package io.incumbent.platform.database.locks;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** Decides how long a lock holder may wait for its client without progress before it is terminated. */
+@FunctionalInterface
+public interface StallLimits {
+
+    /**
+     * Returns the limit, or empty if the holder must not be terminated.
+     *
+     * @param blocking whether a statement has been seen waiting for this transaction
+     */
+    Optional<Duration> of(LockHolder.Kind kind, boolean blocking);
+
+    /** Returns the limits of a running instance. */
+    static StallLimits forInstance(Duration fence, Duration write, Duration migration) {
+        return (kind, blocking) -> switch (kind) {
+            case LockHolder.Fenced _ -> Optional.of(fence);
+            case LockHolder.FencedApplication(var limit) -> Optional.of(limit).filter(Duration::isPositive);
+            case LockHolder.Migration(var locksTables) -> locksTables ? Optional.of(migration) : Optional.empty();
+            // An abandoned transfer would block migrations and occupy a pooler's connection indefinitely.
+            case LockHolder.Transfer _ -> Optional.of(blocking ? write : BodyTransfer.LIMIT);
+            case LockHolder.Exchange _ -> Optional.of(write);
+            case LockHolder.Writer _ -> blocking ? Optional.of(write) : Optional.empty();
+            case LockHolder.Maintenance _ -> Optional.empty();
+        };
+    }
+
+    /** Returns the limits of a process that is waiting for the schema lock. */
+    static StallLimits forSchemaLock(Duration migration) {
+        return (kind, _) -> kind instanceof LockHolder.Migration ? Optional.of(migration) : Optional.empty();
+    }
+}

@@ -1,0 +1,96 @@
+package io.incumbent.platform.database.locks;
+
+import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Follows the lock holders from one query to the next. It performs no I/O, and is not thread-safe.
+ *
+ * <p>All times count from this process's own observations, so that neither the server's clock nor the work that a
+ * transaction did before it took the lock can shorten a limit.
+ */
+final class StallTracker {
+
+    /**
+     * What is known about one transaction.
+     *
+     * @param firstSeen when it was first seen with a lock
+     * @param unchangedSince when it was last seen to make progress, or was last due for termination
+     * @param blocking whether a statement has waited for it. Such waits time out, so one query may see none.
+     */
+    private record Observation(LockHolder holder, long firstSeen, long unchangedSince, boolean blocking) {
+
+        Observation followedBy(LockHolder current, long now) {
+            boolean unchanged = current.clientWait().equals(holder.clientWait());
+            return new Observation(
+                    current, firstSeen, unchanged ? unchangedSince : now, blocking || current.hasWaiter());
+        }
+    }
+
+    private final StallLimits limits;
+    private Map<String, Observation> observations = Map.of();
+
+    StallTracker(StallLimits limits) {
+        this.limits = limits;
+    }
+
+    /**
+     * Records the result of a query, and returns the holders to terminate. One that survives is returned again after
+     * its limit.
+     *
+     * @param now a time after the response has arrived
+     */
+    List<LockHolder> observe(List<LockHolder> holders, long now) {
+        var next = new HashMap<String, Observation>();
+        var stalled = new ArrayList<LockHolder>();
+        for (var holder : holders) {
+            var seen = observations
+                    .getOrDefault(holder.key(), new Observation(holder, now, now, false))
+                    .followedBy(holder, now);
+            if (deadline(seen).filter(deadline -> deadline.hasPassed(now)).isPresent()) {
+                stalled.add(holder);
+                seen = new Observation(holder, seen.firstSeen(), now, seen.blocking());
+            }
+            next.put(holder.key(), seen);
+        }
+        observations = next;
+        return stalled;
+    }
+
+    /** Returns when the next holder will exceed its limit, unless it makes progress. */
+    Optional<Deadline> nextDeadline() {
+        return observations.values().stream()
+                .flatMap(seen -> deadline(seen).stream())
+                .reduce(Deadline::earlier);
+    }
+
+    /** Returns whether a transaction has kept its lock from an earlier query until the one at the given time. */
+    boolean hasLastingHolder(long now) {
+        return observations.values().stream().anyMatch(seen -> seen.firstSeen() != now);
+    }
+
+    /** Returns the oldest holder that blocks a statement or the next claim, and has outlasted its limit. */
+    Optional<LockHolder> blocker(Duration minAge, long now) {
+        return observations.values().stream()
+                .filter(seen -> seen.blocking() || seen.holder().holdsFence())
+                .filter(seen -> {
+                    var limit = limits.of(seen.holder().kind(), seen.blocking()).orElse(Duration.ZERO);
+                    return Deadline.after(limit.plus(minAge), seen.firstSeen()).hasPassed(now);
+                })
+                .max(Comparator.comparingLong(seen -> now - seen.firstSeen()))
+                .map(Observation::holder);
+    }
+
+    private Optional<Deadline> deadline(Observation seen) {
+        return seen.holder().clientWait().isEmpty()
+                ? Optional.empty()
+                : limits.of(seen.holder().kind(), seen.blocking())
+                        .map(limit -> Deadline.after(limit, seen.unchangedSince()));
+    }
+}

@@ -1,0 +1,95 @@
+-- The statements of LockHolders and ClaimBlockers. The former read only catalogs and statistics, so no lock on
+-- Incumbent's tables blocks them. `make schema-scripts` generates the list of tables.
+
+-- name: begin
+-- A backend belongs to its login user, so a session that has switched to a group role cannot even see its own kind. It
+-- therefore switches back for this transaction. That can change the search path, so the names are looked up first.
+SELECT set_config('incumbent.leadership', coalesce(to_regclass('leadership')::oid, 0)::text, true),
+       set_config('incumbent.fence', coalesce(to_regprocedure('incumbent_fence(text, bigint)')::oid, 0)::text, true),
+       set_config('plan_cache_mode', 'force_generic_plan', true), set_config('jit', 'off', true),
+       CASE WHEN NOT pg_has_role(session_user, 'USAGE') AND NOT pg_has_role('pg_signal_backend', 'USAGE')
+            THEN set_config('role', 'none', true) END
+   FOR KEY SHARE;
+
+-- name: select_holders
+-- Lists the transactions that hold one of Incumbent's advisory locks, or more than a reader's lock on one of its tables.
+-- See LockHolder for the columns. A commit that waits for a synchronous replica is left out, because it must not be ended.
+--
+-- In pg_locks, classid and objid are the upper and lower halves of an advisory lock's key. An application's foreign key
+-- to a signal takes a RowShareLock, which does not count. incumbent_fence reads its limit from pg_proc, and that lock
+-- distinguishes an application's fenced transaction from Incumbent's own.
+WITH locks AS MATERIALIZED (
+    SELECT l.pid, l.virtualtransaction, l.mode, l.granted,
+           CASE WHEN l.database IS DISTINCT FROM (SELECT oid FROM pg_database WHERE datname = current_database()) THEN NULL
+                WHEN l.locktype = 'advisory' AND l.objsubid = 1 THEN
+                     CASE l.classid::bigint << 32 | l.objid::bigint
+                          WHEN hashtextextended(:group_name, current_setting('incumbent.leadership')::bigint) THEN 'fence'
+                          WHEN :schema_key THEN 'schema'
+                          WHEN current_setting('incumbent.leadership')::bigint << 32 | l.pid THEN 'transfer'
+                          ELSE 'other' END
+                WHEN l.relation = 'pg_catalog.pg_proc'::regclass THEN 'function'
+                WHEN l.locktype = 'relation' AND l.relation = ANY (own.tables) THEN
+                     CASE WHEN l.mode IN ('AccessShareLock', 'ShareUpdateExclusiveLock')
+                            OR l.mode = 'RowShareLock' AND l.relation = own.signals THEN 'read' ELSE 'table' END
+                END AS kind
+      FROM pg_lock_status() l,
+           (SELECT array_agg(oid) AS tables, min(oid) FILTER (WHERE relname = 'signals') AS signals FROM pg_class
+             WHERE relnamespace = (SELECT relnamespace FROM pg_class
+                                    WHERE oid = current_setting('incumbent.leadership')::oid)
+               AND relname IN (
+                   'database_identity', 'deliveries', 'delivery_pauses', 'incumbent_schema_history',
+                   'instance_metadata', 'leadership', 'leadership_gap', 'leadership_history', 'leadership_jobs',
+                   'leadership_lease', 'leadership_orders', 'schedules', 'schema_compatibility', 'signal_requests',
+                   'signals', 'work_failures')) own),
+holders AS MATERIALIZED (
+    SELECT pid, virtualtransaction,
+           bool_or(kind = 'fence') AS fence, bool_or(kind = 'function') AS called_function,
+           bool_or(kind = 'schema') AS migrates,
+           bool_and(mode = 'ExclusiveLock') FILTER (WHERE kind = 'transfer') AS transfers,
+           bool_or(kind = 'other' AND mode = 'ShareLock') AS other_fence,
+           bool_or(kind = 'table') AS locks_table, bool_or(kind = 'table' AND mode = 'RowExclusiveLock') AS writes
+      FROM locks WHERE granted
+     GROUP BY pid, virtualtransaction HAVING bool_or(kind IN ('fence', 'schema', 'transfer', 'table')))
+SELECT h.*, pg_get_userbyid(a.usesysid) AS role_name, a.application_name,
+       CASE WHEN a.wait_event IN ('ClientRead', 'ClientWrite')
+            THEN concat(extract(epoch FROM a.xact_start), '/') || extract(epoch FROM a.state_change) END AS client_wait,
+       (a.state = 'active' AND a.wait_event = 'ClientRead' OR a.wait_event = 'ClientWrite')
+           AND a.query !~* '^\s*COPY\s' AS mid_exchange,
+       -- set_config adds the unit if the function's owner has omitted it.
+       CASE WHEN h.fence AND h.called_function THEN (
+            SELECT 1000 * extract(epoch FROM set_config('lock_timeout', coalesce(
+                       substring(array_to_string(proconfig, ',') FROM '\mlock_timeout=([^,]+)'),
+                       substring(prosrc FROM 'default_limit CONSTANT text := ''([^'']+)'), '0'), true)::interval)
+              FROM pg_proc WHERE oid = current_setting('incumbent.fence')::oid) END::bigint AS function_limit_ms,
+       coalesce(h.pid, 0) IN (
+           SELECT unnest(pg_blocking_pids(pid)) FROM locks
+            GROUP BY pid HAVING bool_or(NOT granted) AND bool_or(kind IN ('fence', 'read', 'table'))) AS has_waiter
+  FROM (SELECT) route, holders h LEFT JOIN pg_stat_get_activity(NULL) a USING (pid)
+ WHERE a.wait_event IS DISTINCT FROM 'SyncRep'
+   FOR KEY SHARE OF route;
+
+-- name: terminate
+-- Terminates the backend only if it still waits for its client at the same point of the same transaction. A pooler may
+-- have given it to another client since, and this statement may itself have been delayed for any length of time.
+SELECT pg_terminate_backend(a.pid)
+  FROM (SELECT) route, pg_stat_get_activity(:pid) a
+ WHERE CASE WHEN a.wait_event IN ('ClientRead', 'ClientWrite')
+            THEN concat(extract(epoch FROM a.xact_start), '/') || extract(epoch FROM a.state_change) END = :client_wait
+   FOR KEY SHARE OF route;
+
+-- name: select_claim_blockers
+-- Finds the holders of the fence lock or the row of each term that has ended. A claim in progress is not reported,
+-- because it takes less than a second. If a backend's activity is hidden, an exclusive fence lock is taken for a claim.
+WITH locks AS MATERIALIZED (
+    SELECT k.*, a.state IS NULL AND k.pid IS NOT NULL AS hidden
+      FROM pg_lock_status() k LEFT JOIN pg_stat_get_activity(NULL) a USING (pid)
+     WHERE k.granted AND k.locktype IN ('advisory', 'transactionid') AND a.wait_event IS DISTINCT FROM 'SyncRep'
+       AND coalesce(a.xact_start, '-infinity') < clock_timestamp() - interval '1 second')
+SELECT l.group_name, k.pid
+  FROM (SELECT) route, leadership l, locks k
+ WHERE coalesce(l.released_at, l.expires_at) < clock_timestamp() - interval '1 second'
+   AND (k.transactionid = l.xmax AND NOT k.hidden
+        OR k.objsubid = 1 AND (k.mode = 'ShareLock' OR NOT k.hidden)
+           AND k.database = (SELECT oid FROM pg_database WHERE datname = current_database())
+           AND (k.classid::bigint << 32 | k.objid::bigint) = hashtextextended(l.group_name, l.tableoid::bigint))
+   FOR KEY SHARE OF route;
