@@ -2,6 +2,8 @@ package io.incumbent.platform.database.connection;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.stores.NeedsServers;
@@ -56,6 +58,58 @@ class SilentHostTest {
             }
             assertThat(unresponsiveHost.blackholedConnections()).isPositive();
         }
+    }
+
+    @Test
+    void returnsToPrimaryAfterFailedLogin() throws IOException, SQLException {
+        var properties = loadDriverProperties("verify.");
+        int firstPort = Ports.free();
+        try (var primary = proxy(Ports.free())) {
+            var url = urlWithLongTimeouts(firstPort, primary.port());
+            new LoginDriver().connect(url, properties).close();
+            try (var silent = proxy(firstPort)) {
+                silent.setBlackhole(true);
+                assertThatThrownBy(() -> new LoginDriver().connect(url + "&user=unknown", properties))
+                        .isInstanceOf(SQLException.class);
+
+                new LoginDriver().connect(url, properties).close();
+
+                assertThat(silent.blackholedConnections()).isZero();
+            }
+        }
+    }
+
+    /** The election interrupts a login after the call timeout, which is before the host's own timeout. */
+    @Test
+    void triesNextHostAfterAbandonedLogin() throws Exception {
+        var properties = loadDriverProperties("verify.");
+        try (var silent = proxy(Ports.free());
+                var primary = proxy(Ports.free())) {
+            silent.setBlackhole(true);
+            var url = urlWithLongTimeouts(silent.port(), primary.port());
+            var login = Thread.startVirtualThread(() -> {
+                var _ = catchThrowable(() -> new LoginDriver().connect(url, properties));
+            });
+            await().until(() -> silent.blackholedConnections() == 1);
+            login.interrupt();
+            login.join();
+
+            new LoginDriver().connect(url, properties).close();
+
+            assertThat(silent.blackholedConnections()).isOne();
+        }
+    }
+
+    /** The outcome of a login is remembered for the whole JVM, so the port must not have been used before. */
+    private static TcpProxy proxy(int port) {
+        return new TcpProxy(
+                new InetSocketAddress("127.0.0.1", port),
+                PostgresServer.shared().port());
+    }
+
+    private static String urlWithLongTimeouts(int firstPort, int secondPort) {
+        return "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/postgres".formatted(firstPort, secondPort)
+                + "?sslmode=disable&connectTimeout=30&socketTimeout=30&loginTimeout=30";
     }
 
     /** The driver alone would leave the second host one millisecond to accept the connection. */
