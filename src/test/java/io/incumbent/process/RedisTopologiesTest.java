@@ -7,6 +7,7 @@ import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
+import io.incumbent.stores.RedisSentinel;
 import io.incumbent.stores.RedisServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;

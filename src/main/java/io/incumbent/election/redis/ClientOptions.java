@@ -44,9 +44,13 @@ class ClientOptions implements RedisOptionsCustomizer {
 
     /** Creates a client for the given options. */
     static Redis createClient(Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
-        return options.getType() == RedisClientType.CLUSTER
-                ? new ClusterClient(options.getEndpoints(), singleServer(vertx, options, credentials))
-                : new ReconnectingClient(vertx, options, credentials);
+        var servers = singleServer(vertx, options, credentials);
+        return switch (options.getType()) {
+            case CLUSTER -> new ClusterClient(vertx, options, servers);
+            case SENTINEL ->
+                new SentinelClient(vertx, options, sentinelWithRedisCredentials(vertx, options, credentials), servers);
+            case STANDALONE, REPLICATION -> new ReconnectingClient(vertx, options, credentials);
+        };
     }
 
     /** Creates a client for Sentinels that do not use the Redis credentials. */
@@ -58,7 +62,23 @@ class ClientOptions implements RedisOptionsCustomizer {
                     + " incumbent.redis.sentinel-password-file.");
         }
         return new SentinelClient(
-                vertx, options, singleServer(vertx, options, sentinel), singleServer(vertx, options, redis));
+                vertx,
+                options,
+                singleServer(vertx, options, sentinel).compose(SentinelAddress::withoutCredentials),
+                singleServer(vertx, options, redis));
+    }
+
+    /** Existing configurations rely on a Sentinel on a Unix socket receiving only the password from the settings. */
+    private static Function<SentinelAddress, Redis> sentinelWithRedisCredentials(
+            Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
+        var tcp = singleServer(vertx, options, credentials);
+        var unix = singleServer(
+                vertx,
+                options,
+                () -> RedisCredentials.ofPassword(credentials.get().password()));
+        return address -> address.isUnixSocket()
+                ? unix.apply(address.withoutCredentials())
+                : tcp.apply(address.withCredentials());
     }
 
     private static Function<String, Redis> singleServer(

@@ -1,11 +1,14 @@
 package io.incumbent.election.redis;
 
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Redis;
 import io.vertx.redis.client.RedisConnection;
+import io.vertx.redis.client.RedisOptions;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +39,8 @@ final class ClusterClient implements PooledClient {
     private static final Pattern ADDRESS =
             Pattern.compile("(?<prefix>\\w+://(?:.*@)?)(?<host>\\[[^]]*]|[^:/?]*)(?::\\d+)?(?<suffix>.*)");
 
+    private final Vertx vertx;
+    private final long cleanupDelayMillis;
     private final List<String> seedAddresses;
     private final Function<String, Redis> clientFactory;
     private final Map<String, Redis> clients = new ConcurrentHashMap<>();
@@ -43,13 +48,16 @@ final class ClusterClient implements PooledClient {
     /** The node for the next request, which is normally the one that last held the lease. */
     private volatile String currentNode;
 
-    /**
-     * Creates the client.
-     *
-     * @param seedAddresses the nodes to contact initially, and whenever the current node is unreachable
-     */
-    ClusterClient(List<String> seedAddresses, Function<String, Redis> clientFactory) {
-        this.seedAddresses = seedAddresses;
+    /** Whether to start from the seed nodes, because no node has responded yet or the current one has failed. */
+    private volatile boolean searching = true;
+
+    private long cleanupTimer = -1;
+
+    /** Creates the client. The endpoints in the options are the seed nodes. */
+    ClusterClient(Vertx vertx, RedisOptions options, Function<String, Redis> clientFactory) {
+        this.vertx = vertx;
+        this.cleanupDelayMillis = Math.max(1, 2L * options.getNetClientOptions().getConnectTimeout());
+        this.seedAddresses = options.getEndpoints();
         this.clientFactory = clientFactory;
         this.currentNode = seedAddresses.getFirst();
     }
@@ -60,7 +68,16 @@ final class ClusterClient implements PooledClient {
      */
     @Override
     public Future<RedisConnection> connect() {
-        return connect(seedAddresses.size());
+        if (searching) {
+            return connectToSeed(seedAddresses);
+        }
+        var attempted = currentNode;
+        return client(attempted).connect().recover(_ -> {
+            onUnreachable(attempted);
+            return connectToSeed(seedAddresses.stream()
+                    .sorted(Comparator.comparing(attempted::equals))
+                    .toList());
+        });
     }
 
     @Override
@@ -73,12 +90,25 @@ final class ClusterClient implements PooledClient {
         clients.values().forEach(Redis::close);
     }
 
-    private Future<RedisConnection> connect(int retriesLeft) {
-        var attempted = currentNode;
-        return client(attempted).connect().recover(error -> {
-            currentNode = seedAddresses.get((seedAddresses.indexOf(attempted) + 1) % seedAddresses.size());
-            return retriesLeft > 0 ? connect(retriesLeft - 1) : Future.failedFuture(error);
+    private Future<RedisConnection> connectToSeed(List<String> seeds) {
+        return HedgedRequest.send(vertx, seeds, this::probe).compose(seed -> {
+            onSeedFound(seed);
+            return client(seed).connect();
         });
+    }
+
+    /** Returns the address once the node's pool has a connection. */
+    private Future<String> probe(String address) {
+        return client(address).connect().compose(RedisConnection::close).map(address);
+    }
+
+    private synchronized void onUnreachable(String address) {
+        searching |= address.equals(currentNode);
+    }
+
+    /** Keeps a node that another request has found in the meantime. */
+    private synchronized void onSeedFound(String seed) {
+        switchToNode(searching ? seed : currentNode);
     }
 
     private Future<@Nullable Response> send(Request request, int redirectsLeft) {
@@ -98,14 +128,21 @@ final class ClusterClient implements PooledClient {
         });
     }
 
-    /**
-     * Sends future requests to the given node. Closes the clients for all other nodes except the seeds, because node
-     * addresses change over time and unused clients would accumulate.
-     */
-    private void switchToNode(String address) {
+    /** Sends future requests to the given node, and gives the requests to other nodes time to finish. */
+    private synchronized void switchToNode(String address) {
         currentNode = address;
+        searching = false;
+        vertx.cancelTimer(cleanupTimer);
+        cleanupTimer = vertx.setTimer(cleanupDelayMillis, _ -> closeOtherClients());
+    }
+
+    /**
+     * Keeps unused clients from accumulating. This also moves the subscription to the node that holds the lease, so
+     * that no other node can delay notifications.
+     */
+    private synchronized void closeOtherClients() {
         for (var cached : Set.copyOf(clients.keySet())) {
-            if (!cached.equals(address) && !seedAddresses.contains(cached)) {
+            if (!searching && !cached.equals(currentNode)) {
                 Optional.ofNullable(clients.remove(cached)).ifPresent(Redis::close);
             }
         }

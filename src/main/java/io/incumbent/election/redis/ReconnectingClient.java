@@ -13,8 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * A client for a standalone Redis server or a Sentinel deployment that replaces its underlying Vert.x client when
- * necessary.
+ * A client for a single server that replaces its underlying Vert.x client when necessary.
  *
  * <p>This class is hand-written because the Vert.x client has two limitations. When Redis has reached its connection
  * limit, connection attempts hang and leak pool slots until the pool is exhausted. The client's password also cannot be
@@ -32,6 +31,7 @@ final class ReconnectingClient implements PooledClient {
     private final long timeoutMillis;
     private final List<HostRefresh> hosts;
     private volatile Client current;
+    private boolean closed;
 
     private record Client(Redis redis, RedisCredentials credentials) {}
 
@@ -70,7 +70,8 @@ final class ReconnectingClient implements PooledClient {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed = true;
         current.redis().close();
     }
 
@@ -103,6 +104,10 @@ final class ReconnectingClient implements PooledClient {
 
     /** Switches to the new client, and closes the previous one after its requests have had time to finish. */
     private synchronized void switchTo(Client next) {
+        if (closed) {
+            next.redis().close();
+            return;
+        }
         var previous = current;
         current = next;
         vertx.setTimer(timeoutMillis, _ -> previous.redis().close());

@@ -13,26 +13,28 @@ import io.vertx.redis.client.Response;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for Sentinels that have their own credentials. It is hand-written because the Vert.x client sends the same
- * credentials to the Sentinels and to Redis. Like that client, it looks up the primary again after the topology cache
- * has expired.
+ * A client for the primary that the Sentinels report. It looks up the primary again after the topology cache has
+ * expired, and closes the connections to a former primary, which also moves the subscription.
+ *
+ * <p>This class is hand-written because the Vert.x client blocks all requests while one Sentinel does not respond, and
+ * cannot send different credentials to the Sentinels and to Redis.
  */
 final class SentinelClient implements PooledClient {
 
-    /** The text that the Vert.x client also uses when no Sentinel has named the primary. */
     static final String LOOKUP_FAILED = "Cannot connect to any of the provided endpoints";
 
-    /** Splits a URL into its parts. The credentials and the path apply only to Redis. */
-    private static final Pattern ADDRESS =
-            Pattern.compile("(?<scheme>\\w+://)(?<credentials>(?:[^/?#]*@)?)(?<server>[^/?#]*)(?<suffix>.*)");
+    /** A shorter list is repeated, because one address can be a load balancer in front of several Sentinels. */
+    private static final int MIN_ATTEMPTS = 3;
 
     private final Vertx vertx;
     private final RedisOptions options;
+    private final List<SentinelAddress> addresses;
     private final List<Redis> sentinels;
+    private final List<HostRefresh> hosts;
     private final Function<String, Redis> primaryFactory;
 
     /** The index of the Sentinel that responded last, which is queried first. */
@@ -43,19 +45,21 @@ final class SentinelClient implements PooledClient {
 
     private record Primary(String address, Redis client) {}
 
+    private record Report(int sentinel, String primaryAddress) {}
+
     /** Creates the client. Each factory creates a client for the single server with the given address. */
     SentinelClient(
             Vertx vertx,
             RedisOptions options,
-            Function<String, Redis> sentinelFactory,
+            Function<SentinelAddress, Redis> sentinelFactory,
             Function<String, Redis> primaryFactory) {
         this.vertx = vertx;
         this.options = options;
         this.primaryFactory = primaryFactory;
-        this.sentinels = options.getEndpoints().stream()
-                .map(address -> ADDRESS.matcher(address).replaceFirst("${scheme}${server}"))
-                .map(sentinelFactory)
-                .toList();
+        this.addresses =
+                options.getEndpoints().stream().map(SentinelAddress::new).toList();
+        this.sentinels = addresses.stream().map(sentinelFactory).toList();
+        this.hosts = HostRefresh.forEndpoints(options.getEndpoints());
     }
 
     @Override
@@ -75,7 +79,7 @@ final class SentinelClient implements PooledClient {
     private synchronized Future<Redis> currentPrimary() {
         var current = lookup;
         if (current == null) {
-            current = findPrimary(preferred, sentinels.size() - 1).map(this::switchTo);
+            current = findPrimary().map(this::switchTo);
             lookup = current;
             current.onComplete(_ -> vertx.setTimer(Math.max(1, options.getTopologyCacheTTL()), _ -> expireLookup()));
         }
@@ -86,29 +90,44 @@ final class SentinelClient implements PooledClient {
         lookup = null;
     }
 
-    private Future<String> findPrimary(int index, int retriesLeft) {
+    private Future<String> findPrimary() {
+        // Keep the unused Sentinels in the DNS cache, because they may be needed during a DNS outage.
+        hosts.forEach(host -> host.refresh(vertx.getOrCreateContext()));
+        int first = preferred;
+        var order = IntStream.range(0, Math.max(MIN_ATTEMPTS, sentinels.size()))
+                .mapToObj(offset -> (first + offset) % sentinels.size())
+                .toList();
+        return HedgedRequest.send(vertx, order, this::query)
+                .onSuccess(report -> prefer(report.sentinel()))
+                .map(Report::primaryAddress)
+                .recover(error ->
+                        Future.failedFuture(new IOException(LOOKUP_FAILED + ": " + error.getMessage(), error)));
+    }
+
+    /** An address with other credentials or another database remains a fallback, so that all instances agree. */
+    private void prefer(int index) {
+        preferred = addresses.get(index).hasSameSettingsAs(addresses.getFirst()) ? index : 0;
+    }
+
+    private Future<Report> query(int index) {
         var request =
                 Request.cmd(Command.SENTINEL).arg("GET-MASTER-ADDR-BY-NAME").arg(options.getMasterName());
         return sentinels
                 .get(index)
                 .send(request)
                 .timeout(2L * options.getNetClientOptions().getConnectTimeout(), MILLISECONDS)
-                .compose(reply -> primaryAddress(index, reply))
-                .onSuccess(_ -> preferred = index)
-                .recover(error -> retriesLeft > 0
-                        ? findPrimary((index + 1) % sentinels.size(), retriesLeft - 1)
-                        : Future.failedFuture(new IOException(LOOKUP_FAILED + ": " + error.getMessage(), error)));
+                .compose(reply -> toReport(index, reply));
     }
 
-    private Future<String> primaryAddress(int index, @Nullable Response reply) {
+    private Future<Report> toReport(int index, @Nullable Response reply) {
         if (reply == null) {
             return Future.failedFuture(
                     "Sentinel does not monitor '" + options.getMasterName() + "'; check quarkus.redis.master-name");
         }
-        var host = reply.get(0).toString();
-        var server = (host.contains(":") ? "[" + host + "]" : host) + ":" + reply.get(1);
-        return Future.succeededFuture(ADDRESS.matcher(options.getEndpoints().get(index))
-                .replaceFirst("${scheme}${credentials}" + server + "${suffix}"));
+        var address = addresses
+                .get(index)
+                .primary(reply.get(0).toString(), reply.get(1).toInteger());
+        return Future.succeededFuture(new Report(index, address));
     }
 
     private synchronized Redis switchTo(String address) {

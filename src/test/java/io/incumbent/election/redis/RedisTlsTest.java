@@ -10,6 +10,8 @@ import io.incumbent.platform.tls.NeedsOpenssl;
 import io.incumbent.platform.tls.TestCa;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Ports;
+import io.incumbent.stores.ProcessGroup;
+import io.incumbent.stores.RedisSentinel;
 import io.incumbent.stores.RedisServer;
 import io.quarkus.redis.runtime.client.VertxRedisClientFactory;
 import io.vertx.core.Vertx;
@@ -17,6 +19,7 @@ import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.redis.client.Command;
 import io.vertx.redis.client.Redis;
+import io.vertx.redis.client.RedisClientType;
 import io.vertx.redis.client.RedisOptions;
 import io.vertx.redis.client.Request;
 import java.nio.file.Files;
@@ -104,6 +107,27 @@ class RedisTlsTest {
 
         settings.put("incumbent.redis.verify-hostname", "false");
         assertThat(ping(connect())).isEqualTo("PONG");
+    }
+
+    @Test
+    void usesTlsForSentinelAndPrimary() throws Exception {
+        int sentinelPort = Ports.free();
+        try (var processes = ProcessGroup.named("incumbent-sentinel").open()) {
+            RedisSentinel.startMonitoring(
+                    processes,
+                    server,
+                    "sentinel monitor encrypted 127.0.0.1 " + port + " 1",
+                    "tls-port " + sentinelPort,
+                    "tls-cert-file " + serverIdentity.certificate(),
+                    "tls-key-file " + serverIdentity.key(),
+                    "tls-ca-cert-file " + ca.certificate());
+            var options = configure(List.of("rediss://127.0.0.1:" + sentinelPort))
+                    .setType(RedisClientType.SENTINEL)
+                    .setMasterName("encrypted");
+            var client = ClientOptions.createClient(vertx, options, () -> RedisCredentials.ofPassword(""));
+
+            assertThat(ping(client)).isEqualTo("PONG");
+        }
     }
 
     @Test

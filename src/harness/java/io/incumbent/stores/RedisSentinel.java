@@ -1,19 +1,17 @@
-package io.incumbent.process;
+package io.incumbent.stores;
 
-import io.incumbent.stores.Ports;
-import io.incumbent.stores.ProcessGroup;
-import io.incumbent.stores.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 import redis.clients.jedis.Jedis;
 
 /** A single real Sentinel that monitors one primary and promotes its replica soon after the primary fails. */
-final class RedisSentinel {
+public final class RedisSentinel {
 
-    static final String PRIMARY = "primary";
+    public static final String PRIMARY = "primary";
 
     private final int port;
 
@@ -21,19 +19,22 @@ final class RedisSentinel {
         this.port = port;
     }
 
-    static RedisSentinel startMonitoring(ProcessGroup processes, RedisServer primary) throws IOException {
+    /** Starts a Sentinel. Each setting is an additional line of its configuration file. */
+    public static RedisSentinel startMonitoring(ProcessGroup processes, RedisServer primary, String... settings)
+            throws IOException {
         int port = Ports.free();
-        var directory = Files.createDirectory(processes.directory().resolve("sentinel"));
+        var directory = Files.createDirectory(processes.directory().resolve("sentinel-" + port));
         // Sentinel stores its state in its configuration file.
         var configuration = Files.writeString(
-                directory.resolve("sentinel.conf"), """
+                directory.resolve("sentinel.conf"),
+                """
                 port %d
                 bind 127.0.0.1
                 dir %s
                 sentinel monitor %s 127.0.0.1 %d 1
                 sentinel down-after-milliseconds %3$s 500
                 sentinel failover-timeout %3$s 2000
-                """.formatted(port, directory, PRIMARY, primary.port()));
+                """.formatted(port, directory, PRIMARY, primary.port()) + String.join("\n", settings));
         processes.start(
                 List.of(primary.executable().toString(), configuration.toString(), "--sentinel"),
                 Map.of(),
@@ -44,20 +45,28 @@ final class RedisSentinel {
     }
 
     /** Returns the port of the primary according to Sentinel. */
-    int primaryPort() {
-        try (var jedis = new Jedis("127.0.0.1", port)) {
-            return Integer.parseInt(jedis.sentinelGetMasterAddrByName(PRIMARY).getLast());
-        }
+    public int primaryPort() {
+        return Integer.parseInt(
+                withClient(jedis -> jedis.sentinelGetMasterAddrByName(PRIMARY)).getLast());
     }
 
     /** Returns the number of replicas that Sentinel has discovered. */
-    int replicaCount() {
-        try (var jedis = new Jedis("127.0.0.1", port)) {
-            return jedis.sentinelReplicas(PRIMARY).size();
+    public int replicaCount() {
+        return withClient(jedis -> jedis.sentinelReplicas(PRIMARY)).size();
+    }
+
+    /** Runs {@code work} on a new connection. */
+    public <T> T withClient(Function<Jedis, T> work) {
+        try (var jedis = new Jedis("127.0.0.1", port, 60_000)) {
+            return work.apply(jedis);
         }
     }
 
-    String url() {
+    public int port() {
+        return port;
+    }
+
+    public String url() {
         return "redis://127.0.0.1:" + port;
     }
 }
