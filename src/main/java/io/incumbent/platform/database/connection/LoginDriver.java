@@ -4,22 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.network.HostOrder;
 import io.quarkus.runtime.annotations.RegisterForReflection;
-import java.net.NoRouteToHostException;
 import java.net.URLEncoder;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,54 +57,6 @@ public final class LoginDriver extends Driver {
         FailedLogin(String url) {
             super(null, null, false, false);
             this.url = url;
-        }
-    }
-
-    /**
-     * Orders hosts by the outcome of their last login. After one failed login to the primary, the driver starts over
-     * with the first host in the URL. If that host does not respond, a caller with a short timeout never gets past it.
-     *
-     * <p>Hosts are not tried concurrently, because a former primary that still accepts writes could respond first.
-     */
-    private static final class HostOrder {
-        private final Set<HostSpec> everConnected = new HashSet<>();
-
-        /** Contains the hosts whose last login failed. Lower ranks come first, and all other hosts have rank 0. */
-        private final Map<HostSpec, Long> ranks = new HashMap<>();
-
-        private long timeouts;
-
-        synchronized List<CandidateHost> sort(Iterable<CandidateHost> candidates) {
-            var sorted = new ArrayList<CandidateHost>();
-            candidates.forEach(sorted::add);
-            // With targetServerType=preferPrimary, the candidates that accept any server must remain last.
-            sorted.sort(Comparator.comparing((CandidateHost host) -> host.targetServerType == HostRequirement.any)
-                    .thenComparingLong(host -> ranks.getOrDefault(host.hostSpec, 0L)));
-            return sorted;
-        }
-
-        synchronized void onSuccess(HostSpec host) {
-            everConnected.add(host);
-            ranks.remove(host);
-        }
-
-        synchronized void onFailure(HostSpec host, SQLException error) {
-            boolean abandoned = Thread.currentThread().isInterrupted();
-            if (abandoned && everConnected.contains(host) && !ranks.containsKey(host)) {
-                return; // A caller that gives up is no reason to leave a working host.
-            }
-            if (abandoned || Causes.anyMatch(error, HostOrder::isUnresponsive)) {
-                timeouts++;
-                ranks.put(host, timeouts);
-            } else {
-                ranks.put(host, everConnected.contains(host) ? -1L : 0L);
-            }
-        }
-
-        /** The driver reports its login timeout only in the message. */
-        private static boolean isUnresponsive(Throwable cause) {
-            return cause instanceof NoRouteToHostException
-                    || Causes.message(cause).contains("timed out");
         }
     }
 
