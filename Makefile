@@ -108,7 +108,7 @@ stress-pools: $(BUILT) ## Run 200 threads against small pools while connections 
 	@scripts/test stress-pools $(SECONDS)
 chaos-signals: $(BUILT) ## Verify that faults lose no signal. SIGNALS=10000 LEASE_STORE=redis|postgresql|switch
 	@scripts/test chaos-signals
-chaos-run: $(BUILT) ## Run work under faults. MODE=daemon|cron|sessions|outages|zones OUTAGE=recommended ROUNDS= SEED=1
+chaos-run: $(BUILT) ## Run work under faults. MODE=daemon|cron|sessions|outages|zones|hosts OUTAGE= POOLER= ROUNDS= SEED=
 	@scripts/test chaos-run
 chaos-kube: require-cluster $(BUILT) ## Verify that no webhook is lost during failovers on Kubernetes. EVENTS=10000
 	@scripts/test chaos-kube

@@ -23,14 +23,22 @@ public final class AdministratorSetup {
     private final String url;
 
     private AdministratorSetup(PostgresServer server) {
-        PostgresServer.execute(server.url(), "CREATE ROLE administrator LOGIN CREATEROLE CREATEDB");
-        PostgresServer.execute(server.url() + "?user=" + ADMINISTRATOR, "CREATE DATABASE incumbent");
-        this.url = server.url("incumbent");
+        this(server.url(), server.url("incumbent"));
+    }
+
+    private AdministratorSetup(String serverUrl, String url) {
+        PostgresServer.execute(serverUrl, "CREATE ROLE administrator LOGIN CREATEROLE CREATEDB");
+        PostgresServer.execute(serverUrl + "?user=" + ADMINISTRATOR, "CREATE DATABASE incumbent");
+        this.url = url;
     }
 
     /** Sets up one role that owns the tables and another that uses them. */
     public static AdministratorSetup twoRoles(PostgresServer server) {
-        var setup = new AdministratorSetup(server);
+        return twoRoles(server.url(), server.url("incumbent"));
+    }
+
+    static AdministratorSetup twoRoles(String serverUrl, String databaseUrl) {
+        var setup = new AdministratorSetup(serverUrl, databaseUrl);
         setup.runScript("setup.sql", ADMINISTRATOR);
         setup.runScript("setup.sql", ADMINISTRATOR);
         setup.migrate(OWNER);

@@ -56,13 +56,21 @@ final class NetworkNamespace {
     /** Runs {@code ip} commands, one per line. */
     void configure(String commands) throws IOException {
         var batch = Files.writeString(Path.of(log + ".batch"), commands + "\n");
-        processes.run(wrap(Program.IP.path(), "-batch", batch.toString()), log, TIMEOUT_SECONDS);
+        run(Program.IP.path(), "-batch", batch.toString());
+    }
+
+    void run(String... command) throws IOException {
+        processes.run(wrap(command), log, TIMEOUT_SECONDS);
     }
 
     /** Returns an unconnected socket in this namespace. */
     Socket newSocket() {
+        return newSocketIn(path());
+    }
+
+    static Socket newSocketIn(String path) {
         // Unlike new Socket(), this creates the file descriptor immediately.
-        return open(() -> SocketChannel.open().socket());
+        return openIn(path, () -> SocketChannel.open().socket());
     }
 
     /**
@@ -70,7 +78,11 @@ final class NetworkNamespace {
      * short-lived thread has to enter the namespace. The opener must not start threads, which would inherit it.
      */
     <T> T open(Opener<T> opener) {
-        return CompletableFuture.supplyAsync(() -> enterAndOpen(opener), Thread.ofPlatform()::start)
+        return openIn(path(), opener);
+    }
+
+    private static <T> T openIn(String path, Opener<T> opener) {
+        return CompletableFuture.supplyAsync(() -> enterAndOpen(path, opener), Thread.ofPlatform()::start)
                 .join();
     }
 
@@ -79,10 +91,10 @@ final class NetworkNamespace {
         T open() throws IOException;
     }
 
-    private <T> T enterAndOpen(Opener<T> opener) {
+    private static <T> T enterAndOpen(String path, Opener<T> opener) {
         try (var arena = Arena.ofConfined()) {
             int file = call(
-                    "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), arena.allocateFrom(path()), O_RDONLY);
+                    "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), arena.allocateFrom(path), O_RDONLY);
             try {
                 call("setns", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT), file, CLONE_NEWNET);
             } finally {
@@ -90,12 +102,12 @@ final class NetworkNamespace {
             }
             return opener.open();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new UncheckedIOException("cannot open a socket in " + path, e);
         }
     }
 
     @SuppressWarnings("restricted") // The JDK has no API for namespaces.
-    private int call(String function, FunctionDescriptor signature, Object... arguments) throws IOException {
+    private static int call(String function, FunctionDescriptor signature, Object... arguments) throws IOException {
         var linker = Linker.nativeLinker();
         var handle = linker.downcallHandle(linker.defaultLookup().findOrThrow(function), signature);
         int result;
@@ -105,12 +117,12 @@ final class NetworkNamespace {
             throw new IllegalStateException(e);
         }
         if (result < 0) {
-            throw new IOException(function + " failed for " + path());
+            throw new IOException(function + " failed");
         }
         return result;
     }
 
-    private String path() {
+    String path() {
         return "/proc/" + pid() + "/ns/net";
     }
 }

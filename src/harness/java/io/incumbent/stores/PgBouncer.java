@@ -51,27 +51,53 @@ public final class PgBouncer implements AutoCloseable {
         int port = Ports.free();
         try {
             var directory = Files.createTempDirectory("incumbent-pgbouncer-");
-            var users = directory.resolve("users");
-            // Every user must be listed. The passwords are empty because the server uses trust authentication.
-            Files.writeString(
-                    users,
-                    Stream.of(PostgresServer.USER, "incumbent", "incumbent_owner")
-                            .map("\"%s\" \"\"\n"::formatted)
-                            .collect(Collectors.joining()));
-            var merged = new HashMap<>(Map.of(
-                    "listen_addr", "127.0.0.1",
-                    "listen_port", Integer.toString(port),
-                    "unix_socket_dir", "",
-                    "auth_type", "trust",
-                    "auth_file", users.toString(),
-                    "pool_mode", "transaction",
-                    "server_login_retry", "1"));
-            merged.putAll(settings);
-            Files.write(directory.resolve("ini"), configLines(serverPort, merged));
+            configure(directory, port, serverPort, settings);
             return new PgBouncer(directory, port);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Starts PgBouncer in a zone, in front of that zone's server, and returns its port. It stops with the group. */
+    static int startIn(Zone zone, ProcessGroup processes, int serverPort) throws IOException {
+        int port = Ports.free();
+        var directory = Files.createTempDirectory(processes.directory(), "pgbouncer-");
+        configure(directory, port, serverPort, Map.of("listen_addr", zone.address()));
+        var log = directory.resolve("log");
+        processes.start(zone.namespace().wrap(command(directory).toArray(String[]::new)), Map.of(), log);
+        LogTail.awaitMatch(log, Integer.MAX_VALUE, "process up");
+        return port;
+    }
+
+    private static void configure(Path directory, int port, int serverPort, Map<String, String> settings)
+            throws IOException {
+        var users = directory.resolve("users");
+        // Every user must be listed. The passwords are empty because the server uses trust authentication.
+        Files.writeString(
+                users,
+                Stream.of(PostgresServer.USER, "incumbent", "incumbent_owner")
+                        .map("\"%s\" \"\"\n"::formatted)
+                        .collect(Collectors.joining()));
+        var merged = new HashMap<>(Map.of(
+                "listen_addr", "127.0.0.1",
+                "listen_port", Integer.toString(port),
+                "unix_socket_dir", "",
+                "auth_type", "trust",
+                "auth_file", users.toString(),
+                "pool_mode", "transaction",
+                "server_login_retry", "1"));
+        merged.putAll(settings);
+        Files.write(directory.resolve("ini"), configLines(serverPort, merged));
+    }
+
+    private static List<String> command(Path directory) {
+        var command = new ArrayList<String>();
+        if ("root".equals(System.getProperty("user.name"))) {
+            command.addAll(List.of("unshare", "-U")); // PgBouncer refuses to run as root.
+        }
+        command.addAll(
+                List.of(Program.PGBOUNCER.path(), directory.resolve("ini").toString()));
+        return command;
     }
 
     private static List<String> configLines(int serverPort, Map<String, String> settings) {
@@ -123,13 +149,7 @@ public final class PgBouncer implements AutoCloseable {
     }
 
     private Process launch() throws IOException {
-        var command = new ArrayList<String>();
-        if ("root".equals(System.getProperty("user.name"))) {
-            command.addAll(List.of("unshare", "-U")); // PgBouncer refuses to run as root.
-        }
-        command.addAll(
-                List.of(Program.PGBOUNCER.path(), directory.resolve("ini").toString()));
-        return new ProcessBuilder(command)
+        return new ProcessBuilder(command(directory))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
                 .start();

@@ -34,7 +34,8 @@ public enum Program {
     PGBOUNCER("pgbouncer"),
     PGPOOL("pgpool"),
     QEMU_X86_64("qemu-x86_64-static"),
-    SCHEMATHESIS("schemathesis");
+    SCHEMATHESIS("schemathesis"),
+    TC("tc");
 
     private final String command;
 

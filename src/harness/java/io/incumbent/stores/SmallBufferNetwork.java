@@ -32,8 +32,7 @@ public final class SmallBufferNetwork implements AutoCloseable {
 
     public SmallBufferNetwork() throws IOException {
         namespace.configure("link set lo mtu 1500 up");
-        processes.run(
-                namespace.wrap("sh", "-c", BUFFER_SIZES), processes.directory().resolve("buffers.log"), 60);
+        namespace.run("sh", "-c", BUFFER_SIZES);
     }
 
     /** Returns a command prefix that execs a program in this network. */

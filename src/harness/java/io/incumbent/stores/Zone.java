@@ -2,6 +2,8 @@ package io.incumbent.stores;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 
 /** One host of a {@link ZoneNetwork}, which stands for an availability zone. */
@@ -16,7 +18,7 @@ public final class Zone {
     }
 
     /** Returns the zone's IP address, which only the zones can reach. */
-    String address() {
+    public String address() {
         return "10.0.0." + number;
     }
 
@@ -37,6 +39,12 @@ public final class Zone {
     public TcpProxy forward(int port) {
         return new TcpProxy(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port), () -> port, namespace::newSocket);
+    }
+
+    /** Makes a loopback port of the host reachable at this zone's address, on the port of the returned proxy. */
+    public TcpProxy serve(int hostPort) {
+        int port = Ports.free();
+        return new TcpProxy(namespace.open(() -> new ServerSocket(port)), () -> hostPort, Socket::new);
     }
 
     @Override

@@ -3,19 +3,22 @@ package io.incumbent.stores;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/** Three zones that are connected to a bridge, and to nothing else. They exist until their process group closes. */
+/** Zones that are connected to a bridge, and to nothing else. They exist until their process group closes. */
 public final class ZoneNetwork {
 
-    private static final int ZONES = 3;
+    /** With the default sizes, the kernel would buffer a whole message, and a sender would rarely have to wait. */
+    private static final String SMALL_BUFFERS =
+            "cd /proc/sys/net/ipv4 && echo 4096 16384 32768 >tcp_wmem && echo 4096 32768 32768 >tcp_rmem";
 
     private final NetworkNamespace bridge;
     private final List<Zone> zones = new ArrayList<>();
 
-    public ZoneNetwork(ProcessGroup processes) throws IOException {
+    public ZoneNetwork(ProcessGroup processes, int size) throws IOException {
         bridge = new NetworkNamespace(processes);
         bridge.configure("link add name bridge0 up type bridge");
-        for (int number = 1; number <= ZONES; number++) {
+        for (int number = 1; number <= size; number++) {
             zones.add(new Zone(number, new NetworkNamespace(processes)));
         }
         for (var zone : zones) {
@@ -31,9 +34,10 @@ public final class ZoneNetwork {
     private void attach(Zone zone) throws IOException {
         bridge.configure("link add name %s up master bridge0 type veth peer name eth0 netns %s"
                 .formatted(zone, zone.namespace().pid()));
+        // With segmentation offload, up to 64 kB would cross the link as one packet, regardless of the MTU.
         zone.namespace().configure("""
                 link set dev lo up
-                link set dev eth0 address %s up
+                link set dev eth0 address %s mtu 1500 gso_max_segs 1 up
                 address add %s/24 dev eth0
                 """.formatted(zone.macAddress(), zone.address()));
         // Static entries keep a partition silent. With ARP, connections would soon fail with "No route to host".
@@ -43,17 +47,35 @@ public final class ZoneNetwork {
         }
     }
 
+    /**
+     * Limits the rate at which each zone sends, so that little traffic keeps a link busy, and a partition is likely to
+     * interrupt a message. Call this before any server starts.
+     */
+    public void throttle() throws IOException {
+        for (var zone : zones) {
+            zone.namespace().run("sh", "-c", SMALL_BUFFERS);
+            zone.namespace()
+                    .run(
+                            "sh",
+                            "-c",
+                            "\"$0\" qdisc add dev eth0 root tbf rate 12mbit burst 4k limit 1m",
+                            Program.TC.path());
+        }
+    }
+
     public List<Zone> zones() {
         return List.copyOf(zones);
     }
 
     /** Returns the zone that comes the given number of positions after another, wrapping around. */
     public Zone after(Zone zone, int positions) {
-        return zones.get(Math.floorMod(zones.indexOf(zone) + positions, ZONES));
+        return zones.get(Math.floorMod(zones.indexOf(zone) + positions, zones.size()));
     }
 
     public List<Zone> others(Zone zone) {
-        return List.of(after(zone, 1), after(zone, 2));
+        return IntStream.range(1, zones.size())
+                .mapToObj(positions -> after(zone, positions))
+                .toList();
     }
 
     /** Silently drops all packets between the zone and the others. */

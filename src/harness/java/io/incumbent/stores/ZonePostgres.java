@@ -68,7 +68,7 @@ public final class ZonePostgres implements AutoCloseable {
         return new Server(zone, port, new PostgresDataDirectory(directory, PostgresTemplate.program(), options));
     }
 
-    private int port(Zone zone) {
+    int port(Zone zone) {
         return requireNonNull(forwards.get(zone)).port();
     }
 

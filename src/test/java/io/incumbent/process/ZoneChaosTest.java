@@ -48,13 +48,13 @@ class ZoneChaosTest {
     @Test
     void workFailsOverWithoutOverlap() throws Exception {
         try (var processes = ProcessGroup.named("incumbent-zones").open()) {
-            var network = new ZoneNetwork(processes);
+            var network = new ZoneNetwork(processes, 3);
             try (var redis = new ZoneRedis(processes, network);
                     var postgres = new ZonePostgres(processes, network);
-                    var program =
-                            new ZoneGroup(processes, network, Work.PROGRAM, settings(Work.PROGRAM, postgres, redis));
-                    var session =
-                            new ZoneGroup(processes, network, Work.SESSION, settings(Work.SESSION, postgres, redis))) {
+                    var program = new ZoneGroup(
+                            processes, network.zones(), Work.PROGRAM, settings(Work.PROGRAM, postgres, redis));
+                    var session = new ZoneGroup(
+                            processes, network.zones(), Work.SESSION, settings(Work.SESSION, postgres, redis))) {
                 run(new ZoneChaos(network, postgres, redis, List.of(program, session)));
             }
         }

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.process.OutageGroup.Work;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.Zone;
-import io.incumbent.stores.ZoneNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -22,7 +21,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.awaitility.core.ConditionFactory;
 
-/** An election group with one instance in each zone, and the checks of its work. */
+/** An election group with one instance in each of its zones, and the checks of its work. */
 final class ZoneGroup implements AutoCloseable {
 
     /** Work that makes no step for this long counts as interrupted. */
@@ -31,12 +30,16 @@ final class ZoneGroup implements AutoCloseable {
     private final String name;
     private final List<ZoneMember> members = new ArrayList<>();
 
-    ZoneGroup(ProcessGroup processes, ZoneNetwork network, Work work, Map<String, String> settings) throws IOException {
+    ZoneGroup(ProcessGroup processes, List<Zone> zones, Work work, Map<String, String> settings) throws IOException {
         this.name = work.name().toLowerCase(Locale.ROOT);
         var groupSettings = InstanceCluster.withOverrides(settings, Map.of("INCUMBENT_ELECTION_GROUP", name));
-        for (var zone : network.zones()) {
+        for (var zone : zones) {
             members.add(new ZoneMember(processes, zone, work, groupSettings));
         }
+    }
+
+    List<ZoneMember> members() {
+        return List.copyOf(members);
     }
 
     ZoneMember member(Zone zone) {

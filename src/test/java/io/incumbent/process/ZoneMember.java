@@ -96,6 +96,12 @@ final class ZoneMember implements AutoCloseable {
         return cluster.isLeader(instance());
     }
 
+    /** Returns the instance's term if it reports that it is the leader. */
+    Optional<Long> leaderTerm() {
+        return cluster.view(instance()).filter(LeadershipView::isLeader).map(view -> view.term()
+                .orElseThrow());
+    }
+
     JsonNode status() {
         return cluster.client().getJson(instance().httpPort(), "/status").orElse(MissingNode.getInstance());
     }
