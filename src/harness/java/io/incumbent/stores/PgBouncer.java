@@ -48,10 +48,15 @@ public final class PgBouncer implements AutoCloseable {
 
     /** Starts PgBouncer in front of the server on the given port, such as a standby. */
     public static PgBouncer start(int serverPort, Map<String, String> settings) {
+        return start("127.0.0.1", serverPort, settings);
+    }
+
+    /** Starts PgBouncer in front of the server on the given host, which can be the directory of a Unix socket. */
+    public static PgBouncer start(String serverHost, int serverPort, Map<String, String> settings) {
         int port = Ports.free();
         try {
             var directory = Files.createTempDirectory("incumbent-pgbouncer-");
-            configure(directory, port, serverPort, settings);
+            configure(directory, port, serverHost, serverPort, settings);
             return new PgBouncer(directory, port);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -62,14 +67,14 @@ public final class PgBouncer implements AutoCloseable {
     static int startIn(Zone zone, ProcessGroup processes, int serverPort) throws IOException {
         int port = Ports.free();
         var directory = Files.createTempDirectory(processes.directory(), "pgbouncer-");
-        configure(directory, port, serverPort, Map.of("listen_addr", zone.address()));
+        configure(directory, port, "127.0.0.1", serverPort, Map.of("listen_addr", zone.address()));
         var log = directory.resolve("log");
         processes.start(zone.namespace().wrap(command(directory).toArray(String[]::new)), Map.of(), log);
         LogTail.awaitMatch(log, Integer.MAX_VALUE, "process up");
         return port;
     }
 
-    private static void configure(Path directory, int port, int serverPort, Map<String, String> settings)
+    private static void configure(Path directory, int port, String serverHost, int serverPort, Map<String, String> settings)
             throws IOException {
         var users = directory.resolve("users");
         // Every user must be listed. The passwords are empty because the server uses trust authentication.
@@ -87,7 +92,7 @@ public final class PgBouncer implements AutoCloseable {
                 "pool_mode", "transaction",
                 "server_login_retry", "1"));
         merged.putAll(settings);
-        Files.write(directory.resolve("ini"), configLines(serverPort, merged));
+        Files.write(directory.resolve("ini"), configLines(serverHost, serverPort, merged));
     }
 
     private static List<String> command(Path directory) {
@@ -100,8 +105,8 @@ public final class PgBouncer implements AutoCloseable {
         return command;
     }
 
-    private static List<String> configLines(int serverPort, Map<String, String> settings) {
-        var lines = new ArrayList<>(List.of("[databases]", "* = host=127.0.0.1 port=" + serverPort, "[pgbouncer]"));
+    private static List<String> configLines(String serverHost, int serverPort, Map<String, String> settings) {
+        var lines = new ArrayList<>(List.of("[databases]", "* = host=" + serverHost + " port=" + serverPort, "[pgbouncer]"));
         settings.forEach((key, value) -> lines.add(key + " = " + value));
         return lines;
     }
