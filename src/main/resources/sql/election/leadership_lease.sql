@@ -6,8 +6,14 @@
 -- The first statement of every write. It makes the commit asynchronous and creates the group's row if necessary. If two
 -- instances create the row at the same time, one waits for the other, and its next statement sees the row. Like any
 -- INSERT, this statement fails on a standby server.
+--
+-- ON CONFLICT alone would wait for a lost leader's unfinished renewal. The standby would take the timeout for an outage,
+-- and give that leader time to resume.
 INSERT INTO leadership_lease (group_name)
-SELECT :group_name FROM set_config('synchronous_commit', 'off', true) ON CONFLICT DO NOTHING;
+SELECT :group_name
+ WHERE CASE WHEN set_config('synchronous_commit', 'off', true) IS NOT NULL
+            THEN NOT EXISTS (SELECT FROM leadership_lease WHERE group_name = :group_name) END
+    ON CONFLICT DO NOTHING;
 
 -- name: cap_expiry
 -- Shortens a lease that would outlast its own TTL, which is safe because its holder acts for less than one TTL after

@@ -112,6 +112,17 @@ class PostgresLeaseTest implements LeaseContract {
     }
 
     @Test
+    void rejectsBidWithoutWaitingForUnfinishedRenewal() throws SQLException {
+        lease.acquire(OUR_BID, record(OUR_BID, 7), TIMEOUT);
+        try (var lostLeader = PostgresServer.connect(database.url)) {
+            lostLeader.setAutoCommit(false);
+            lostLeader.createStatement().execute("UPDATE leadership_lease SET expires_at = clock_timestamp() + ttl");
+
+            assertThat(async(() -> bid(THEIR_BID))).succeedsWithin(TIMEOUT).isInstanceOf(Rejected.class);
+        }
+    }
+
+    @Test
     void rejectedBidsAndReadsWriteNothing() {
         lease.acquire(OUR_BID, record(OUR_BID, 7), TIMEOUT);
         var before = database.rows("SELECT xmin, xmax, ctid FROM leadership_lease");
