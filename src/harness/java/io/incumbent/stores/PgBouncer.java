@@ -74,7 +74,8 @@ public final class PgBouncer implements AutoCloseable {
         return port;
     }
 
-    private static void configure(Path directory, int port, String serverHost, int serverPort, Map<String, String> settings)
+    private static void configure(
+            Path directory, int port, String serverHost, int serverPort, Map<String, String> settings)
             throws IOException {
         var users = directory.resolve("users");
         // Every user must be listed. The passwords are empty because the server uses trust authentication.
@@ -106,7 +107,8 @@ public final class PgBouncer implements AutoCloseable {
     }
 
     private static List<String> configLines(String serverHost, int serverPort, Map<String, String> settings) {
-        var lines = new ArrayList<>(List.of("[databases]", "* = host=" + serverHost + " port=" + serverPort, "[pgbouncer]"));
+        var lines = new ArrayList<>(
+                List.of("[databases]", "* = host=" + serverHost + " port=" + serverPort, "[pgbouncer]"));
         settings.forEach((key, value) -> lines.add(key + " = " + value));
         return lines;
     }

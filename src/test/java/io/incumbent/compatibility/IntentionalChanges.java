@@ -18,6 +18,7 @@ final class IntentionalChanges {
             "incumbent.schema.lock-timeout=10s",
             // With the old value, a lost host could block all instances for longer than a TTL.
             "incumbent.schema.lock-holder-idle-timeout=30s",
+            "incumbent.schema.holder-silence=30s",
             "incumbent.sources.*.secret-pointer=/secret", // These three defaults now come from the scheme.
             "incumbent.sources.*.signature-encoding=hex",
             "incumbent.sources.*.signed={body}",
