@@ -31,6 +31,7 @@ import static io.incumbent.process.CutSteps.START;
 import static io.incumbent.process.CutSteps.STOP;
 import static io.incumbent.process.CutSteps.SURVIVOR_LEADS;
 import static io.incumbent.process.CutSteps.SWITCHOVER;
+import static io.incumbent.process.CutSteps.TABLES_UNLOCKED;
 import static io.incumbent.process.CutSteps.TAKES_OVER;
 import static io.incumbent.process.CutSteps.WEBHOOK;
 import static io.incumbent.process.CutSteps.post;
@@ -127,6 +128,8 @@ enum CutScenario {
 
     MIGRATION_LOCK("pg_try_advisory_lock", EMPTY_SCHEMA, MIGRATE, NOTHING),
     MIGRATION("CREATE TABLE signals", EMPTY_SCHEMA, MIGRATE, NOTHING),
+    // Running instances cannot terminate the owner's session, so the server must end it without help.
+    MIGRATION_ALONE("CREATE TABLE signals", EMPTY_SCHEMA, victim(MIGRATE), TABLES_UNLOCKED),
     MIGRATION_AT_STARTUP("CREATE TABLE signals", EMPTY_SCHEMA, victim(START), SURVIVOR_LEADS),
 
     FENCED_WRITE_WITH_LEADER(

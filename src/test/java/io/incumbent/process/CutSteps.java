@@ -131,6 +131,10 @@ final class CutSteps {
     static final Step SWITCHOVER = successor(START).then(successor(TAKES_OVER));
     static final Step DELIVERED = group -> group.awaitRow(ALL_COMPLETED);
 
+    static final Step TABLES_UNLOCKED = group -> group.awaitRow("""
+            SELECT 1 FROM pg_locks l JOIN pg_database d ON d.oid = l.database
+             WHERE d.datname = current_database() AND l.mode = 'AccessExclusiveLock' HAVING count(*) = 0""");
+
     private CutSteps() {}
 
     static Step victim(Action action) {

@@ -126,7 +126,7 @@ final class SentinelClient implements PooledClient {
         }
         var address = addresses
                 .get(index)
-                .primary(reply.get(0).toString(), reply.get(1).toInteger());
+                .primary(reply.get(0).toString(), Integer.parseInt(reply.get(1).toString()));
         return Future.succeededFuture(new Report(index, address));
     }
 
