@@ -37,7 +37,7 @@ final class StatementLog {
             if (sql.contains("pg_is_in_recovery() AS granted") || sql.startsWith("SET ") || sql.startsWith("SHOW ")) {
                 return SPLIT_BRAIN_CHECK;
             }
-            if (sql.startsWith("WITH locks AS")) {
+            if (sql.contains("set_config('incumbent.leadership'")) {
                 return LOCK_INSPECTION;
             }
             if (sql.startsWith("ROLLBACK")) {

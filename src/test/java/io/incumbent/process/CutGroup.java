@@ -1,5 +1,6 @@
 package io.incumbent.process;
 
+import java.net.InetAddress;
 import static io.incumbent.process.InstanceCluster.withOverrides;
 import static java.util.Map.entry;
 import static java.util.stream.Collectors.joining;
@@ -91,7 +92,7 @@ final class CutGroup implements AutoCloseable {
                 "victim",
                 firstPort,
                 proxy.toPostgres(stores.address(route)),
-                proxy.toRedis(new InetSocketAddress("127.0.0.1", redis)));
+                proxy.toRedis(new InetSocketAddress(InetAddress.getLoopbackAddress(), redis)));
         survivor = new Host("survivor", firstPort + 1, postgres, redis);
         successor = new Host("successor", firstPort + 2, postgres, redis);
         set("ELECTION_GROUP", name);

@@ -1,5 +1,6 @@
 package io.incumbent.process;
 
+import java.net.InetAddress;
 import io.incumbent.stores.AdministratorSetup;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;
@@ -57,7 +58,7 @@ final class CutStores implements AutoCloseable {
     SocketAddress address(Route route) {
         return route == Route.DIRECT
                 ? UnixDomainSocketAddress.of(SOCKET_DIRECTORY + "/.s.PGSQL." + postgres.port())
-                : new InetSocketAddress("127.0.0.1", port(route));
+                : new InetSocketAddress(InetAddress.getLoopbackAddress(), port(route));
     }
 
     /** Creates a migrated database, and returns its name. */

@@ -43,6 +43,9 @@ class IdleCostTest {
     /** Each renewal runs one statement to renew or read the term, and one to poll for operator commands. */
     private static final int STATEMENTS_PER_RENEWAL = 2;
 
+    /** The locks are inspected once per renew interval, with one statement for the settings and one query. */
+    private static final int STATEMENTS_PER_INSPECTION = 2;
+
     /**
      * The interval between instance heartbeats. Each heartbeat runs two statements, because it also warms up the claim
      * statement.
@@ -178,7 +181,7 @@ class IdleCostTest {
                 .contains("\"hello\""));
         assertThat(cpuPercentages).allMatch(percent -> percent < MAX_CPU_PERCENT);
         assertThat(dispatcherStatements)
-                .isLessThan(STATEMENTS_PER_RENEWAL * renewals
+                .isLessThan((STATEMENTS_PER_RENEWAL + STATEMENTS_PER_INSPECTION) * renewals
                         + (elapsed.dividedBy(POLL_INTERVAL) + 2)
                                 * (MAX_STATEMENTS_PER_POLL + MAX_STATEMENTS_PER_SAMPLE));
     }

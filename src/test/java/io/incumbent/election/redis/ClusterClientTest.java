@@ -1,5 +1,6 @@
 package io.incumbent.election.redis;
 
+import org.jspecify.annotations.Nullable;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -90,7 +91,7 @@ class ClusterClientTest {
                 client.send(Request.cmd(Command.SET).arg("lease").arg("value")).map(String::valueOf));
     }
 
-    private static <T> T result(Future<T> future) throws Exception {
+    private static <T extends @Nullable Object> T result(Future<T> future) throws Exception {
         return future.toCompletionStage().toCompletableFuture().get(30, SECONDS);
     }
 }

@@ -1,5 +1,6 @@
 package io.incumbent.election.redis;
 
+import org.jspecify.annotations.Nullable;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -199,7 +200,7 @@ class SentinelClientTest {
         return result(client.send(Request.cmd(Command.CLIENT).arg("INFO")).map(String::valueOf));
     }
 
-    private static <T> T result(Future<T> future) throws Exception {
+    private static <T extends @Nullable Object> T result(Future<T> future) throws Exception {
         return future.toCompletionStage().toCompletableFuture().get(30, SECONDS);
     }
 }

@@ -103,7 +103,7 @@ class SilentHostTest {
     /** The outcome of a login is remembered for the whole JVM, so the port must not have been used before. */
     private static TcpProxy proxy(int port) {
         return new TcpProxy(
-                new InetSocketAddress("127.0.0.1", port),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 PostgresServer.shared().port());
     }
 
