@@ -14,6 +14,7 @@ SELECT set_config('incumbent.leadership', coalesce(to_regclass('leadership')::oi
 -- name: select_holders
 -- Lists the transactions that hold one of Incumbent's advisory locks, or more than a reader's lock on one of its tables.
 -- See LockHolder for the columns. A commit that waits for a synchronous replica is left out, because it must not be ended.
+-- While such a commit is overdue, so is any backend whose activity is hidden, because it probably waits as well.
 --
 -- In pg_locks, classid and objid are the upper and lower halves of an advisory lock's key. An application's foreign key
 -- to a signal takes a RowShareLock, which does not count. incumbent_fence reads its limit from pg_proc, and that lock
@@ -66,6 +67,8 @@ SELECT h.*, pg_get_userbyid(a.usesysid) AS role_name, a.application_name,
             GROUP BY pid HAVING bool_or(NOT granted) AND bool_or(kind IN ('fence', 'read', 'table'))) AS has_waiter
   FROM (SELECT) route, holders h LEFT JOIN pg_stat_get_activity(NULL) a USING (pid)
  WHERE a.wait_event IS DISTINCT FROM 'SyncRep'
+   AND (a.state IS NOT NULL OR NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep'
+                                               AND query_start < clock_timestamp() - interval '1 second'))
    FOR KEY SHARE OF route;
 
 -- name: terminate
@@ -84,6 +87,8 @@ WITH locks AS MATERIALIZED (
     SELECT k.*, a.state IS NULL AND k.pid IS NOT NULL AS hidden
       FROM pg_lock_status() k LEFT JOIN pg_stat_get_activity(NULL) a USING (pid)
      WHERE k.granted AND k.locktype IN ('advisory', 'transactionid') AND a.wait_event IS DISTINCT FROM 'SyncRep'
+       AND (a.state IS NOT NULL OR NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep'
+                                                   AND query_start < clock_timestamp() - interval '1 second'))
        AND coalesce(a.xact_start, '-infinity') < clock_timestamp() - interval '1 second')
 SELECT l.group_name, k.pid
   FROM (SELECT) route, leadership l, locks k

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
+import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.stores.AdministratorSetup;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
@@ -12,11 +14,32 @@ import io.incumbent.stores.SilentClient;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.postgresql.PGConnection;
 
 /** Verifies that an operator learns which transaction blocks the election if Incumbent may not end it. */
 @NeedsProcesses
+@EnabledOnOs(OS.LINUX)
 @Extended
 class BlockedElectionTest {
+
+    @Test
+    void statusOfIdleJobNamesBlockerOfNextRun() throws Exception {
+        try (var redis = RedisServer.start();
+                var cluster = InstanceCluster.stable(redis, Map.of());
+                var blocker = PostgresServer.connect(cluster.setting("INCUMBENT_DATABASE_URL"))) {
+            cluster.execute(Map.of(), 0, "run", "--once", "--", "true");
+            blocker.setAutoCommit(false);
+            Sql.execute(blocker, LeadershipStoreFixture.lockFenceSql(cluster.group()));
+            var call =
+                    "pg_terminate_backend(" + blocker.unwrap(PGConnection.class).getBackendPID() + ")";
+
+            await().atMost(InstanceCluster.START_TIMEOUT).pollInSameThread().untilAsserted(() -> assertThat(
+                            cluster.execute(Map.of(), 2, "status"))
+                    .contains(call));
+        }
+    }
 
     @Test
     void statusLogAndCheckNameApplicationWithOwnRole() throws Exception {

@@ -3,6 +3,7 @@ package io.incumbent.election.status;
 import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.status.GroupStatus.State;
+import io.incumbent.platform.database.locks.LockHolder;
 import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,8 +12,18 @@ import java.util.StringJoiner;
 /** Adds the problems of a job to the summary of its group. */
 record JobProblems(JobStatus job, Evidence evidence) {
 
-    /** An outage keeps its title and its action, because it is more urgent. */
     Summary amend(Summary summary) {
+        var amended = withFailures(summary);
+        // A group without a leader already names its blocker. An idle group's blocker would stop the next run.
+        if (summary.state() != State.IDLE || evidence.claimBlocker().isEmpty()) {
+            return amended;
+        }
+        var blocker = LockHolder.diagnosis(evidence.claimBlocker().get());
+        return amended.withReasonSuffix(" " + blocker.problem()).withAction(blocker.fix());
+    }
+
+    /** An outage keeps its title and its action, because it is more urgent. */
+    private Summary withFailures(Summary summary) {
         if (!job.failed() && !job.overdue()) {
             return summary;
         }
@@ -37,6 +48,7 @@ record JobProblems(JobStatus job, Evidence evidence) {
         if (missedLastRun()) {
             sentences.add(evidence.job()
                     .flatMap(JobRecord::missedCause)
+                    .or(() -> evidence.claimBlocker().map(_ -> "the election was blocked"))
                     .map(cause -> "The job could not start, because " + cause + ".")
                     .orElse("The job could not start before its deadline, for example because Redis was unreachable."));
         }

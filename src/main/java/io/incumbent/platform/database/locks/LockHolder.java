@@ -65,7 +65,10 @@ public record LockHolder(
         return diagnosis(pid).withDetails(details()).withPublicDetails("");
     }
 
-    /** Names a blocking backend, and says how to end it. The statement spares a commit that waits for a replica. */
+    /**
+     * Names a blocking backend, and says how to end it. The statement spares a commit that waits for a replica, and
+     * therefore also a backend whose activity is hidden from the role that runs it.
+     */
     public static Diagnosis diagnosis(int pid) {
         if (pid == 0) {
             return Diagnosis.of(
@@ -74,8 +77,9 @@ public record LockHolder(
         }
         return Diagnosis.of(
                 "PostgreSQL process " + pid + " holds a lock that Incumbent needs.",
-                "To end it, run this as its role or as an administrator: SELECT pg_terminate_backend(" + pid
-                        + ") FROM pg_stat_activity WHERE pid = " + pid + " AND wait_event IS DISTINCT FROM 'SyncRep';");
+                "To end it, unless it is waiting for a synchronous replica, run this as its role or as a superuser:"
+                        + " SELECT pg_terminate_backend(" + pid + ") FROM pg_stat_activity WHERE pid = " + pid
+                        + " AND state IS NOT NULL AND wait_event IS DISTINCT FROM 'SyncRep';");
     }
 
     LogMessage details() {
