@@ -113,3 +113,6 @@ UPDATE deliveries d SET held = false
           AND e.status IN ('QUEUED', 'FAILED', 'PROCESSING')
         ORDER BY e.arrival LIMIT 1) AS first
  WHERE d.signal = first.signal AND d.held RETURNING d.due_at;
+
+-- name: select_bodies
+SELECT s.id, s.body FROM (SELECT) route, signals s WHERE s.id = ANY (:signals::uuid[]) FOR KEY SHARE OF route;

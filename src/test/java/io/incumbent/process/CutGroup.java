@@ -1,6 +1,5 @@
 package io.incumbent.process;
 
-import java.net.InetAddress;
 import static io.incumbent.process.InstanceCluster.withOverrides;
 import static java.util.Map.entry;
 import static java.util.stream.Collectors.joining;
@@ -14,6 +13,7 @@ import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.wire.CuttingProxy;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,11 +1,11 @@
 package io.incumbent.process;
 
-import java.net.InetAddress;
 import io.incumbent.stores.AdministratorSetup;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.incumbent.stores.wire.CuttingProxy;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;

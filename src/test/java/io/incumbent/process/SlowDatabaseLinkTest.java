@@ -19,7 +19,7 @@ class SlowDatabaseLinkTest {
 
     private static final int BODY_BYTES = 6_000_000;
 
-    /** The upload takes twice the fence limit, and the download, which is in hexadecimal, twice as long again. */
+    /** The upload takes twice the fence limit, and the download, in hexadecimal, outlasts the claim lease. */
     private static final int BYTES_PER_SECOND = 1_000_000;
 
     private static final String WRITE_HAS_BEGUN = """
@@ -40,7 +40,7 @@ class SlowDatabaseLinkTest {
                                 "INCUMBENT_POOL_STATEMENT_TIMEOUT", "1m",
                                 "INCUMBENT_SIGNALS_AUTHENTICATION", "none",
                                 "INCUMBENT_SIGNALS_MAX_BODY", Integer.toString(BODY_BYTES),
-                                "INCUMBENT_DISPATCH_CLAIM_LEASE", "2m",
+                                "INCUMBENT_DISPATCH_CLAIM_LEASE", "10s",
                                 "INCUMBENT_DISPATCH_URL", target.url().toString()))) {
             link.limitRate(BYTES_PER_SECOND);
             var url = cluster.setting("INCUMBENT_DATABASE_URL").replace(":" + postgres.port(), ":" + link.port());

@@ -150,8 +150,7 @@ public class Fence {
 
     private <T> FencedResult<T> runBeforeLocking(Connection connection, Bid bid, Term term, FencedUpload<T> work)
             throws SQLException {
-        connection.setAutoCommit(false);
-        BodyTransfer.begin(limits.limit()).execute(connection);
+        BodyTransfer.beginUpload(connection, limits.limit());
         T value = work.run(connection, term);
         if (!lockAndCheckTerm(connection, bid, term)) {
             return new FencedResult.LostLeadership<>(term);

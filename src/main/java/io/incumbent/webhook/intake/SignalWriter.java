@@ -197,8 +197,7 @@ class SignalWriter {
      */
     private List<Stored> storeUnfenced(Connection connection, List<SignalRow> rows) throws SQLException {
         if (SignalRow.areLarge(rows)) {
-            connection.setAutoCommit(false);
-            BodyTransfer.begin(fenceTimeout.limit()).execute(connection);
+            BodyTransfer.beginUpload(connection, fenceTimeout.limit());
         } else {
             new TransactionLimits(fenceTimeout.limit()).begin(connection);
         }

@@ -1,9 +1,11 @@
 package io.incumbent.platform.database.locks;
 
+import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A transaction that sends or receives large bodies, which it does without holding the fence lock.
@@ -15,7 +17,10 @@ import java.time.Duration;
 public final class BodyTransfer {
 
     /** A link that carries {@link #LARGE_BYTES} within the default fence limit carries about 30 MB in this time. */
-    static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(2);
+
+    /** Whatever could be stored must be readable, and a response in hexadecimal is twice as large. */
+    static final Duration LIMIT = Duration.ofMinutes(5);
 
     /** For smaller batches, additional round trips would cost more than the transfer. */
     public static final int LARGE_BYTES = 512 * 1024;
@@ -32,6 +37,16 @@ public final class BodyTransfer {
                FOR KEY SHARE
             """);
 
+    /**
+     * The backend is idle while the end of its response is still in the socket buffers. A proxy in front of a slow link
+     * can also keep its receive window closed for longer than the session's {@code tcp_user_timeout}.
+     */
+    private static final SqlStatement ALLOW_SLOW_READER = SqlStatement.of("""
+            SELECT set_config('idle_in_transaction_session_timeout', :limit_ms::text, true),
+                   CASE WHEN version() LIKE '%linux%' THEN set_config('tcp_user_timeout', :limit_ms::text, true) END
+               FOR KEY SHARE
+            """);
+
     /** A transaction cannot release a lock, so it takes the same one in shared mode as well. */
     private static final SqlStatement FINISH = SqlStatement.of("""
             SELECT pg_advisory_xact_lock_shared('leadership'::regclass::oid::bigint << 32 | pg_backend_pid())
@@ -41,12 +56,27 @@ public final class BodyTransfer {
     private BodyTransfer() {}
 
     /**
-     * Returns the statement that begins the transaction on a connection that is not in autocommit mode.
+     * Begins a transaction that sends large bodies.
      *
      * @param maxWait how long the transaction may wait for a lock or be idle
      */
-    public static SqlStatement begin(Duration maxWait) {
-        return BEGIN.with("wait_ms", maxWait).with("limit_ms", LIMIT);
+    public static void beginUpload(Connection connection, Duration maxWait) throws SQLException {
+        connection.setAutoCommit(false);
+        BEGIN.with("wait_ms", maxWait).with("limit_ms", UPLOAD_LIMIT).execute(connection);
+    }
+
+    /** Runs a query for large bodies. The transaction, and with it the longer limit, lasts until all have arrived. */
+    public static <T> List<T> download(
+            Connection connection, Duration lockTimeout, SqlStatement query, Sql.RowMapper<T> mapper)
+            throws SQLException {
+        connection.setAutoCommit(false);
+        var rows = BEGIN.with("wait_ms", lockTimeout)
+                .with("limit_ms", LIMIT)
+                .then(ALLOW_SLOW_READER.with("limit_ms", LIMIT))
+                .then(query)
+                .query(connection, mapper);
+        connection.commit();
+        return rows;
     }
 
     /** Gives up the longer limit. Call this before locking rows that other statements skip instead of waiting. */

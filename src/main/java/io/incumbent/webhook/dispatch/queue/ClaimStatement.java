@@ -65,10 +65,6 @@ class ClaimStatement {
                     first.foundOrphans,
                     first.changedPauses);
         }
-
-        Claimed withBodies(List<ClaimedSignal> complete) {
-            return new Claimed(complete, false, takenOver, lag, nextBodyBytes, foundOrphans, changedPauses);
-        }
     }
 
     /** Builds the statement for one claim. The request must already exclude the paused sources. */

@@ -8,9 +8,11 @@ import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.connection.SqlStates;
+import io.incumbent.platform.database.locks.BodyTransfer;
 import io.incumbent.webhook.dispatch.queue.ClaimStatement.Claimed;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.Extension;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.Settlement;
+import io.incumbent.webhook.signal.SignalBody;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Runs the transactions that create, extend, and settle claims. If only the leader processes signals, claims and all
@@ -33,6 +37,7 @@ final class ClaimTransactions {
 
     private static final String FILE = "webhook/claimed_signals.sql";
     private static final SqlStatement SELECT_HELD_CLAIMS = SqlStatement.load(FILE, "select_held_claims");
+    private static final SqlStatement SELECT_BODIES = SqlStatement.load(FILE, "select_bodies");
     private static final SqlStatement EXTEND = SqlStatement.load(FILE, "extend");
     private static final SqlStatement EXTEND_UNLOCKED = SqlStatement.load(FILE, "extend_unlocked");
 
@@ -94,15 +99,22 @@ final class ClaimTransactions {
                     meters.recordClaimed(batch);
                     marks.recordClaim(sources, batch.signals().size());
                 });
-                return result.isPresent() ? Optional.of(withBodies(result.get())) : result;
+                return result;
             }
             paused = changedPauses.get();
             lastSeenPauses = paused;
         }
     }
 
-    private Claimed withBodies(Claimed batch) throws SQLException {
-        return batch.bodiesOmitted() ? batch.withBodies(LargeBodies.read(connections, batch.signals())) : batch;
+    /** Returns the bodies of the signals that still exist, by ID. */
+    Map<UUID, SignalBody> readBodies(Collection<ClaimHandle> claims) throws SQLException {
+        var query = SELECT_BODIES.with("signals", ClaimHandles.of(claims).signals());
+        var rows = connections.withConnection(connection -> BodyTransfer.download(
+                connection,
+                connections.statementTimeout(),
+                query,
+                row -> Map.entry(row.getObject("id", UUID.class), row.getBytes("body"))));
+        return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, row -> new SignalBody(row.getValue())));
     }
 
     private Optional<List<Claimed>> runRetryingConflicts(FencedStatement<Claimed> statement) throws SQLException {

@@ -37,7 +37,8 @@ public record ClaimedSignal(
         Duration retryAge,
         Optional<Term> term) {
 
-    ClaimedSignal withBody(SignalBody newBody) {
+    /** Returns a copy that is older by the time that it took to read the body. */
+    ClaimedSignal withBody(SignalBody newBody, Duration readTime) {
         return new ClaimedSignal(
                 handle,
                 replay,
@@ -50,8 +51,8 @@ public record ClaimedSignal(
                 json,
                 newBody,
                 receivedAt,
-                age,
-                retryAge,
+                age.plus(readTime),
+                retryAge.plus(readTime),
                 term);
     }
 

@@ -1,46 +1,79 @@
 package io.incumbent.webhook.dispatch.queue;
 
-import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
-import io.incumbent.platform.database.locks.BodyTransfer;
-import io.incumbent.webhook.signal.SignalBody;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.time.Ticker;
 import java.sql.SQLException;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Reads the bodies that a claim has left out because of their size. The claim has been committed, so neither the fence
- * nor any row is locked while they travel. If the read fails, the claims expire as they do after a lost response.
+ * Reads the bodies that one claim has left out because of their size. The claim has been committed, so neither the
+ * fence nor any row is locked while they travel. On a slow link, that can take longer than the lease, so the claims are
+ * extended in the meantime. If the read fails, they expire as they do after a lost response.
  */
 final class LargeBodies {
 
-    private static final SqlStatement SELECT_BODIES = SqlStatement.of("""
-            SELECT s.id, s.body FROM (SELECT) route, signals s WHERE s.id = ANY (:signals::uuid[])
-               FOR KEY SHARE OF route
-            """);
+    private static final Log LOG = Log.of(LargeBodies.class);
 
-    private LargeBodies() {}
+    private final ClaimTransactions transactions;
+    private final Ticker ticker;
+    private final Duration lease;
+    private volatile long leaseStart;
+
+    /** @param requestedAt when the claim was sent */
+    LargeBodies(ClaimTransactions transactions, Ticker ticker, Duration lease, long requestedAt) {
+        this.transactions = transactions;
+        this.ticker = ticker;
+        this.lease = lease;
+        this.leaseStart = requestedAt;
+    }
 
     /** Returns the signals with their bodies. A signal that has been deleted since its claim is left out. */
-    static List<ClaimedSignal> read(ConnectionPool connections, List<ClaimedSignal> signals) throws SQLException {
-        var select = SELECT_BODIES.with("signals", Sql.column(signals, UUID[]::new, signal -> signal.handle()
-                .signal()));
-        var rows = connections.withConnection(connection -> {
-            connection.setAutoCommit(false);
-            return BodyTransfer.begin(connections.statementTimeout())
-                    .then(select)
-                    .thenCommit()
-                    .query(connection, row -> Map.entry(row.getObject("id", UUID.class), row.getBytes("body")));
-        });
-        var bodies = new HashMap<UUID, SignalBody>();
-        rows.forEach(row -> bodies.put(row.getKey(), new SignalBody(row.getValue())));
-        return signals.stream()
-                .flatMap(signal ->
-                        Optional.ofNullable(bodies.get(signal.handle().signal())).map(signal::withBody).stream())
-                .toList();
+    List<ClaimedSignal> read(List<ClaimedSignal> signals) throws SQLException {
+        long start = ticker.nanos();
+        var claims = signals.stream().map(ClaimedSignal::handle).toList();
+        var finished = new CountDownLatch(1);
+        Thread.startVirtualThread(() -> extendUntil(finished, claims));
+        try {
+            var bodies = transactions.readBodies(claims);
+            var elapsed = Duration.ofNanos(ticker.nanos() - start);
+            return signals.stream()
+                    .flatMap(signal ->
+                            Optional.ofNullable(bodies.get(signal.handle().signal()))
+                                    .map(body -> signal.withBody(body, elapsed))
+                                    .stream())
+                    .toList();
+        } finally {
+            finished.countDown();
+        }
+    }
+
+    /** Returns when the latest statement that granted or extended all the claims was sent. */
+    long leaseStart() {
+        return leaseStart;
+    }
+
+    private void extendUntil(CountDownLatch finished, List<ClaimHandle> claims) {
+        try {
+            while (!finished.await(lease.toNanos() / 4, TimeUnit.NANOSECONDS)) {
+                extend(claims);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void extend(List<ClaimHandle> claims) {
+        long sentAt = ticker.nanos();
+        try {
+            if (transactions.extendUnlocked(claims, lease).extended().containsAll(claims)) {
+                leaseStart = sentAt;
+            }
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("failed to extend the claims of signals that are being read", e);
+        }
     }
 }

@@ -212,7 +212,13 @@ class PostgresClaimStore implements ClaimStore {
             }
 
             var claimed = result.get();
-            signals = deadLetterExpired(claimed.signals());
+            var complete = claimed.signals();
+            if (claimed.bodiesOmitted()) {
+                var bodies = new LargeBodies(transactions, ticker, lease, requestedAt);
+                complete = bodies.read(complete);
+                requestedAt = bodies.leaseStart();
+            }
+            signals = deadLetterExpired(complete);
             boolean hasMore = claimed.nextBodyBytes().isPresent()
                     || claimed.foundOrphans()
                     || signals.size() < claimed.signals().size();

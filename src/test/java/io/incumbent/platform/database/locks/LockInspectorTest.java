@@ -296,6 +296,25 @@ class LockInspectorTest {
     }
 
     @Test
+    void sparesHiddenCommitThatWaitsForReplica() throws Exception {
+        administer("GRANT INSERT ON incumbent.stock TO shop");
+        var insert = "INSERT INTO incumbent.stock VALUES (1)";
+        var hidden = stalled("shop", "BEGIN", "SET LOCAL synchronous_commit = on", insert, CALL);
+        hidden.send("COMMIT");
+        awaitWait(hidden.pid(), "SyncRep");
+        stalled(APPLICATION, "BEGIN", "SET LOCAL synchronous_commit = on", insert)
+                .send("COMMIT");
+
+        await().atMost(TIMEOUT).pollInSameThread().until(() -> LockHolders.read(instance, "orders")
+                .isEmpty());
+
+        administer("CREATE ROLE signaler LOGIN IN ROLE incumbent, pg_signal_backend");
+        var advice = LockHolder.diagnosis(hidden.pid()).fix();
+        assertThat(Sql.query(connect("signaler"), advice.substring(advice.indexOf("SELECT")), row -> row.getBoolean(1)))
+                .isEmpty();
+    }
+
+    @Test
     void terminatesSilentMigrationButNotSlowOne() throws Exception {
         assertTerminatedAfter(
                 MIGRATION_LIMIT, stalled(APPLICATION, LOCK_SCHEMA, WRITE).pid());
@@ -367,8 +386,7 @@ class LockInspectorTest {
 
     private Connection beginTransfer() throws SQLException {
         var connection = connect(APPLICATION);
-        connection.setAutoCommit(false);
-        BodyTransfer.begin(TIMEOUT).execute(connection);
+        BodyTransfer.beginUpload(connection, TIMEOUT);
         Sql.execute(connection, WRITE);
         return connection;
     }
