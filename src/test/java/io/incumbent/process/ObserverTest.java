@@ -180,7 +180,7 @@ class ObserverTest {
 
         assertThat(groups.cluster.rows("SELECT sum(calls) FROM pg_stat_statements"
                         + " WHERE userid = 'incumbent_observer'::regrole AND query ~ 'group_name'"))
-                .containsExactly("9");
+                .containsExactly("10");
     }
 
     private static void checkDatabaseOutage(ObservedGroups groups, InstanceProcess observer) throws IOException {
