@@ -18,6 +18,9 @@ import java.util.function.Supplier;
 /** A TCP proxy that injects network faults: it can drop traffic silently, delay responses and close connections. */
 public final class TcpProxy implements AutoCloseable {
 
+    /** Lets a limited connection catch up after a late wakeup, so that a busy machine does not lower its rate. */
+    private static final Duration MAX_BURST = Duration.ofMillis(500);
+
     private final Acceptor acceptor;
     private final IntSupplier target;
     private final Supplier<Socket> upstreamSockets;
@@ -129,6 +132,7 @@ public final class TcpProxy implements AutoCloseable {
                 OutputStream out = to.getOutputStream()) {
             var buffer = new byte[8_192];
             boolean blackholed = false;
+            long sendAt = System.nanoTime();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 if (blackholing && !blackholed) {
                     blackholed = true;
@@ -138,7 +142,9 @@ public final class TcpProxy implements AutoCloseable {
                     Thread.sleep(responseDelay); // Simulates network latency.
                 }
                 if (timePerByte.isPositive()) {
-                    Thread.sleep(timePerByte.multipliedBy(count));
+                    long now = System.nanoTime();
+                    sendAt = Math.max(sendAt, now - MAX_BURST.toNanos()) + timePerByte.toNanos() * count;
+                    Thread.sleep(Duration.ofNanos(sendAt - now));
                 }
                 if (!blackholed) {
                     out.write(buffer, 0, count);

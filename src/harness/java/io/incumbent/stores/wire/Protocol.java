@@ -24,8 +24,9 @@ interface Protocol {
      */
     record Message(String type, String head, int length, Completes completes) {
 
+        /** A simple query is both a statement and a round trip. */
         boolean endsStatement() {
-            return completes == Completes.STATEMENT;
+            return completes == Completes.STATEMENT || type.equals("Query");
         }
     }
 
