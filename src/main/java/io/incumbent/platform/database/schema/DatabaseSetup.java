@@ -50,6 +50,9 @@ public final class DatabaseSetup implements DatabaseReadiness {
 
     private static final Duration SHORT_BACKOFF = Duration.ofSeconds(2);
 
+    /** Dozens of instances may wait for one migration, and must not slow it down by inspecting its locks. */
+    private static final Duration INSPECTION_INTERVAL = Duration.ofSeconds(1);
+
     /** Fails if the traffic pool cannot connect, which the direct connection does not reveal. */
     @FunctionalInterface
     interface PoolProbe {
@@ -235,6 +238,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
         var pending = new Migrations(migrations, config, status::markMigrating);
         var version = readVersion(connection);
         var inspector = new LockInspector(identity.group(), StallLimits.forSchemaLock(lockTimeouts.stall()), ticker);
+        var nextInspection = new Deadline(ticker.nanos());
         boolean migrated = false;
         while (version.compatibility() == Compatibility.BEHIND && !migrated) {
             SchemaLock.useSingleMessages(connection, true);
@@ -255,8 +259,9 @@ public final class DatabaseSetup implements DatabaseReadiness {
                 status.markWaiting(
                         shouldMigrate ? DatabaseState.ACQUIRING_LOCK : DatabaseState.CHECKING_SCHEMA,
                         waitReason.get().toLogMessage());
-                if (shouldMigrate) {
+                if (shouldMigrate && nextInspection.hasPassed(ticker.nanos())) {
                     inspector.inspect(connection);
+                    nextInspection = Deadline.after(INSPECTION_INTERVAL, ticker.nanos());
                 }
                 if (isPastDeadline() || awaitStop(pollDelay.delayAfter(1))) {
                     return waitReason;
