@@ -23,7 +23,7 @@ final class CutStores implements AutoCloseable {
         PGBOUNCER
     }
 
-    /** The victim's backends use a Unix socket, whose buffers are as small as those of a real network connection. */
+    /** The victim connects through a Unix socket, because loopback TCP would buffer an entire large response. */
     private static final String SOCKET_DIRECTORY = System.getProperty("java.io.tmpdir");
 
     final PostgresServer postgres = PostgresServer.start(
