@@ -109,8 +109,8 @@ public final class LoginDriver extends Driver {
     }
 
     /**
-     * Tries the hosts one at a time. Given several hosts, the driver would share one connect
-     * timeout among them, so an unresponsive host would leave no time for the primary that has replaced it.
+     * Tries the hosts one at a time. Given several hosts, the driver would share one connect timeout among them, so an
+     * unresponsive host would leave no time for the primary that has replaced it.
      */
     private Connection open(String address, Properties properties) throws SQLException {
         var hosts = candidateHosts(properties);

@@ -1,0 +1,170 @@
+package io.incumbent.platform.database.schema;
+
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.config.RunMode;
+import io.incumbent.platform.database.connection.DatabaseErrorMessage;
+import io.incumbent.platform.database.connection.PoolerCheck;
+import io.incumbent.platform.database.locks.LockInspector;
+import io.incumbent.platform.database.locks.StallLimits;
+import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
+import io.incumbent.platform.database.schema.SchemaVersion.Compatibility;
+import io.incumbent.platform.database.waits.TransactionTimeouts;
+import io.incumbent.platform.logging.Diagnosis;
+import io.incumbent.platform.time.Backoff;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.flywaydb.core.api.configuration.Configuration;
+
+/** Checks, migrates and validates the schema on one connection. {@link DatabaseSetup} retries after a failure. */
+final class SetupSteps {
+
+    /**
+     * The socket timeout, which detects a lost connection. During a migration, it is added to the server's statement
+     * timeout. Logins have their own, shorter timeout.
+     */
+    private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Dozens of instances may wait for one migration, and must not slow it down by inspecting its locks. */
+    private static final Duration INSPECTION_INTERVAL = Duration.ofSeconds(1);
+
+    /** Waits between two polls while another process is expected to migrate. */
+    @FunctionalInterface
+    interface PollWait {
+        /** Returns false if the setup must give up instead of polling again. */
+        boolean await(Duration delay) throws InterruptedException;
+    }
+
+    private final SchemaConfig config;
+    private final Duration stallLimit;
+    private final RunMode runMode;
+    private final Configuration migrations;
+    private final DatabaseErrorMessage errorMessage;
+    private final InstanceIdentity identity;
+    private final Ticker ticker;
+    private final SetupStatus status;
+    private final boolean shouldMigrate;
+    private volatile Optional<String> schema = Optional.empty();
+
+    SetupSteps(
+            SchemaConfig config,
+            Duration stallLimit,
+            RunMode runMode,
+            Configuration migrations,
+            DatabaseErrorMessage errorMessage,
+            InstanceIdentity identity,
+            Ticker ticker,
+            SetupStatus status) {
+        this.config = config;
+        this.stallLimit = stallLimit;
+        this.runMode = runMode;
+        this.migrations = migrations;
+        this.errorMessage = errorMessage;
+        this.identity = identity;
+        this.ticker = ticker;
+        this.status = status;
+        this.shouldMigrate = runMode == RunMode.MIGRATE || config.mode() == SchemaConfig.Mode.SELF;
+    }
+
+    /** Returns the schema that contains the tables, once it has been validated. */
+    Optional<String> schema() {
+        return schema;
+    }
+
+    /** Returns why the database cannot be used, or empty if it is ready. */
+    Optional<Diagnosis> run(Connection connection, Duration lockTimeout, PollWait wait)
+            throws SQLException, SetupException, InterruptedException {
+        connection.setNetworkTimeout(Runnable::run, Math.toIntExact(NETWORK_TIMEOUT.toMillis()));
+        // Behind a pooler, session timeouts would affect other clients.
+        boolean pooled = PoolerCheck.adaptToPooler(connection);
+        if (!pooled && shouldMigrate) {
+            SchemaLock.setTimeouts(connection, config, lockTimeout);
+        } else {
+            new TransactionTimeouts(NETWORK_TIMEOUT).applyTo(connection);
+        }
+        status.advanceTo(DatabaseState.CHECKING_SCHEMA, "reading the schema version");
+        var pollDelay = new Backoff(config.pollInterval(), config.pollInterval(), ThreadLocalRandom.current());
+        var pending = new Migrations(migrations, config, status::markMigrating);
+        var version = readVersion(connection);
+        var inspector = new LockInspector(identity.group(), StallLimits.forSchemaLock(stallLimit), ticker);
+        var nextInspection = new Deadline(ticker.nanos());
+        boolean migrated = false;
+        while (version.compatibility() == Compatibility.BEHIND && !migrated) {
+            SchemaLock.useSingleMessages(connection, true);
+            if (shouldMigrate && pooled) {
+                SchemaLock.beginTransaction(connection, config, lockTimeout);
+            }
+            var waitReason = shouldMigrate
+                    ? SchemaLock.tryLock(connection, identity.instance())
+                    : Optional.of(version.message());
+            // Another instance may have migrated in the meantime.
+            if (waitReason.isEmpty() && readVersion(connection).compatibility() == Compatibility.BEHIND) {
+                migrated = migrate(connection, pending);
+            }
+            // Commits the transaction, if there is one. After an exception, closing the connection rolls it back.
+            connection.setAutoCommit(true);
+            SchemaLock.useSingleMessages(connection, false);
+            if (waitReason.isPresent()) {
+                status.markWaiting(
+                        shouldMigrate ? DatabaseState.ACQUIRING_LOCK : DatabaseState.CHECKING_SCHEMA,
+                        waitReason.get().toLogMessage());
+                if (shouldMigrate && nextInspection.hasPassed(ticker.nanos())) {
+                    inspector.inspect(connection);
+                    nextInspection = Deadline.after(INSPECTION_INTERVAL, ticker.nanos());
+                }
+                if (!wait.await(pollDelay.delayAfter(1))) {
+                    return waitReason;
+                }
+            }
+            version = readVersion(connection);
+        }
+        return version.compatibility() == Compatibility.TOO_NEW
+                ? Optional.of(version.message())
+                : validate(connection, version);
+    }
+
+    private SchemaVersion readVersion(Connection connection) throws SQLException {
+        return SchemaVersion.read(connection, config, identity.version());
+    }
+
+    /**
+     * Applies pending migrations and returns whether all are done. If the session is lost, the lock is released and the
+     * migration in progress is rolled back.
+     */
+    private boolean migrate(Connection connection, Migrations pending) throws SQLException, SetupException {
+        status.advanceTo(DatabaseState.MIGRATING, "applying migrations");
+        int previousTimeout = connection.getNetworkTimeout();
+        var migrationTimeout = config.statementTimeout().plus(NETWORK_TIMEOUT);
+        connection.setNetworkTimeout(Runnable::run, Math.toIntExact(migrationTimeout.toMillis()));
+        boolean done = pending.apply(connection, stallLimit);
+        connection.setNetworkTimeout(Runnable::run, previousTimeout);
+        return done;
+    }
+
+    private Optional<Diagnosis> validate(Connection connection, SchemaVersion version)
+            throws SQLException, SetupException {
+        status.advanceTo(DatabaseState.VALIDATING, "validating the schema");
+        var problem = SchemaCheck.findProblem(connection, errorMessage);
+        if (problem.isPresent()) {
+            return problem;
+        }
+        boolean isInstance = runMode != RunMode.MIGRATE;
+        var location = SchemaLocation.read(connection, config);
+        schema = Optional.of(location.schema());
+        // Installations that predate these settings may reuse a group name with separate Redis servers.
+        if (isInstance && (config.name().isPresent() || config.allowMultiple())) {
+            location.requireGroupNotElsewhere(connection, identity.group());
+        }
+        SchemaCheck.warnUnlessDurable(connection);
+        Grants.warnAboutUnrelatedRoles(connection, isInstance);
+        status.markReady(
+                version.compatibility() == Compatibility.NEWER
+                        ? version.message().text()
+                        : "schema version " + SchemaVersion.REQUIRED_VERSION);
+        return Optional.empty();
+    }
+}
