@@ -54,6 +54,14 @@ final class SchemaLock {
                 .setPreferQueryMode(enabled ? PreferQueryMode.SIMPLE : PreferQueryMode.EXTENDED);
     }
 
+    /**
+     * Prepares a new connection for {@link #useSingleMessages}. If the driver sends a named statement as a single
+     * message, it forgets that statement's columns, and the next regular execution fails.
+     */
+    static void disableNamedStatements(Connection connection) throws SQLException {
+        connection.unwrap(BaseConnection.class).setPrepareThreshold(0);
+    }
+
     /** Shortens the idle timeout of the transactions that lock tables, because they block running instances. */
     static void limitStalls(Connection connection, Duration limit) throws SQLException {
         Sql.execute(

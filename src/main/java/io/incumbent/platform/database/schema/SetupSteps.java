@@ -81,6 +81,7 @@ final class SetupSteps {
         connection.setNetworkTimeout(Runnable::run, Math.toIntExact(NETWORK_TIMEOUT.toMillis()));
         // Behind a pooler, session timeouts would affect other clients.
         boolean pooled = PoolerCheck.adaptToPooler(connection);
+        SchemaLock.disableNamedStatements(connection);
         if (!pooled && shouldMigrate) {
             SchemaLock.setTimeouts(connection, config, lockTimeout);
         } else {

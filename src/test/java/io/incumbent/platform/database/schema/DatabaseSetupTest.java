@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
+import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
@@ -16,6 +17,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -155,6 +157,26 @@ class DatabaseSetupTest {
             assertThat(run.awaitReady()).isTrue();
         }
         assertThat(SchemaSnapshot.appliedVersions(url)).isEqualTo(SchemaSnapshot.allVersions());
+    }
+
+    /** The waiter repeats its statements. The search path stays the same, so the driver keeps them cached. */
+    @Test
+    @Extended
+    void terminatesSilentLockHolderAndMigratesInSameAttempt() throws SQLException {
+        var url = server.newDatabase();
+        Flyway.configure()
+                .dataSource(url, PostgresServer.USER, "")
+                .table(SchemaVersion.HISTORY_TABLE)
+                .target("22")
+                .load()
+                .migrate();
+        var plan = new SetupRun.Plan(RunMode.MIGRATE, Map.of("incumbent.schema.lock-holder-idle-timeout", "10s"));
+        try (var holder = holdSchemaLock(url);
+                var run = SetupRun.start(plan, url + "?currentSchema=public")) {
+            assertThat(run.awaitReady()).as(() -> run.status().message()).isTrue();
+            assertThat(run.status().attempts()).isOne();
+            assertThat(holder.isValid(5)).isFalse();
+        }
     }
 
     @Test
