@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the documented proxy configurations for the outage buffer against servers that always respond with 503. */
+/** Tests the documented proxy configurations for the outage buffer against simulated instances. */
 @Tag("programs")
 @NeedsProcesses
 class RoutedBufferTest {
@@ -43,6 +43,26 @@ class RoutedBufferTest {
             first.close();
             given(at(proxy.port())).body("alert").post("/signals/tradingview");
             assertThat(webhooks(second)).isEqualTo(1);
+        }
+    }
+
+    /** A former leader closes idle connections, possibly just when the proxy sends the next webhook on one. */
+    @ParameterizedTest
+    @EnumSource(ReverseProxy.Kind.class)
+    void neverReusesConnectionToInstance(ReverseProxy.Kind kind) throws IOException {
+        try (var instance = HttpReceiver.start();
+                var proxy = ReverseProxy.forBufferingInstances(kind, List.of(instance.port(), instance.port()))) {
+            given(at(proxy.port()))
+                    .body("alert")
+                    .post("/signals/tradingview")
+                    .then()
+                    .statusCode(200);
+
+            assertThat(instance.requests())
+                    .filteredOn(request -> request.body().text().equals("alert"))
+                    .singleElement()
+                    .satisfies(
+                            request -> assertThat(request.header("connection")).hasValue("close"));
         }
     }
 

@@ -32,11 +32,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the recipe in docs/tradingview.md on two instances, behind each documented load balancer configuration. */
 @Tag("programs")
 @Timeout(300)
 @NeedsProcesses
+@Isolated("The load balancers keep their documented timeouts, so they drop responses if they get no CPU time")
 class TradingViewTest {
     private static final int ALERTS = 200;
     private static final Pattern ALERT_NAME = Pattern.compile("\"(alert \\d+ via \\d+)\"}");
