@@ -37,6 +37,7 @@ public final class Pgpool implements AutoCloseable {
             sr_check_user = 'postgres'
             sr_check_period = 0
             failover_on_backend_error = off
+            failover_on_backend_shutdown = off
             load_balance_mode = on
             """;
 

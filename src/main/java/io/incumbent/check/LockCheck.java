@@ -3,9 +3,11 @@ package io.incumbent.check;
 import io.incumbent.check.Result.Status;
 import io.incumbent.platform.database.locks.LockHolder;
 import io.incumbent.platform.database.locks.LockHolders;
+import io.incumbent.platform.database.locks.PgpoolFailover;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -24,12 +26,14 @@ final class LockCheck {
 
     static List<Result> run(Connection connection, String group) throws SQLException {
         try {
-            var blockers = findBlockers(connection, group);
-            return blockers.isEmpty()
-                    ? List.of(Result.ok(NAME, "No transaction blocks the election."))
-                    : blockers.stream()
-                            .map(holder -> Result.of(NAME, Status.FAILED, holder.diagnosis()))
-                            .toList();
+            var results = new ArrayList<Result>();
+            if (PgpoolFailover.followsTermination(connection)) {
+                results.add(Result.of(NAME, Status.WARNING, PgpoolFailover.RISK));
+            }
+            for (var holder : findBlockers(connection, group)) {
+                results.add(Result.of(NAME, Status.FAILED, holder.diagnosis()));
+            }
+            return results.isEmpty() ? List.of(Result.ok(NAME, "No transaction blocks the election.")) : results;
         } catch (SQLException e) {
             if (LockHolders.isDenied(e)) {
                 return List.of(Result.of(NAME, Status.WARNING, LockHolders.DENIED));

@@ -270,11 +270,13 @@ class PostgresChecksTest {
                 try (var pgpool = Pgpool.start(primary, standby, "write_function_list = 'nextval,setval'")) {
                     var results = check(pgpool.url(url).replaceFirst("\\?.*", "") + "?prepareThreshold=0");
                     assertResult(results, "postgresql.routing", FAILED, "incumbent_fence", "write_function_list");
+                    assertResult(results, "postgresql.locks", OK, "");
                     assertResult(results, "postgresql.primary", OK, "");
                 }
-                try (var pgpool = Pgpool.start(primary, standby)) {
+                try (var pgpool = Pgpool.start(primary, standby, "failover_on_backend_error = on")) {
                     var results = check(pgpool.url(url).replaceFirst("\\?.*", "") + "?prepareThreshold=0");
                     assertResult(results, "postgresql.routing", WARNING, "reads", "database_redirect_preference_list");
+                    assertResult(results, "postgresql.locks", WARNING, "Pgpool-II", "failover_on_backend_error");
                 }
             }
         }

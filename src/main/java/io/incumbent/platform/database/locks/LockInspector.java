@@ -2,6 +2,7 @@ package io.incumbent.platform.database.locks;
 
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.LogRateLimiter;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.sql.Connection;
@@ -27,6 +28,7 @@ public final class LockInspector {
     private final String group;
     private final StallTracker tracker;
     private final Ticker ticker;
+    private final LogRateLimiter warnings;
     private Optional<String> reportedKey = Optional.empty();
     private Optional<Deadline> deniedUntil = Optional.empty();
 
@@ -42,6 +44,7 @@ public final class LockInspector {
         this.group = group;
         this.tracker = new StallTracker(limits);
         this.ticker = ticker;
+        this.warnings = new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos);
     }
 
     /** Inspects the locks once, on a connection in autocommit mode. */
@@ -50,7 +53,7 @@ public final class LockInspector {
         long now = ticker.nanos();
         boolean terminated = false;
         for (var holder : tracker.observe(holders, now)) {
-            if (LockHolders.terminate(connection, holder)) {
+            if (mayTerminate(connection) && LockHolders.terminate(connection, holder)) {
                 terminated = true;
                 LOG.warn(LogMessage.of("terminated a PostgreSQL session that held a lock while its client was silent")
                         .append(holder.details()));
@@ -64,6 +67,16 @@ public final class LockInspector {
                 tracker.hasLastingHolder(now)
                         ? Optional.of(tracker.nextDeadline().orElse(soon).earlier(soon))
                         : tracker.nextDeadline());
+    }
+
+    private boolean mayTerminate(Connection connection) throws SQLException {
+        if (!PgpoolFailover.followsTermination(connection)) {
+            return true;
+        }
+        if (warnings.shouldLog("pgpool")) {
+            LOG.warn(PgpoolFailover.RISK.toLogMessage());
+        }
+        return false;
     }
 
     private void reportOnce(LockHolder blocker) {
