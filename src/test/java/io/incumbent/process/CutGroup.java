@@ -98,6 +98,10 @@ final class CutGroup implements AutoCloseable {
         set("ELECTION_GROUP", name);
     }
 
+    Path directory() {
+        return processes.directory();
+    }
+
     /** Sets {@code INCUMBENT_<key>} for the processes that start from now on. */
     void set(String key, String value) {
         settings.put("INCUMBENT_" + key, value);

@@ -2,13 +2,17 @@ package io.incumbent.process;
 
 import static io.incumbent.process.CutSteps.ALERT;
 import static io.incumbent.process.CutSteps.ALERTS;
+import static io.incumbent.process.CutSteps.ALLOW_RENEWALS;
 import static io.incumbent.process.CutSteps.ALL_WORKERS;
 import static io.incumbent.process.CutSteps.AS_LEADER;
 import static io.incumbent.process.CutSteps.AS_STANDBY;
 import static io.incumbent.process.CutSteps.AS_STANDBY_WORKER;
+import static io.incumbent.process.CutSteps.BLOCK_RENEWALS;
 import static io.incumbent.process.CutSteps.CORDON_VICTIM;
+import static io.incumbent.process.CutSteps.CRASHED_LEADER;
 import static io.incumbent.process.CutSteps.DELIVERED;
 import static io.incumbent.process.CutSteps.EMPTY_SCHEMA;
+import static io.incumbent.process.CutSteps.FAILING_PROGRAM;
 import static io.incumbent.process.CutSteps.FAILOVER;
 import static io.incumbent.process.CutSteps.FENCED_WRITE;
 import static io.incumbent.process.CutSteps.FREQUENT_HEARTBEATS;
@@ -27,6 +31,10 @@ import static io.incumbent.process.CutSteps.PUSH;
 import static io.incumbent.process.CutSteps.REPLAY;
 import static io.incumbent.process.CutSteps.RETIRE;
 import static io.incumbent.process.CutSteps.RETRY_DEAD;
+import static io.incumbent.process.CutSteps.RIDE_THROUGH;
+import static io.incumbent.process.CutSteps.SHORT_HISTORY;
+import static io.incumbent.process.CutSteps.SHORT_RETENTION;
+import static io.incumbent.process.CutSteps.SIGNALS_DELETED;
 import static io.incumbent.process.CutSteps.START;
 import static io.incumbent.process.CutSteps.STOP;
 import static io.incumbent.process.CutSteps.SURVIVOR_LEADS;
@@ -58,6 +66,13 @@ enum CutScenario {
     READ_BACK("pg_is_in_recovery\\(\\) AS granted", NOTHING, victim(START), SURVIVOR_LEADS),
     RENEWAL("SET renewed_at", AS_LEADER, NOTHING, FAILOVER),
     RELEASE("SET released_at.*victim-\\w+/[1-9]", AS_LEADER, victim(STOP), FAILOVER),
+    CRASH_RELEASE(
+            "SET released_at.*'crashed'",
+            CRASHED_LEADER,
+            victim(START),
+            set("INSTANCE_RUNTIME_DIRECTORY", "").then(SURVIVOR_LEADS)),
+    WORK_FAILURE("INTO work_failures[^;]*exit_code", NOTHING, victim(FAILING_PROGRAM), SURVIVOR_LEADS),
+    HISTORY_RETENTION("DELETE FROM leadership_history", SHORT_HISTORY.then(AS_LEADER), NOTHING, FAILOVER),
     LEADER_HEARTBEAT("INTO instance_metadata", FREQUENT_HEARTBEATS.then(AS_LEADER), NOTHING, FAILOVER),
     STANDBY_HEARTBEAT("INTO instance_metadata", FREQUENT_HEARTBEATS.then(AS_STANDBY), NOTHING, SWITCHOVER),
     LEADER_POLL("AS cooldown_millis", AS_LEADER, NOTHING, FAILOVER),
@@ -72,6 +87,10 @@ enum CutScenario {
     REDIS_LEASE_BID("local bid, ttl", NOTHING, victim(START), SURVIVOR_LEADS),
     REDIS_LEASE_RENEWAL("local bid, ttl", AS_LEADER, NOTHING, FAILOVER),
     REDIS_LEASE_RELEASE("local bid, channel", AS_LEADER, victim(STOP), FAILOVER),
+    REDIS_CONSENT_REQUEST(
+            "local bid, request", RIDE_THROUGH.then(AS_LEADER), BLOCK_RENEWALS, ALLOW_RENEWALS.then(FAILOVER)),
+    REDIS_CONSENT_MAILBOX(
+            "local reply, max_replies", RIDE_THROUGH.then(AS_STANDBY), BLOCK_RENEWALS, ALLOW_RENEWALS.then(SWITCHOVER)),
     REDIS_MESSAGE("local message", AS_LEADER, victim(STOP), FAILOVER),
 
     LEADER_INTAKE("INTO signals", PUSH.then(AS_LEADER), WEBHOOK, DELIVERED),
@@ -87,6 +106,11 @@ enum CutScenario {
     DELIVERY_CLAIM("SET status = 'PROCESSING'", PUSH.then(AS_LEADER), LARGE_WEBHOOK, DELIVERED),
     DELIVERY_READ("\\bs\\.body(,| FROM)", PUSH.then(AS_LEADER), HUGE_WEBHOOK, DELIVERED),
     DELIVERY_COMPLETION("SET status = 'COMPLETED'", PUSH.then(AS_LEADER), WEBHOOK, DELIVERED),
+    SIGNAL_RETENTION(
+            "DELETE FROM signals",
+            PUSH.then(SHORT_RETENTION).then(AS_LEADER).then(victim(WEBHOOK)),
+            NOTHING,
+            FAILOVER.then(SIGNALS_DELETED)),
     PULL_CLAIM("SET status = 'PROCESSING'", AS_LEADER.then(victim(LARGE_WEBHOOK)), PULL, DELIVERED),
     STANDBY_PULL_CLAIM(
             "SET status = 'PROCESSING'", ALL_WORKERS.then(AS_STANDBY).then(survivor(LARGE_WEBHOOK)), PULL, DELIVERED),

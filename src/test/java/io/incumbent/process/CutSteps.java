@@ -7,6 +7,7 @@ import io.incumbent.platform.database.locks.BodyTransfer;
 import io.incumbent.process.CutGroup.Host;
 import io.incumbent.stores.AdministratorSetup;
 import io.incumbent.stores.wire.CuttingProxy;
+import java.nio.file.Files;
 import java.sql.DriverManager;
 import java.util.concurrent.TimeUnit;
 
@@ -44,6 +45,10 @@ final class CutSteps {
     static final Step FREQUENT_HEARTBEATS = set("INSTANCE_HEARTBEAT_INTERVAL", "1s");
     static final Step ORDERED_BUFFER =
             set("SIGNALS_OUTAGE_BUFFER", "5m").then(set("SIGNALS_ORDERING_POINTER", "/account"));
+    static final Step RIDE_THROUGH =
+            set("ELECTION_DATABASE_OUTAGE", "ride-through").then(set("ELECTION_TTL", "7s"));
+    static final Step SHORT_RETENTION = set("SIGNALS_RETENTION", "5s").then(set("SIGNALS_BODY_WINDOW", "0s"));
+    static final Step SHORT_HISTORY = set("HISTORY_RETENTION", "5s");
     static final Step EMPTY_SCHEMA =
             sql("DROP SCHEMA incumbent CASCADE; CREATE SCHEMA incumbent AUTHORIZATION incumbent_owner")
                     .then(set("DATABASE_USERNAME", AdministratorSetup.OWNER))
@@ -54,6 +59,7 @@ final class CutSteps {
 
     static final Action START = (_, host) -> host.start();
     static final Action STOP = (_, host) -> host.process().stop();
+    static final Action FAILING_PROGRAM = (_, host) -> host.start("run", "--", "false");
     static final Action LEADS = (_, host) -> retry(() -> host.get("/leader"));
     static final Action STANDS_BY = (_, host) -> retry(() -> host.get("/follower"));
     static final Action WEBHOOK = post("/signals", body(20_000));
@@ -125,12 +131,26 @@ final class CutSteps {
                 group.sql("UPDATE schedules SET fired_until = fired_until - interval '1 year'");
             });
 
+    static final Step CRASHED_LEADER = group -> {
+        group.set(
+                "INSTANCE_RUNTIME_DIRECTORY",
+                Files.createDirectory(group.directory().resolve("runtime")).toString());
+        victim(START).then(victim(LEADS)).run(group);
+        group.victim.kill();
+    };
+
+    // Outages
+
+    static final Step BLOCK_RENEWALS = sql("BEGIN; SELECT 1 FROM leadership FOR UPDATE");
+    static final Step ALLOW_RENEWALS = sql("ROLLBACK");
+
     // Progress
 
     static final Step FAILOVER = survivor(LEADS);
     static final Step SWITCHOVER = successor(START).then(successor(TAKES_OVER));
     static final Step DELIVERED = group -> group.awaitRow(ALL_COMPLETED);
 
+    static final Step SIGNALS_DELETED = group -> group.awaitRow("SELECT 1 FROM signals HAVING count(*) = 0");
     static final Step TABLES_UNLOCKED = group -> group.awaitRow("""
             SELECT 1 FROM pg_locks l JOIN pg_database d ON d.oid = l.database
              WHERE d.datname = current_database() AND l.mode = 'AccessExclusiveLock' HAVING count(*) = 0""");
