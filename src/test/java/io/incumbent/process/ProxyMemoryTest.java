@@ -136,8 +136,11 @@ class ProxyMemoryTest {
         }
         assertThat(traffic.evicted()).as("evicted ordinary transfers").isEmpty();
         assertThat(openRequests(leader)).isGreaterThanOrEqualTo(traffic.ordinaryRequests());
-        traffic.disconnect();
-        awaitWhileAlive("all requests end").until(() -> instances.stream().allMatch(it -> openRequests(it) == 0));
+        awaitWhileAlive("all requests end").until(() -> {
+            // A request that was still on its way opens a new connection to the application, which never responds.
+            traffic.disconnect();
+            return instances.stream().allMatch(it -> openRequests(it) == 0);
+        });
         awaitStatus(port, 200);
         assertThat(cluster.leaderTerm(leader)).isEqualTo(term);
         assertThat(cluster.logs()).doesNotContain("OutOfDirectMemoryError", "java.lang.OutOfMemoryError", "LEAK:");
