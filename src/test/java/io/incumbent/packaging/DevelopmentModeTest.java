@@ -36,7 +36,7 @@ class DevelopmentModeTest {
     private static final String COPY_AND_RUN = """
             tar -cf - --exclude=node_modules Makefile pom.xml .mvn scripts deploy clients/java/client/src/main \\
                 src/main src/harness src/demo | tar -xf - -C "$0"
-            exec nice make -C "$0" dev
+            exec make -C "$0" dev
             """;
 
     private final int port = Ports.free();
