@@ -111,7 +111,7 @@ public interface SignalsConfig {
 
     /**
      * The deduplication window for webhooks without an idempotency key. The value cannot exceed
-     * {@code incumbent.signals.retention}. Use 0 to disable it.
+     * {@code incumbent.signals.retention}. Use 0s to disable it.
      */
     @WithDefault("5m")
     Duration bodyWindow();
