@@ -23,10 +23,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import redis.clients.jedis.Jedis;
 
 /** Runs {@code make dev} in a copy of the project, and edits it as a developer would. */
 @Tag("programs")
+@Isolated("It compiles the project, which takes many times as long beside the process tests")
 class DevelopmentModeTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
