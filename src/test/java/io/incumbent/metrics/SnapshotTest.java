@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,11 +46,11 @@ class SnapshotTest {
 
     @Test
     void reportsLeaderFromBothStoresAndQueueCounts() {
-        await().atMost(TIMEOUT)
-                .until(() -> snapshot().getValue("currentLeaderRedis") != null
-                        && snapshot().getValue("queue") != null);
+        // The latest comparison may date from the election, when only one store named this instance.
+        var json = await().atMost(TIMEOUT)
+                .until(SnapshotTest::snapshot, it -> Stream.of("currentLeaderRedis", "currentLeaderDb", "queue")
+                        .allMatch(field -> it.getValue(field) != null));
 
-        var json = snapshot();
         assertThat(json.getString("currentLeaderRedis"))
                 .isEqualTo(json.getString("currentLeaderDb"))
                 .isEqualTo(json.getString("thisInstance"));
