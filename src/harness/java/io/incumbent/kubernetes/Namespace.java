@@ -20,10 +20,12 @@ public final class Namespace implements AutoCloseable {
 
     private final Cluster cluster;
     private final String name;
+    private final PodLogs keptLogs;
 
     private Namespace(Cluster cluster, String name) {
         this.cluster = cluster;
         this.name = name;
+        this.keptLogs = new PodLogs(cluster, name);
     }
 
     /** Creates a restricted namespace whose name starts with {@code prefix}. */
@@ -165,12 +167,18 @@ public final class Namespace implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns diagnostics: all pods, recent events, and the logs of the pods that match the selector. */
+    /** Adds the complete logs of a running pod to the {@link #diagnostics}, even if the pod is deleted later. */
+    void keepLogs(Pod pod) {
+        keptLogs.follow(pod.name());
+    }
+
+    /** Returns diagnostics: all pods, recent events, the kept logs, and the logs of pods that match the selector. */
     public String diagnostics(String selector) {
         return List.of(
                         tryRun("kubectl", "get", "pods", "-o", "wide").combinedOutput(),
                         tryRun("kubectl", "get", "events", "--sort-by=.lastTimestamp")
                                 .combinedOutput(),
+                        keptLogs.text(),
                         tryRun("kubectl", "logs", "-l", selector, "--tail=15", "--prefix", "--all-containers")
                                 .combinedOutput())
                 .stream()
@@ -179,6 +187,7 @@ public final class Namespace implements AutoCloseable {
 
     @Override
     public void close() {
+        keptLogs.close();
         // No requests are being served anymore, so skip the pods' grace period.
         tryRun("kubectl", "delete", "pods", "--all", "--force", "--grace-period=0", "--wait=false");
         cluster.tryRun("kubectl", "delete", "namespace", name, "--wait=false");

@@ -106,6 +106,7 @@ final class Orders {
                 .filter(instance -> instance.getBoolean("leader"))
                 .toList();
         assertThat(leaders).hasSize(1);
+        pods.forEach(namespace::keepLogs); // The next change deletes the pods whose logs would explain its failure.
         return leaders.getFirst().getString("hostname");
     }
 
