@@ -73,7 +73,7 @@ incumbent:
   shutdown:
     # How long a terminating leader keeps leadership while no standby is available. Allow more time than a new pod needs
     # to pull its image and start. Counts toward the termination grace period. With the `Recreate` strategy, no new pod
-    # can start, so the leader waits only a few seconds.
+    # can start, so the leader waits only a few seconds. Any remaining time is used to retry a failed release.
     await-successor: 60s
     # How long a terminating leader waits before it starts the handover. Defaults to `1500ms` with `label` routing and
     # to `0s` otherwise. kube-proxy applies changes at most once per second, and this delay lets it process the pod

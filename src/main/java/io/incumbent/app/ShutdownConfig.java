@@ -10,9 +10,10 @@ import java.util.Optional;
 public interface ShutdownConfig {
 
     /**
-     * How long a leader that is shutting down keeps its leadership while no standby is available. It counts toward the
-     * termination grace period. With 0, the leader steps down without looking for a standby. If unset, it waits only if
-     * another instance is alive, for at most {@code renew-interval + 2 * call-timeout} (5 s by default).
+     * How long a leader that is shutting down keeps its leadership while no standby is available. It uses any remaining
+     * time to retry a failed release. This counts toward the termination grace period. With 0, the leader steps down
+     * without looking for a standby. If unset, the limit is {@code renew-interval + 2 * call-timeout} (5 s by default),
+     * and the leader waits for a standby only if another instance is alive.
      */
     Optional<Duration> awaitSuccessor();
 

@@ -9,6 +9,9 @@ public interface ProgramExitListener {
      */
     void onProgramExit(Term term) throws InterruptedException;
 
-    /** Cancels the step-down delay and the search for a standby, for the current handover and all future ones. */
+    /**
+     * Cancels the step-down delay, the search for a standby, and the wait for a failed release, for the current
+     * handover and all future ones.
+     */
     void cancelWaits();
 }

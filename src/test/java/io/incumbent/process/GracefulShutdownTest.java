@@ -41,6 +41,7 @@ class GracefulShutdownTest {
 
     private static PostgresServer postgres;
     private static RedisServer redis;
+    private String database;
     private InstanceCluster cluster;
 
     private InstanceProcess leader;
@@ -55,8 +56,9 @@ class GracefulShutdownTest {
 
     @BeforeEach
     void createCluster() throws IOException {
+        database = postgres.newDatabase();
         cluster = InstanceCluster.of(InstanceCluster.withOverrides(
-                InstanceCluster.stableEnvironment(postgres, postgres.newDatabase(), redis),
+                InstanceCluster.stableEnvironment(postgres, database, redis),
                 Map.of("INCUMBENT_SIGNALS_AUTHENTICATION", "none", "INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR", "0s")));
     }
 
@@ -126,6 +128,28 @@ class GracefulShutdownTest {
         }
         assertThat(leader.awaitExit()).isIn(0, 143);
         cluster.awaitLeadership(standby);
+    }
+
+    /** The TTL is longer than the test, so only a release lets the standby take over. */
+    @Test
+    void retriesFailedReleaseBeforeExiting() throws Exception {
+        startInstances(Map.of("INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR", "5m"));
+        PostgresServer.execute(
+                database,
+                "CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'unavailable'; END $$",
+                "CREATE TRIGGER fail BEFORE UPDATE ON leadership FOR EACH ROW WHEN (NEW.released_at IS NOT NULL)"
+                        + " EXECUTE FUNCTION fail()");
+
+        leader.stop();
+        Awaitility.await("the shutdown waits").atMost(TIMEOUT).untilAsserted(() -> assertThat(cluster.log(leader))
+                .contains("has not confirmed the release"));
+        PostgresServer.execute(
+                database,
+                "CREATE OR REPLACE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'");
+
+        cluster.awaitLeadership(standby);
+        assertThat(leader.awaitExit()).isIn(0, 143);
+        assertThat(cluster.awaitHistory(standby, 2).getLast().whyLost()).contains("shutdown");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.handover.HandoverCommand.Reply;
 import io.incumbent.election.loop.CurrentRole;
 import io.incumbent.election.loop.NotificationListener;
+import io.incumbent.election.loop.Releases;
 import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
@@ -46,10 +47,12 @@ import java.util.function.Consumer;
  */
 public final class Handover implements TransitionListener, NotificationListener, ProgramExitListener {
 
+    private final Timing timing;
     private final Ticker ticker;
     private final CurrentRole currentRole;
     private final ElectionStores stores;
     private final HandoverDriver driver;
+    private final ReleaseWait releaseWait;
 
     public Handover(
             InstanceIdentity identity,
@@ -61,13 +64,16 @@ public final class Handover implements TransitionListener, NotificationListener,
             Consumer<Event> inbox,
             ElectionStores stores,
             ClaimPreparation preparation,
+            Releases releases,
             Consumer<Runnable> departure) {
+        this.timing = timing;
         this.ticker = ticker;
         this.currentRole = currentRole;
         this.stores = stores;
         var executor = new HandoverExecutor(
                 identity, threads, advertisement, inbox, stores, preparation, departure, this::handle);
         this.driver = new HandoverDriver(identity, timing, ticker, threads, currentRole, executor);
+        this.releaseWait = new ReleaseWait(releases, ticker, threads);
     }
 
     /**
@@ -88,13 +94,18 @@ public final class Handover implements TransitionListener, NotificationListener,
      * {@link #leaveElection} is called.
      *
      * @param stepDownDelay how long a leader keeps leadership before it looks for a standby
-     * @param successorTimeout how long to wait for a standby, or empty to wait one renew interval plus two call
-     *     timeouts
+     * @param successorTimeout how long to wait for a standby and for the stores to confirm the release, or empty to
+     *     wait one renew interval plus two call timeouts
      * @return whether this instance was the leader
      */
     public boolean shutDown(Duration stepDownDelay, Optional<Duration> successorTimeout) throws InterruptedException {
-        return stepDownAndWait(StepDownRequest.shutdown(stepDownDelay, successorTimeout))
-                .wasLeader();
+        var request = StepDownRequest.shutdown(stepDownDelay, successorTimeout);
+        var deadline = Deadline.after(stepDownDelay.plus(request.searchTimeout(timing)), ticker.nanos());
+        boolean wasLeader = stepDownAndWait(request).wasLeader();
+        if (wasLeader) {
+            releaseWait.await(deadline);
+        }
+        return wasLeader;
     }
 
     /**
@@ -108,6 +119,7 @@ public final class Handover implements TransitionListener, NotificationListener,
     @Override
     public void cancelWaits() {
         handle(new HandoverEvent.WaitsCanceled());
+        releaseWait.cancel();
     }
 
     @Override

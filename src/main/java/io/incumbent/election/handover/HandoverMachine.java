@@ -29,11 +29,6 @@ record HandoverMachine(String instance, Timing timing, Duration readinessTimeout
         return new HandoverTransition(this, state, now).apply(event);
     }
 
-    /** Returns how long one search for a standby may take. */
-    Duration searchTimeout(StepDownRequest request) {
-        return request.successorTimeout().orElse(timing.renewInterval().plus(responseTimeout()));
-    }
-
     /** Returns how long to wait for a store call, which normally reports its own timeout well before that. */
     Duration responseTimeout() {
         return timing.callTimeout().multipliedBy(2);

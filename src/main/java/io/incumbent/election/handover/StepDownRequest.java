@@ -5,6 +5,7 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.ActiveCommands.StepDown;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,6 +64,12 @@ record StepDownRequest(
     /** Returns a request that is rejected unless a successor accepts. */
     private static StepDownRequest voluntary(EndReason reason, Term term, Optional<String> successor) {
         return new StepDownRequest(reason, Optional.of(term), successor, Duration.ZERO, Optional.empty(), false);
+    }
+
+    /** Returns how long one search for a standby may take. */
+    Duration searchTimeout(Timing timing) {
+        return successorTimeout.orElse(
+                timing.renewInterval().plus(timing.callTimeout().multipliedBy(2)));
     }
 
     Event toEvent(Term currentTerm, Optional<String> nominee) {

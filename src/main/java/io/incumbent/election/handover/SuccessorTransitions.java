@@ -23,7 +23,7 @@ final class SuccessorTransitions {
 
     Search newSearch() {
         return new Search(
-                draft.after(machine.searchTimeout(draft.request())),
+                draft.after(draft.request().searchTimeout(machine.timing())),
                 draft.after(machine.timing().renewInterval()));
     }
 
@@ -75,7 +75,7 @@ final class SuccessorTransitions {
                 && !search.hasMaxBackoff()
                 && draft.request().forced()
                 && search.failures().isEmpty()) {
-            draft.emit(new HandoverCommand.LogAwaitingStandby(machine.searchTimeout(draft.request())));
+            draft.emit(new HandoverCommand.LogAwaitingStandby(draft.request().searchTimeout(machine.timing())));
         }
         query(search.hasMaxBackoff() && draft.request().forced() ? next.withoutHarmlessFailures() : next);
     }

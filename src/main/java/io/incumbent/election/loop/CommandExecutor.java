@@ -33,6 +33,7 @@ public final class CommandExecutor implements Consumer<Command> {
     private final ElectionStores stores;
     private final Optional<ConsentStore> consents;
     private final ClaimPreparation preparation;
+    private final Releases releases;
     private final Consumer<Event> inbox;
     private final Drain fencedWork;
     private volatile @Nullable Bid lastPreparedBid;
@@ -43,6 +44,7 @@ public final class CommandExecutor implements Consumer<Command> {
             ElectionStores stores,
             Optional<ConsentStore> consents,
             ClaimPreparation preparation,
+            Releases releases,
             Consumer<Event> inbox,
             Drain fencedWork) {
         this.timing = timing;
@@ -50,6 +52,7 @@ public final class CommandExecutor implements Consumer<Command> {
         this.stores = stores;
         this.consents = consents;
         this.preparation = preparation;
+        this.releases = releases;
         this.inbox = inbox;
         this.fencedWork = fencedWork;
     }
@@ -119,17 +122,17 @@ public final class CommandExecutor implements Consumer<Command> {
             case Command.Drain(var bid, var timeout) ->
                 fencedWork.drain(timeout, () -> inbox.accept(new Event.Drained(bid)));
             case Command.ReleaseTerm(var bid, var reason, var successor, var timeout) ->
-                submit(
+                releases.start(
                         CallKind.TERM,
                         timeout,
                         Executors.callable(() -> stores.terms().release(bid, reason, successor), true),
-                        _ -> new Event.TermReleased(bid));
+                        new Event.TermReleased(bid));
             case Command.ReleaseLease(var bid, var successor, var timeout) ->
-                submit(
+                releases.start(
                         CallKind.LEASE,
                         timeout,
                         () -> stores.lease().release(bid, successor, timeout),
-                        _ -> new Event.LeaseReleased(bid));
+                        new Event.LeaseReleased(bid));
         }
     }
 

@@ -192,10 +192,10 @@
  *   <li>Release the lease and notify the other instances.
  * </ol>
  *
- * <p>A failed step does not prevent the next one. Each release identifies its own bid and depends on no other state, so
- * it cannot affect a successor and cannot be skipped because a flag was cleared too early. A grant that arrives for an
- * abandoned bid is released immediately. A request can also reach a store after its own release, so both stores
- * remember released bids and never grant them again.
+ * <p>A failed step does not prevent the next one, and the coordinator retries a failed release in the background. Each
+ * release identifies its own bid and depends on no other state, so it cannot affect a successor and cannot be skipped
+ * because a flag was cleared too early. A grant that arrives for an abandoned bid is released immediately. A request
+ * can also reach a store after its own release, so both stores remember released bids and never grant them again.
  *
  * <h2>Handover</h2>
  *
@@ -220,7 +220,7 @@
  *       in progress fails.</td></tr>
  *   <tr><td>A call times out but takes effect.</td>
  *       <td>The stores grant a retry under the same bid again. An abandoned bid is released explicitly, and expires if
- *       the release is lost too.</td></tr>
+ *       every attempt to release it fails.</td></tr>
  *   <tr><td>A response is late, duplicated, or out of order.</td>
  *       <td>Each response identifies its bid. Trust is counted from each grant's own request, and the latest deadline
  *       applies.</td></tr>

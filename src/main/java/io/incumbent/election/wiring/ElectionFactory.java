@@ -28,6 +28,7 @@ import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.NotificationDispatcher;
 import io.incumbent.election.loop.PollListener;
 import io.incumbent.election.loop.Registrar;
+import io.incumbent.election.loop.Releases;
 import io.incumbent.election.loop.SplitBrainCheck;
 import io.incumbent.election.loop.SplitBrainLog;
 import io.incumbent.election.loop.TermConfirmation;
@@ -80,6 +81,7 @@ public final class ElectionFactory {
         var preparation = new ClaimPreparation(stores, threads);
         var consentCalls = backend.consents().map(it -> new ConsentCalls(stores, it, preparation, inbox));
         var departure = new DepartureNotice(identity, timing, currentRole, consentCalls);
+        var releases = new Releases(timing, ticker, calls, inbox);
         var handover = new Handover(
                 identity,
                 timing,
@@ -90,6 +92,7 @@ public final class ElectionFactory {
                 inbox,
                 stores,
                 preparation,
+                releases,
                 departure::send);
         var sessions = environment
                 .host()
@@ -126,7 +129,7 @@ public final class ElectionFactory {
         var splitBrains = new SplitBrainLog(environment.meters());
 
         // The notifier precedes the logs, so that slow console output cannot delay the reaction to a lost leadership.
-        var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence));
+        var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence, releases));
         // In PostgreSQL, an announcement would delay the release, because both use the same connection.
         if (settings.leaseStore() == LeaseStoreType.REDIS) {
             listeners.add(earlyLogin);
@@ -167,7 +170,8 @@ public final class ElectionFactory {
 
         CommandExecutor.Drain drain = (timeout, done) -> backend.fencedWork()
                 .drain(timeout, () -> notifier.workInProgress().thenRun(done));
-        var executor = new CommandExecutor(timing, ticker, stores, backend.consents(), preparation, inbox, drain);
+        var executor =
+                new CommandExecutor(timing, ticker, stores, backend.consents(), preparation, releases, inbox, drain);
         var driver = new ElectionDriver(
                 new Election(timing, environment.random()),
                 currentRole,

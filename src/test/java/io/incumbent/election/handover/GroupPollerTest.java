@@ -11,6 +11,7 @@ import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.loop.CurrentRole;
+import io.incumbent.election.loop.Releases;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.store.ActiveCommands;
@@ -118,6 +119,7 @@ class GroupPollerTest {
                 events::add,
                 stores,
                 new ClaimPreparation(stores, Threads.VIRTUAL),
+                new Releases(TIMING, ticker, stores.calls(), events::add),
                 Runnable::run);
         commandHandler = new CommandHandler(eligibility, events::add, stores, handover);
         return new GroupPoller(identity, TIMING, ticker, events::add, stores, handover, commandHandler, List.of());

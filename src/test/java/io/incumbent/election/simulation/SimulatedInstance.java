@@ -80,6 +80,7 @@ final class SimulatedInstance {
     private long suspendedAt;
     private long wallClockLag;
     private boolean crashed;
+    private boolean hasShutDown;
 
     private boolean slow;
     private long timerGeneration;
@@ -217,10 +218,16 @@ final class SimulatedInstance {
         threads.execute(() -> {
             try {
                 election.handover().shutDown(Duration.ZERO, Optional.of(timeout));
+                hasShutDown = true;
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
         });
+    }
+
+    /** Returns whether {@link #handOver} has finished, so that a real process would go on to exit. */
+    boolean hasShutDown() {
+        return hasShutDown;
     }
 
     /** Simulates a second SIGTERM. */

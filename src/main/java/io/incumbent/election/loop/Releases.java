@@ -1,0 +1,122 @@
+package io.incumbent.election.loop;
+
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.StoreCalls;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Sends the releases of terms and leases, and retries each for up to one TTL until its store confirms it. The election
+ * waits only for the first attempt. Without retries, a brief stall of a store would leave a record that nobody uses,
+ * and that blocks every election until it expires.
+ *
+ * <p>A release names its bid, so it is safe for a retry to be late or redundant. This class is thread-safe.
+ */
+public final class Releases implements TransitionListener {
+
+    /**
+     * The delay after a retry or any failed release. It is as long as the shortest backoff of a candidate, so the
+     * retries add no load while that candidate's own releases keep failing.
+     */
+    private static final Duration RETRY_DELAY = Duration.ofMillis(600);
+
+    /** During an outage, every bid ends in a failed release. The first bids are the most likely to hold anything. */
+    private static final int MAX_UNCONFIRMED = 4;
+
+    private record Release(CallKind kind, Callable<?> call, Deadline giveUpAt) {}
+
+    private final Timing timing;
+    private final Ticker ticker;
+    private final StoreCalls calls;
+    private final Consumer<Event> inbox;
+
+    // The following fields are guarded by this. The releases are in the order of their first attempts.
+    private final List<Release> unconfirmed = new ArrayList<>();
+    private CompletableFuture<Boolean> finished = CompletableFuture.completedFuture(true);
+    private Optional<Deadline> retryAt = Optional.empty();
+
+    public Releases(Timing timing, Ticker ticker, StoreCalls calls, Consumer<Event> inbox) {
+        this.timing = timing;
+        this.ticker = ticker;
+        this.calls = calls;
+        this.inbox = inbox;
+    }
+
+    /** Returns a future that completes when all releases have been confirmed or given up. */
+    public synchronized CompletableFuture<Boolean> finished() {
+        return finished;
+    }
+
+    /** Starts a release, and sends the event to the election when the first attempt has succeeded or failed. */
+    void start(CallKind kind, Duration timeout, Callable<?> call, Event attempted) {
+        var release = new Release(kind, call, Deadline.after(timing.ttl(), ticker.nanos()));
+        add(release);
+        calls.submit(kind, timeout, call, response -> {
+            onAttempted(release, response.isPresent(), false);
+            inbox.accept(attempted);
+        });
+    }
+
+    @Override
+    public synchronized Optional<Deadline> wakeAt(Role role, long now) {
+        return retryAt;
+    }
+
+    /** This also runs after the instance has left the election, until the election thread stops. */
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        takeDue(now)
+                .ifPresent(release -> calls.submit(release.kind(), timing.callTimeout(), release.call(), response -> {
+                    onAttempted(release, response.isPresent(), true);
+                    inbox.accept(new Event.Tick()); // The election loop has to schedule the next retry.
+                }));
+    }
+
+    private synchronized void add(Release release) {
+        if (unconfirmed.isEmpty()) {
+            finished = new CompletableFuture<>();
+        }
+        if (unconfirmed.size() < MAX_UNCONFIRMED) {
+            unconfirmed.add(release);
+        }
+    }
+
+    /** An election needs both stores, so nothing is gained by retrying a later release while the oldest fails. */
+    private synchronized Optional<Release> takeDue(long now) {
+        if (retryAt.filter(at -> at.hasPassed(now)).isEmpty()) {
+            return Optional.empty();
+        }
+        retryAt = Optional.empty();
+        unconfirmed.removeIf(release -> release.giveUpAt().hasPassed(now));
+        finishIfNoneLeft();
+        return unconfirmed.stream().findFirst();
+    }
+
+    private synchronized void onAttempted(Release release, boolean confirmed, boolean isRetry) {
+        if (confirmed) {
+            unconfirmed.remove(release);
+        }
+        if (isRetry || !confirmed) {
+            retryAt = Optional.of(Deadline.after(RETRY_DELAY, ticker.nanos()));
+        }
+        finishIfNoneLeft();
+    }
+
+    private void finishIfNoneLeft() {
+        if (unconfirmed.isEmpty()) {
+            retryAt = Optional.empty();
+            finished.complete(true);
+        }
+    }
+}
