@@ -102,9 +102,7 @@ public final class Handover implements TransitionListener, NotificationListener,
         var request = StepDownRequest.shutdown(stepDownDelay, successorTimeout);
         var deadline = Deadline.after(stepDownDelay.plus(request.searchTimeout(timing)), ticker.nanos());
         boolean wasLeader = stepDownAndWait(request).wasLeader();
-        if (wasLeader) {
-            releaseWait.await(deadline);
-        }
+        releaseWait.await(deadline);
         return wasLeader;
     }
 
@@ -140,6 +138,9 @@ public final class Handover implements TransitionListener, NotificationListener,
 
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
+        if (step.role() instanceof Role.Leader leader) {
+            releaseWait.onLeadership(leader);
+        }
         if (step.role() != before) {
             driver.onRoleChanged();
         }

@@ -1,6 +1,7 @@
 package io.incumbent.election.handover;
 
 import io.incumbent.election.loop.Releases;
+import io.incumbent.election.protocol.Role;
 import io.incumbent.election.store.Threads;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
@@ -21,18 +22,26 @@ final class ReleaseWait {
     private final Ticker ticker;
     private final Threads threads;
     private final CompletableFuture<Boolean> canceled = new CompletableFuture<>();
+    private volatile Deadline trustedUntil;
 
     ReleaseWait(Releases releases, Ticker ticker, Threads threads) {
         this.releases = releases;
         this.ticker = ticker;
         this.threads = threads;
+        this.trustedUntil = new Deadline(ticker.nanos());
     }
 
+    /** Records the end of the latest validity period. The term expires soon afterward, even without a release. */
+    void onLeadership(Role.Leader leader) {
+        trustedUntil = leader.trustedUntil();
+    }
+
+    /** Waits until the deadline at most. An instance that has not been the leader recently does not wait. */
     void await(Deadline deadline) throws InterruptedException {
         var over = CompletableFuture.anyOf(releases.finished(), canceled);
-        var remaining = deadline.remaining(ticker.nanos());
+        var remaining = deadline.earlier(trustedUntil).remaining(ticker.nanos());
         if (!over.isDone() && remaining.isPositive()) {
-            LOG.info(LogMessage.of("a store has not confirmed the release of leadership; retrying before the shutdown."
+            LOG.warn(LogMessage.of("a store has not confirmed the release of leadership; retrying before the shutdown."
                             + " Send SIGTERM or SIGINT again to stop waiting.")
                     .with("atMostMs", remaining.toMillis()));
             var _ = threads.await(over, remaining);

@@ -98,11 +98,22 @@ class LostReleaseTest {
     }
 
     @Test
+    void shutdownDoesNotWaitToReleaseExpiredTerm() {
+        start(Mode.REDIS);
+        simulation.network().scheduleOutage(Store.POSTGRESQL, FOREVER);
+        leader.handOver(FOREVER);
+
+        await(() -> leader.role() instanceof Role.Stopped);
+
+        assertThat(happensWithin(Duration.ofSeconds(2), leader::hasShutDown)).isTrue();
+    }
+
+    @Test
     void secondSignalEndsWait() {
         start(Mode.REDIS);
         leader.handOver(FOREVER);
         stallDuringRelease(Store.POSTGRESQL, FOREVER);
-        assertThat(happensWithin(Duration.ofSeconds(5), leader::hasShutDown)).isFalse();
+        assertThat(happensWithin(Duration.ofSeconds(4), leader::hasShutDown)).isFalse();
 
         leader.cancelWaits();
 
@@ -115,8 +126,8 @@ class LostReleaseTest {
         leader.handOver(FOREVER);
         stallDuringRelease(Store.POSTGRESQL, FOREVER);
 
-        assertThat(happensWithin(Setup.TIMING.ttl().plusSeconds(2), leader::hasShutDown))
-                .isTrue();
+        simulation.runFor(Setup.TIMING.ttl());
+
         simulation.network().intercept((sender, isRequest) -> {
             assertThat(isRequest && sender == leader).as("another request").isFalse();
             return Fate.NORMAL;
