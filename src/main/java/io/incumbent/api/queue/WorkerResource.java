@@ -138,7 +138,8 @@ class WorkerResource {
         }
         var claim = failure.claim();
         var elapsed = signals.timeSinceQueued(claim.signal()).orElse(Duration.ZERO);
-        return retrySchedule.retryOrDeadLetter(elapsed, retrySchedule.backoff(claim.attempt()), failure.detail());
+        return retrySchedule.retryOrDeadLetter(
+                elapsed, Duration.ZERO, retrySchedule.backoff(claim.attempt()), failure.detail());
     }
 
     @POST

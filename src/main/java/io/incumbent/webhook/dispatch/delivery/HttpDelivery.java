@@ -113,6 +113,7 @@ public final class HttpDelivery implements DeliveryHandler {
      */
     private Outcome attemptDelivery(Admission.Admitted delivery, SendPermission permission) {
         var signal = delivery.signal();
+        long startNanos = ticker.nanos();
         try {
             var result = client.send(
                     headers.headers(signal),
@@ -120,7 +121,7 @@ public final class HttpDelivery implements DeliveryHandler {
                     timeouts.find(signal.source(), signal.key()).orElse(defaultTimeout),
                     () -> admission.isValid(delivery) && permission.maySend());
             if (!termRejections.isStaleTermRejection(signal, result)) {
-                return complete(result, delivery);
+                return complete(result, delivery, Duration.ofNanos(ticker.nanos() - startNanos));
             }
             admission.completeInconclusive(delivery);
             return new Outcome.Requeued(initialBackoff);
@@ -144,12 +145,12 @@ public final class HttpDelivery implements DeliveryHandler {
     }
 
     /** Determines the outcome and reports it to admission control, which frees the slot. */
-    private Outcome complete(SendResult result, Admission.Admitted delivery) {
+    private Outcome complete(SendResult result, Admission.Admitted delivery, Duration elapsed) {
         var signal = delivery.signal();
         // Do not count an attempt if nothing was sent and other deliveries have opened the circuit breaker in the
         // meantime.
         boolean shouldRequeue = result instanceof SendResult.NotConnected && !admission.isValid(delivery);
-        var outcome = shouldRequeue ? new Outcome.Requeued() : policy.outcome(result, signal);
+        var outcome = shouldRequeue ? new Outcome.Requeued() : policy.outcome(result, signal, elapsed);
         admission.completeDelivery(delivery, outcome, policy.verdict(result));
         failureLog.recordResult(signal, result, outcome);
         return outcome;

@@ -42,16 +42,17 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
     /** The 4xx statuses that indicate a temporary condition rather than a problem with the signal. */
     private static final Set<Integer> TRANSIENT_CLIENT_ERRORS = Set.of(408, 412, 425, 429);
 
-    Outcome outcome(SendResult result, ClaimedSignal signal) {
+    /** @param elapsed the duration of the attempt */
+    Outcome outcome(SendResult result, ClaimedSignal signal, Duration elapsed) {
         return switch (result) {
             case SendResult.NotPermitted _ -> new Outcome.Requeued();
-            case SendResult.NoResponse(var detail) -> failureOutcome(signal, Duration.ZERO, detail);
-            case SendResult.NotConnected(var detail) -> failureOutcome(signal, Duration.ZERO, detail);
-            case Response response -> outcome(response, signal);
+            case SendResult.NoResponse(var detail) -> failureOutcome(signal, elapsed, Duration.ZERO, detail);
+            case SendResult.NotConnected(var detail) -> failureOutcome(signal, elapsed, Duration.ZERO, detail);
+            case Response response -> outcome(response, signal, elapsed);
         };
     }
 
-    private Outcome outcome(Response response, ClaimedSignal signal) {
+    private Outcome outcome(Response response, ClaimedSignal signal, Duration elapsed) {
         var body = LogText.excerpt(response.body());
         var detail = response.status() + (body.isEmpty() ? "" : ": " + body);
         if (isPermanentFailure(response.status())) {
@@ -59,8 +60,8 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
         }
         return switch (HttpStatusClass.valueOf(response.status())) {
             case SUCCESS -> new Outcome.Completed(detail);
-            case REDIRECTION -> failureOutcome(signal, Duration.ZERO, redirectDetail(response));
-            default -> failureOutcome(signal, retryAfter(response), detail);
+            case REDIRECTION -> failureOutcome(signal, elapsed, Duration.ZERO, redirectDetail(response));
+            default -> failureOutcome(signal, elapsed, retryAfter(response), detail);
         };
     }
 
@@ -145,8 +146,8 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
         }
     }
 
-    private Outcome failureOutcome(ClaimedSignal signal, Duration minDelay, String detail) {
+    private Outcome failureOutcome(ClaimedSignal signal, Duration elapsed, Duration minDelay, String detail) {
         return schedule.retryOrDeadLetter(
-                signal.retryAge(), schedule.backoff(signal.handle().attempt(), minDelay), detail);
+                signal.retryAge(), elapsed, schedule.backoff(signal.handle().attempt(), minDelay), detail);
     }
 }

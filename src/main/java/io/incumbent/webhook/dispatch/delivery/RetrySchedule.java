@@ -20,6 +20,9 @@ import java.util.random.RandomGenerator;
 @Singleton
 public class RetrySchedule implements Expiry {
 
+    /** How long before its expiry a signal is due for its last attempt. This leaves time to claim it. */
+    private static final Duration FINAL_MARGIN = Duration.ofSeconds(5);
+
     private final DeliveryConfig config;
     private final RandomGenerator random;
 
@@ -60,21 +63,40 @@ public class RetrySchedule implements Expiry {
 
     /**
      * Returns the outcome of a failed attempt. The delay is shortened if necessary, so that the last attempt happens
-     * when the signal reaches its maximum age.
+     * when the signal reaches its maximum age, or shortly before if it would expire unsent at that age.
      *
-     * @param retryAge the time since the signal was stored or last retried manually
+     * @param retryAge the time from when the signal was stored or last retried manually until the attempt began
+     * @param attemptDuration the time since the attempt began
      * @param error a one-line description of the failure
      */
-    public Outcome retryOrDeadLetter(Duration retryAge, Duration delay, String error) {
+    public Outcome retryOrDeadLetter(Duration retryAge, Duration attemptDuration, Duration delay, String error) {
         var remaining = config.maxAge().minus(retryAge);
-        if (remaining.isPositive()) {
-            var cappedDelay = delay.compareTo(remaining) < 0 ? delay : remaining;
-            return new Outcome.Failed(cappedDelay, LogText.detail(error));
+        Optional<Duration> nextDelay =
+                switch (config.expire()) {
+                    case FAILED -> remaining.isPositive() ? Optional.of(min(delay, remaining)) : Optional.empty();
+                    case ALWAYS -> delayBeforeExpiry(remaining, attemptDuration, delay);
+                };
+        if (nextDelay.isPresent()) {
+            return new Outcome.Failed(nextDelay.get(), LogText.detail(error));
         }
         return new Outcome.Dead(
                 "max-age",
                 LogText.detail("dead-lettered after retrying for " + DurationText.of(config.maxAge())
                         + " (incumbent.delivery.max-age); last error: " + error));
+    }
+
+    /** Ensures one attempt within the final margin. After that one, a signal is retried only if its backoff fits. */
+    private Optional<Duration> delayBeforeExpiry(Duration remainingAtStart, Duration attemptDuration, Duration delay) {
+        var margin = min(FINAL_MARGIN, config.maxAge().dividedBy(2));
+        var remaining = remainingAtStart.minus(attemptDuration);
+        var untilMargin = remaining.minus(min(margin, remaining));
+        boolean beganWithinMargin = remainingAtStart.compareTo(margin) <= 0;
+        var nextDelay = beganWithinMargin ? delay : min(delay, untilMargin);
+        return nextDelay.compareTo(remaining) < 0 ? Optional.of(nextDelay) : Optional.empty();
+    }
+
+    private static Duration min(Duration first, Duration second) {
+        return first.compareTo(second) < 0 ? first : second;
     }
 
     @Override

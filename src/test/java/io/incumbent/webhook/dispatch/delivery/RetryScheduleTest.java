@@ -47,12 +47,38 @@ class RetryScheduleTest {
     void schedulesFinalAttemptAtMaxAge() {
         var retryAfter = Duration.ofHours(9);
 
-        assertThat(schedule.retryOrDeadLetter(Duration.ofHours(67), retryAfter, "500"))
+        assertThat(schedule.retryOrDeadLetter(Duration.ofHours(67), Duration.ZERO, retryAfter, "500"))
                 .isEqualTo(new Outcome.Failed(retryAfter, "500"));
-        assertThat(schedule.retryOrDeadLetter(Duration.ofHours(70), retryAfter, "500"))
+        assertThat(schedule.retryOrDeadLetter(Duration.ofHours(70), Duration.ZERO, retryAfter, "500"))
                 .isEqualTo(new Outcome.Failed(Duration.ofHours(6), "500"));
-        assertThat(schedule.retryOrDeadLetter(Duration.ofHours(76), Duration.ZERO, "500"))
+        assertThat(schedule.retryOrDeadLetter(Duration.ofHours(76), Duration.ZERO, Duration.ZERO, "500"))
                 .isInstanceOf(Outcome.Dead.class);
+    }
+
+    /** The last column is the delay, and is empty if the signal is dead-lettered. All values are in seconds. */
+    @ParameterizedTest
+    @CsvSource({
+        "120, 20, 0, 45, 45",
+        "120, 65, 0, 135, 50",
+        "120, 65, 15, 135, 35",
+        "120, 102, 15, 135, 0",
+        "120, 105, 15, 0,",
+        "120, 115, 0, 2, 2",
+        "120, 115, 0, 5,",
+        "4, 0, 0, 5, 2"
+    })
+    void schedulesFinalAttemptBeforeTheSignalExpires(int maxAge, int age, int duration, int backoff, Integer delay) {
+        var expiring =
+                new RetrySchedule(DeliverySettingsTest.config(Map.of("expire", "always", "max-age", maxAge + "s")));
+
+        var outcome = expiring.retryOrDeadLetter(
+                Duration.ofSeconds(age), Duration.ofSeconds(duration), Duration.ofSeconds(backoff), "500");
+
+        if (delay == null) {
+            assertThat(outcome).isInstanceOf(Outcome.Dead.class);
+        } else {
+            assertThat(outcome).isEqualTo(new Outcome.Failed(Duration.ofSeconds(delay), "500"));
+        }
     }
 
     @Test
