@@ -715,7 +715,8 @@ paths:
           in: header
           description: >-
             A value that the load balancer generates for each incoming request. If a webhook has no key and is not
-            deduplicated by body, requests with the same value and body are duplicates.
+            deduplicated by body, requests with the same value and body are duplicates. Never use a constant. An
+            unexpanded placeholder, such as `$request_id`, is ignored.
           schema: {type: string}
         - name: traceparent
           in: header

@@ -4,6 +4,7 @@ import io.incumbent.platform.auth.StandardWebhooks;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.json.JsonValue;
+import io.incumbent.webhook.intake.request.RequestIds;
 import io.incumbent.webhook.intake.request.RequestValues;
 import io.incumbent.webhook.intake.row.KeyText;
 import io.incumbent.webhook.intake.row.SignalKey;
@@ -24,14 +25,15 @@ import java.util.regex.Pattern;
  * @param keyPointer the location of the idempotency key in the body, if configured. A key header takes precedence.
  * @param orderingPointer the location of the ordering key in the body, if configured
  */
-record SignalKeys(Duration bodyWindow, Optional<JsonPointer> keyPointer, Optional<JsonPointer> orderingPointer) {
+record SignalKeys(
+        Duration bodyWindow,
+        Optional<JsonPointer> keyPointer,
+        Optional<JsonPointer> orderingPointer,
+        RequestIds requestIds) {
 
     private static final int MAX_KEY_LENGTH = KeyText.MAX_LENGTH;
     private static final int MAX_REPORTED_VALUES = 3;
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
-
-    /** Set by the load balancer. {@code X-Request-ID} would not do, because senders reuse it to correlate requests. */
-    private static final String REQUEST_ID = "Incumbent-Request-Id";
 
     /**
      * Matches an RFC 8941 string, which the Idempotency-Key draft requires. The quantifier is possessive because a long
@@ -79,9 +81,8 @@ record SignalKeys(Duration bodyWindow, Optional<JsonPointer> keyPointer, Optiona
         if (window.isPositive()) {
             return SignalKey.ofBody(digest, window);
         }
-        return request.head().headers().apply(REQUEST_ID).stream()
-                .filter(id -> !id.isBlank())
-                .findFirst()
+        return requestIds
+                .find(request.head().headers())
                 .map(id -> SignalKey.ofRequestId(id, digest))
                 .orElseGet(SignalKey::unique)
                 .withResends(behavior.flatMap(RetryBehavior::resends));

@@ -3,6 +3,7 @@ package io.incumbent.webhook.intake;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.webhook.intake.json.JsonPointer;
+import io.incumbent.webhook.intake.request.RequestIds;
 import io.quarkus.runtime.Startup;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
@@ -112,6 +113,7 @@ class SignalsSettings {
         return new SignalKeys(
                 config.bodyWindow(),
                 config.keyPointer().map(text -> JsonPointer.of("incumbent.signals.key-pointer", text)),
-                config.orderingPointer().map(text -> JsonPointer.of("incumbent.signals.ordering-pointer", text)));
+                config.orderingPointer().map(text -> JsonPointer.of("incumbent.signals.ordering-pointer", text)),
+                new RequestIds());
     }
 }

@@ -80,6 +80,14 @@ class ResentAlertsTest {
     }
 
     @Test
+    void requestIdWithPlaceholderCountsAsMissing() {
+        var actions = List.of("buy", "sell", "buy", "sell");
+        actions.forEach(action -> send(group.a, alert(action, "", "$request_id")));
+
+        assertThat(group.queue()).isEqualTo(actions);
+    }
+
+    @Test
     void requestIdAlsoCoversOtherSenders() {
         var instance = IntakeFixture.of(group.leader, Map.of("body-window", "0s"));
 
