@@ -42,6 +42,10 @@ RETURNING signal;
 -- name: insert_ordered
 -- Like insert_unordered, but marks a signal as held if an earlier signal with the same ordering key is neither
 -- completed nor dead-lettered. The earlier signal can be already stored or part of the same batch.
+--
+-- The exception is a signal whose only predecessor is being delivered, or is due within a second of now. That delivery
+-- may complete before this transaction commits, and could then not unblock the signal. Claims check the order anyway:
+-- the flag only keeps them from scanning the row.
 WITH input AS (
     SELECT id, source, key, digest, body, content_type, traceparent, tracestate, headers, coalesce(json, true) AS json,
            ordering_key, coalesce(last_use, 0) AS last_use, coalesce(key_use, 0) AS key_use, place,
@@ -68,9 +72,12 @@ stored AS (
 INSERT INTO deliveries (signal, group_name, source, ordering_key, held)
 SELECT i.id, :group_name, i.source, i.ordering_key, i.ordering_key IS NOT NULL
        AND (row_number() OVER (PARTITION BY i.source, i.ordering_key ORDER BY i.place) > 1
-            OR EXISTS (SELECT 1 FROM deliveries d
-                        WHERE d.group_name = :group_name AND d.source = i.source AND d.ordering_key = i.ordering_key
-                          AND d.status IN ('QUEUED', 'FAILED', 'PROCESSING')))
+            OR (SELECT count(*) > 1 OR count(*) FILTER (WHERE NOT imminent) > 0 FROM (
+                SELECT d.status = 'PROCESSING' OR d.due_at BETWEEN now() - interval '1 s' AND now() + interval '1 s'
+                  FROM deliveries d
+                 WHERE d.group_name = :group_name AND d.source = i.source AND d.ordering_key = i.ordering_key
+                   AND d.status IN ('QUEUED', 'FAILED', 'PROCESSING')
+                 ORDER BY d.arrival DESC LIMIT 2) AS predecessors (imminent)))
   FROM input i JOIN stored USING (id)
  ORDER BY i.place
 RETURNING signal;

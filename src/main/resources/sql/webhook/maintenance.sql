@@ -9,6 +9,10 @@
 --
 -- The due time of an unblocked signal is raised to the current time, so that it cannot be below a low-water mark, where
 -- claims would skip it.
+--
+-- Conversely, intake does not block the second signal of a key if the first is about to complete. If the first has
+-- failed or is slow, the second is blocked here, so that it neither slows claims down nor holds a low-water mark back.
+-- The lock on the first signal makes its completion wait for this transaction, and thus see the blocked signal.
 WITH RECURSIVE first AS (
     (SELECT source, ordering_key, signal, held, status FROM deliveries
       WHERE group_name = :group_name AND ordering_key IS NOT NULL AND status IN ('QUEUED', 'FAILED', 'PROCESSING')
@@ -30,7 +34,20 @@ deleted AS (
 released AS (
     UPDATE deliveries d SET held = false, due_at = greatest(d.due_at, clock_timestamp()) FROM first
      WHERE first.held AND d.held AND d.signal = first.signal AND d.signal NOT IN (SELECT signal FROM stray)
-    RETURNING d.signal)
+    RETURNING d.signal),
+second AS MATERIALIZED (
+    SELECT next.signal, first.signal AS predecessor FROM first CROSS JOIN LATERAL (
+           SELECT signal, held, due_at FROM deliveries
+            WHERE group_name = :group_name AND source = first.source AND ordering_key = first.ordering_key
+              AND status IN ('QUEUED', 'FAILED', 'PROCESSING')
+            ORDER BY arrival OFFSET 1 LIMIT 1) AS next
+     WHERE first.status <> 'QUEUED' AND NOT next.held AND next.due_at < statement_timestamp() - interval '1 s'),
+blocked AS (
+    UPDATE deliveries SET held = true WHERE signal = ANY (ARRAY(
+    SELECT locked.signal FROM second CROSS JOIN LATERAL (
+           SELECT d.signal FROM deliveries p, deliveries d
+            WHERE p.signal = second.predecessor AND p.finished_at IS NULL AND d.signal = second.signal AND d.attempt = 0
+              AND d.finished_at IS NULL FOR NO KEY UPDATE SKIP LOCKED) AS locked)))
 SELECT count(*) FROM released;
 
 -- name: select_next_due

@@ -57,8 +57,13 @@ SELECT coalesce(json_agg(m), '[]') FROM (
 -- Each subquery scans an index in order and stops at a limit, so the cost does not grow with the tables. The limit is
 -- QueueCounts.MAX_COUNT. It is not a parameter, because the generic plan would then depend on the table size.
 WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
+-- The second signal of an ordering key counts as held even if it is not marked; see intake.sql.
 first AS MATERIALIZED (
-    SELECT status, due_at FROM deliveries
+    SELECT status, due_at, ordering_key IS NOT NULL AND EXISTS (
+           SELECT FROM deliveries e
+            WHERE e.group_name = d.group_name AND e.source = d.source AND e.ordering_key = d.ordering_key
+              AND e.arrival < d.arrival AND e.status IN ('QUEUED', 'FAILED', 'PROCESSING')) AS blocked
+      FROM deliveries d
      WHERE group_name = :group_name AND status IN ('QUEUED', 'FAILED', 'PROCESSING') AND NOT held
        AND attempt = 0 ORDER BY due_at, arrival LIMIT 10000),
 again AS MATERIALIZED (
@@ -72,12 +77,13 @@ ordered AS MATERIALIZED (
 dead AS MATERIALIZED (
     SELECT 1 FROM deliveries WHERE group_name = :group_name AND status = 'DEAD' ORDER BY signal LIMIT 10000),
 waiting AS MATERIALIZED (
-    SELECT w.*, w.due_at <= clock.at AS due FROM (TABLE first UNION ALL TABLE again) AS w CROSS JOIN clock)
+    SELECT w.*, w.due_at <= clock.at AS due
+      FROM (SELECT status, due_at FROM first WHERE NOT blocked UNION ALL TABLE again) AS w CROSS JOIN clock)
 SELECT (SELECT count(*) FROM waiting WHERE status = 'QUEUED') AS queued,
        (SELECT count(*) FROM waiting WHERE status = 'FAILED') AS failed,
        (SELECT count(*) FROM waiting WHERE status = 'PROCESSING' AND NOT due) AS processing,
        (SELECT count(*) FROM waiting WHERE status = 'PROCESSING' AND due) AS expired_claims,
-       (SELECT count(*) FROM ordered WHERE held) AS held,
+       least(10000, (SELECT count(*) FROM ordered WHERE held) + (SELECT count(*) FROM first WHERE blocked)) AS held,
        (SELECT count(*) FROM dead) AS dead,
        (SELECT coalesce(greatest(0, 1000 * extract(epoch FROM clock.at - (SELECT min(due_at) FROM waiting))), 0)
           FROM clock)::bigint AS oldest_due_millis;

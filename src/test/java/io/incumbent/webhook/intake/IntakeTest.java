@@ -437,6 +437,7 @@ class IntakeTest {
         var settings = Map.of("ordering-pointer", "/order", "writers", "1");
         var fixture = IntakeFixture.of(instanceA, settings);
         fixture.sendAndWait("1", "{\"order\": \"x\"}");
+        instanceA.execute("UPDATE deliveries SET due_at = due_at - interval '1 minute'"); // It is part of a backlog.
         instanceA.connections().withConnection(connection -> {
             var parser = SignalRequests.parser(settings);
             var ids = new SignalIds();

@@ -16,6 +16,7 @@ import java.util.Optional;
  *
  * <p>A signal can arrive while the outcome of its predecessor with the same ordering key is being recorded. Neither
  * transaction sees the other, so the new signal stays blocked ({@code held}) although no pending signal precedes it.
+ * This is rare, because intake does not block a signal behind a delivery that it expects to complete.
  */
 @Singleton
 public class QueueMaintenance {
