@@ -63,7 +63,7 @@ final class FailureStreak {
     }
 
     /** The fence can reject a term before the session is told to stop, and briefly after a PostgreSQL outage. */
-    private static boolean isCausedByStaleTerm(Throwable failure) {
+    static boolean isCausedByStaleTerm(Throwable failure) {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         for (var cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
             if (cause instanceof SQLException sql && StaleTermException.SQL_STATE.equals(sql.getSQLState())) {

@@ -1,7 +1,6 @@
 package io.incumbent.client;
 
 import java.lang.System.Logger.Level;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,7 +34,7 @@ public final class LeaderGate implements AutoCloseable {
     private final Session session = new Session();
     private final SessionStatistics statistics = new SessionStatistics(session);
     private final MethodStatistics unnamed = new MethodStatistics("a leader-only task");
-    private final Map<String, Task<?, ?>> electionTasks = new ConcurrentHashMap<>();
+    private final Map<String, ElectionJob> electionJobs = new ConcurrentHashMap<>();
     private final Optional<Transactions> transactions;
     private final Consumer<Object> events;
 
@@ -83,12 +82,12 @@ public final class LeaderGate implements AutoCloseable {
     }
 
     /**
-     * Calls a leader-only method on a new thread whenever this process becomes active.
+     * Calls a leader-only method on a new thread whenever this process becomes active, with a backoff after a failure.
      *
      * @param name identifies the call, and replaces an earlier one of that name
      */
     public void callOnElection(String name, Task<?, ?> call) {
-        electionTasks.put(name, call);
+        electionJobs.put(name, new ElectionJob(name, call, Moment.CLOCK));
     }
 
     /**
@@ -170,7 +169,7 @@ public final class LeaderGate implements AutoCloseable {
             terms.put(term, tasks);
             terms.notifyAll();
         }
-        electionTasks.forEach((name, call) -> startThread("incumbent-election", () -> callAndLog(name, call)));
+        electionJobs.values().forEach(job -> startThread("incumbent-election", () -> job.run(term)));
     }
 
     private void stop(Term term) throws InterruptedException {
@@ -193,15 +192,6 @@ public final class LeaderGate implements AutoCloseable {
             events.accept(event);
         } finally {
             unbind.run();
-        }
-    }
-
-    private static void callAndLog(String name, Task<?, ?> call) {
-        try {
-            call.run();
-        } catch (Throwable e) {
-            var cause = e instanceof InvocationTargetException wrapper ? wrapper.getTargetException() : e;
-            Log.log(Level.ERROR, name + " failed in its run after the election", cause);
         }
     }
 

@@ -24,6 +24,7 @@ public final class Term {
     private Moment requestedAt;
     private Duration validFor;
     private Optional<StopCause> stopCause = Optional.empty();
+    private Optional<Thread> failedBy = Optional.empty();
     private volatile Optional<Transactions> transactions = Optional.empty();
 
     Term(Grant grant, Moment requestedAt, Duration validFor, Supplier<Moment> clock) {
@@ -106,7 +107,8 @@ public final class Term {
      * <p>With the Spring Boot or Quarkus module, the transaction is the framework's own. If one is already in progress,
      * the work joins it, so <b>returning does not mean that the work has committed</b>. The term is checked before this
      * method returns, and again at the commit, which a stale term fails with a {@link FenceException}. An exception
-     * that the caller catches rolls back only the work, unless the work has changed or flushed JPA entities.
+     * that the caller catches rolls back only the work, if that is known to leave no event, entity or other state
+     * behind. Otherwise, the whole transaction fails, so prefer one transaction per item.
      *
      * @throws StaleTermException if the term has ended, in which case the work was rolled back
      */
@@ -149,7 +151,17 @@ public final class Term {
         synchronized (lock) {
             boolean wasActive = isActive();
             signalStop(StopCause.FAILED);
-            return wasActive && hasFailed();
+            boolean failed = wasActive && hasFailed();
+            if (failed) {
+                failedBy = Optional.of(Thread.currentThread());
+            }
+            return failed;
+        }
+    }
+
+    boolean wasFailedByCurrentThread() {
+        synchronized (lock) {
+            return failedBy.equals(Optional.of(Thread.currentThread()));
         }
     }
 

@@ -28,7 +28,7 @@ public @interface LeaderOnly {
 
     /**
      * Whether to also call the method whenever this replica becomes active, unless it has a schedule that is switched
-     * off. The method cannot have parameters.
+     * off. After a failed call, the next one backs off from 10 seconds to 5 minutes. The method cannot have parameters.
      */
     boolean runOnElection() default false;
 
