@@ -129,6 +129,18 @@
               </sources>
             </configuration>
           </execution>
+          <execution>
+            <!-- Both framework modules run these tests. -->
+            <id>scenarios</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../client/src/scenarios/java</source>
+              </sources>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

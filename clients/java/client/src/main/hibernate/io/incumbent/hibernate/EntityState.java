@@ -1,92 +1,73 @@
 package io.incumbent.hibernate;
 
-import java.lang.reflect.Array;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.stream.IntStream;
+import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
-import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
-import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SelfDirtinessTracker;
 import org.hibernate.engine.spi.Status;
-import org.hibernate.property.access.internal.PropertyAccessStrategyBackRefImpl;
+import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
-/** A copy of a managed entity's attributes, and of what Hibernate knows about its row. */
+/** An immutable copy of a managed entity's attributes, and of what Hibernate knows about its row. */
 final class EntityState {
 
+    private final Object entity;
+    private final EntityPersister persister;
     private final Status status;
     private final boolean inserted;
-    private final boolean written;
+    private final LockMode lock;
     private final Type[] types;
     private final Object[] values;
 
     /** Hibernate replaces this array when it updates the row. A read-only entity has none. */
     private final Object @Nullable [] row;
 
-    EntityState(Object entity, EntityEntry entry) {
-        var persister = entry.getPersister();
+    EntityState(Object entity, EntityEntry entry, AttributeCopies copies) {
+        this.entity = entity;
+        persister = entry.getPersister();
         status = entry.getStatus();
         inserted = entry.isExistsInDatabase();
-        written = persister.isMutable() && entry.getLockMode() == LockMode.WRITE;
+        lock = lockOf(entry);
         row = entry.getLoadedState();
         types = persister.getPropertyTypes();
-        values = persister.getValues(entity);
-        for (int i = 0; i < values.length; i++) {
-            if (isValue(values[i])) {
-                values[i] = types[i].isCollectionType()
-                        ? elementsOf(values[i])
-                        : Objects.requireNonNullElse(types[i].deepCopy(values[i], persister.getFactory()), values[i]);
-            }
+        values = copies.copy(types, persister.getValues(entity));
+    }
+
+    /** Classifies an entity of which there is no copy. This does not cover the contents of its collections. */
+    static Change ofNewEntity(Object entity, EntityEntry entry) {
+        if (!Hibernate.isInitialized(entity)) {
+            // With bytecode enhancement, a setter does not always load the entity.
+            boolean dirty = entity instanceof SelfDirtinessTracker tracker && tracker.$$_hibernate_hasDirtyAttributes();
+            return Change.modifiedUnless(!dirty);
         }
-    }
-
-    /** Copies the contents of a collection, a map or an array. */
-    static List<?> elementsOf(Object container) {
-        if (container instanceof Map<?, ?> map) {
-            return List.of(elementsOf(map.keySet()), elementsOf(map.values()));
+        boolean managed = entry.getStatus() == Status.MANAGED || entry.getStatus() == Status.READ_ONLY;
+        if (!managed || !entry.isExistsInDatabase() || lockOf(entry) != LockMode.NONE) {
+            return Change.MODIFIED;
         }
-        return container instanceof Collection<?> collection
-                ? new ArrayList<>(collection)
-                : IntStream.range(0, Array.getLength(container))
-                        .mapToObj(i -> Array.get(container, i))
-                        .toList();
+        var persister = entry.getPersister();
+        var row = entry.getLoadedState();
+        return row == null
+                ? Change.LOADED
+                : Change.LOADED.and(
+                        AttributeCopies.compare(persister.getPropertyTypes(), persister.getValues(entity), row));
     }
 
-    boolean isAsLoaded() {
-        return (status == Status.MANAGED || status == Status.READ_ONLY)
-                && inserted
-                && !written
-                && (row == null || hasValues(row));
+    Object entity() {
+        return entity;
     }
 
-    boolean isSameAs(EntityState earlier) {
-        return status == earlier.status
-                && inserted == earlier.inserted
-                && row == earlier.row
-                && hasValues(earlier.values);
+    Change compare(EntityEntry entry) {
+        boolean sameRow = status == entry.getStatus()
+                && inserted == entry.isExistsInDatabase()
+                && row == entry.getLoadedState()
+                && lock == lockOf(entry);
+        return sameRow ? AttributeCopies.compare(types, persister.getValues(entity), values) : Change.MODIFIED;
     }
 
-    private boolean hasValues(Object[] others) {
-        return IntStream.range(0, values.length).allMatch(i -> isSame(types[i], values[i], others[i]));
-    }
-
-    private static boolean isSame(Type type, Object value, Object other) {
-        if (!isValue(value) || !isValue(other)) {
-            return value == other;
-        }
-        return type.isCollectionType() ? value.equals(other) : type.isSame(value, other);
-    }
-
-    /** Excludes Hibernate's placeholders, and its collections, which reading could load. */
-    private static boolean isValue(@Nullable Object value) {
-        return value != null
-                && value != LazyPropertyInitializer.UNFETCHED_PROPERTY
-                && value != PropertyAccessStrategyBackRefImpl.UNKNOWN
-                && !(value instanceof PersistentCollection);
+    /** A rollback releases a row lock, but Hibernate would not acquire it again. READ is not a lock in the database. */
+    private static LockMode lockOf(EntityEntry entry) {
+        var mode = entry.getLockMode();
+        return mode == LockMode.READ ? LockMode.NONE : mode;
     }
 }

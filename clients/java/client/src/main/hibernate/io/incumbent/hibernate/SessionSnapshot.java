@@ -1,88 +1,125 @@
 package io.incumbent.hibernate;
 
-import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
-import org.hibernate.engine.spi.CollectionEntry;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.resource.transaction.internal.SynchronizationRegistryStandardImpl;
 
 /**
- * Detects whether work has changed or flushed the entities of a Hibernate session. It never flushes, because the
- * application's pending changes may not be valid yet. This class is for framework modules.
+ * Detects what work has done to a Hibernate session. It never flushes, because the application's pending changes may
+ * not be valid yet.
+ *
+ * @param entities the loaded entities, in the order in which they entered the session
  */
-public final class SessionSnapshot {
+record SessionSnapshot(
+        SessionImplementor session,
+        SessionActivity activity,
+        SessionActivity.Counts counts,
+        Pending pending,
+        List<EntityState> entities) {
 
-    private final SessionImplementor session;
-    private final IdentityHashMap<Object, EntityState> entities = new IdentityHashMap<>();
+    /** What the session will do at the commit. A deletion by reference, for example, has no entity. */
+    record Pending(int insertions, int deletions, int synchronizations, boolean hasCallbacks) {
 
-    /** The elements of the collections that have unflushed changes. */
-    private final IdentityHashMap<Object, List<?>> collections = new IdentityHashMap<>();
+        static Pending of(SessionImplementor session) {
+            var queue = session.getActionQueue();
+            var registry = (SynchronizationRegistryStandardImpl)
+                    session.getTransactionCoordinator().getLocalSynchronizations();
+            return new Pending(
+                    queue.numberOfInsertions(),
+                    queue.numberOfDeletions(),
+                    registry.getNumberOfRegisteredSynchronizations(),
+                    queue.hasBeforeTransactionActions());
+        }
+    }
 
-    private SessionSnapshot(SessionImplementor session) {
-        this.session = session;
+    /** Returns the state that the session had when it was opened, and starts to count its operations. */
+    static SessionSnapshot empty(SessionImplementor session) {
+        var activity = new SessionActivity();
+        session.getEventListenerManager().addListener(activity);
+        return new SessionSnapshot(session, activity, activity.counts(), new Pending(0, 0, 0, false), List.of());
+    }
+
+    /** Returns the current state. It shares the copies of unchanged entities, because comparing is much cheaper. */
+    SessionSnapshot next() {
+        var entries = session.getPersistenceContextInternal().reentrantSafeEntityEntries();
+        var copies = new AttributeCopies(session);
+        var states = new ArrayList<EntityState>(entries.length);
+        int position = 0;
+        for (var entry : entries) {
+            var entity = entry.getKey();
+            if (!isAt(position, entity) && !Hibernate.isInitialized(entity)) {
+                continue;
+            }
+            while (position < entities.size() && !isAt(position, entity)) {
+                position++; // That entity has left the session.
+            }
+            boolean unchanged =
+                    isAt(position, entity) && entities.get(position).compare(entry.getValue()) == Change.NONE;
+            states.add(unchanged ? entities.get(position) : new EntityState(entity, entry.getValue(), copies));
+            position++;
+        }
+        return new SessionSnapshot(session, activity, activity.counts(), Pending.of(session), states);
+    }
+
+    Change compare() {
+        return Change.modifiedUnless(pending.equals(Pending.of(session)))
+                .and(compareActivity())
+                .and(compareEntities());
+    }
+
+    private boolean isAt(int position, Object entity) {
+        return position < entities.size() && entities.get(position).entity() == entity;
+    }
+
+    private Change compareActivity() {
+        var now = activity.counts();
+        boolean mayHaveQueuedCallback =
+                now.statements() > counts.statements() && (pending.hasCallbacks() || reportsInsertsAfterCommit());
+        // A put without a lookup is an invalidation, which is harmless.
+        boolean cachedResult = now.cacheGets() > counts.cacheGets() && now.cachePuts() > counts.cachePuts();
+        return mayHaveQueuedCallback || now.flushedStatements() > counts.flushedStatements() || cachedResult
+                ? Change.LOADED
+                : Change.NONE;
+    }
+
+    /** An entity with an identity column is inserted without a flush. */
+    private boolean reportsInsertsAfterCommit() {
+        var listeners = session.getFactory().getEventEngine().getListenerRegistry();
+        return session.getActionQueue().hasAfterTransactionActions()
+                && !listeners
+                        .getEventListenerGroup(EventType.POST_COMMIT_INSERT)
+                        .isEmpty();
+    }
+
+    private Change compareEntities() {
         var context = session.getPersistenceContextInternal();
+        var copied = new IdentityHashMap<Object, EntityState>(entities.size());
+        var change = Change.NONE;
+        for (var state : entities) {
+            copied.put(state.entity(), state);
+            var entry = context.getEntry(state.entity());
+            change = change.and(entry == null ? Change.MODIFIED : state.compare(entry));
+        }
         for (var entry : context.reentrantSafeEntityEntries()) {
-            if (Hibernate.isInitialized(entry.getKey())) {
-                entities.put(entry.getKey(), new EntityState(entry.getKey(), entry.getValue()));
+            if (!copied.containsKey(entry.getKey())) {
+                change = change.and(EntityState.ofNewEntity(entry.getKey(), entry.getValue()));
             }
         }
-        context.forEachCollectionEntry(this::addIfModified, true);
-    }
-
-    /**
-     * Returns a test of whether the session has only loaded entities since this call. The test is false if the session
-     * cannot be inspected, as with another JPA provider or an incompatible version of Hibernate.
-     */
-    public static BooleanSupplier take(EntityManager manager) {
-        try {
-            var before = new SessionSnapshot((SessionImplementor) manager.getDelegate());
-            return before::isCurrent;
-        } catch (RuntimeException | LinkageError e) {
-            return () -> false;
-        }
-    }
-
-    private boolean isCurrent() {
-        try {
-            var now = new SessionSnapshot(session);
-            return hasSameEntities(now) && hasSameCollections(now);
-        } catch (RuntimeException | LinkageError e) {
-            return false;
-        }
-    }
-
-    private boolean hasSameEntities(SessionSnapshot now) {
-        return now.entities.keySet().containsAll(entities.keySet())
-                && now.entities.entrySet().stream().allMatch(it -> {
-                    var earlier = entities.get(it.getKey());
-                    return earlier == null
-                            ? it.getValue().isAsLoaded()
-                            : it.getValue().isSameAs(earlier);
-                });
-    }
-
-    private boolean hasSameCollections(SessionSnapshot now) {
-        return now.collections.size() == collections.size()
-                && now.collections.entrySet().stream()
-                        .allMatch(it -> it.getValue().equals(collections.get(it.getKey())));
-    }
-
-    private void addIfModified(PersistentCollection<?> collection, CollectionEntry entry) {
-        var persister = entry.getLoadedPersister();
-        if (collection.wasInitialized()) {
-            if (collection.isDirty()
-                    || persister == null
-                    || (persister.isMutable() && !collection.equalsSnapshot(persister))) {
-                collections.put(collection, EntityState.elementsOf(collection.getValue()));
+        var collections = new ArrayList<PersistentCollection<?>>();
+        context.forEachCollectionEntry((collection, entry) -> collections.add(collection), true);
+        var copies = new AttributeCopies(session);
+        for (var collection : collections) {
+            // A collection has no owner until it is flushed. Its entity is then either copied or new and unsaved.
+            if (collection.getOwner() != null && !copied.containsKey(collection.getOwner())) {
+                change = change.and(Change.modifiedUnless(copies.isAsLoaded(collection)))
+                        .and(collection.wasInitialized() ? Change.LOADED : Change.NONE);
             }
-        } else if (collection.isDirty()) {
-            var added = new ArrayList<Object>();
-            collection.queuedAdditionIterator().forEachRemaining(added::add);
-            collections.put(collection, added);
         }
+        return change;
     }
 }

@@ -2,9 +2,7 @@ package io.incumbent.client;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
 /**
@@ -27,42 +25,15 @@ public record FencedWork(Fence fence, DataSource dataSource) {
      * work if that is possible, and otherwise the whole transaction. The caller must also fence the commit.
      */
     public <T> T join(SurroundingTransaction transaction, SqlWork<T> work, Connection connection) throws SQLException {
-        var entitiesUnchanged = transaction.snapshotEntities();
-        Savepoint start;
+        var start = WorkSavepoint.set(transaction, connection);
         try {
-            start = unwrapped(connection).setSavepoint();
-        } catch (SQLException e) {
-            transaction.preventCommit(e);
-            throw e;
-        }
-        try {
-            T result = run(work, transaction.connectionForWork(connection, start));
+            T result = run(work, start.connectionForWork());
             fence.probe(connection);
-            unwrapped(connection).releaseSavepoint(start);
+            start.release();
             return result;
         } catch (Throwable failure) {
-            try {
-                undo(connection, start, entitiesUnchanged);
-            } catch (SQLException | RuntimeException e) {
-                failure.addSuppressed(e);
-                transaction.preventCommit(failure);
-            }
+            start.undo(failure);
             throw failure;
         }
-    }
-
-    private static void undo(Connection connection, Savepoint start, BooleanSupplier entitiesUnchanged)
-            throws SQLException {
-        unwrapped(connection).rollback(start);
-        unwrapped(connection).releaseSavepoint(start);
-        if (!entitiesUnchanged.getAsBoolean()) {
-            throw new SQLException("The surrounding transaction must roll back, because the failed work may have"
-                    + " changed or flushed JPA entities. To keep the other items, use one transaction for each.");
-        }
-    }
-
-    /** A pool can reject savepoints in a JTA transaction. Do not keep the result, which the pool can reclaim. */
-    private static Connection unwrapped(Connection connection) throws SQLException {
-        return connection.unwrap(Connection.class);
     }
 }

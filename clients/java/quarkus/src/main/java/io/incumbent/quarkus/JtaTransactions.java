@@ -43,7 +43,7 @@ class JtaTransactions implements Transactions {
     private static final Duration NO_TIMEOUT = Duration.ofDays(20);
 
     /** @param dataSource the data source to fence if the transaction has used it, or empty for all that it has used */
-    private record Check(Fence fence, Optional<DataSource> dataSource) {}
+    private record Check(Fence fence, Optional<DataSource> dataSource) implements TransactionParticipants.Internal {}
 
     private final TransactionSynchronizationRegistry registry;
     private final InjectableInstance<AgroalDataSource> dataSources;
@@ -118,7 +118,7 @@ class JtaTransactions implements Transactions {
                 begin(new FencedWork(fence, dataSource), work);
             default ->
                 throw new SQLException("The surrounding transaction has failed or timed out, so fenced"
-                        + " work cannot join it. Run the work in a new transaction.");
+                        + " work cannot join it. Use one transaction per item.");
         };
     }
 
@@ -159,6 +159,7 @@ class JtaTransactions implements Transactions {
 
     private void run(Check check) {
         try {
+            current.requireNotAborted();
             OtherDataSources.commit(registry);
             for (var dataSource :
                     check.dataSource().map(List::of).orElseGet(() -> List.copyOf(dataSources.listActive()))) {

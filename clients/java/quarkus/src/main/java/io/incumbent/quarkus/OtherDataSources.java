@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Keeps the other data sources that fenced work uses out of its JTA transaction, which can enlist only one data source
  * without XA. Each pool is identified by its transaction integration.
  */
-final class OtherDataSources implements Synchronization {
+final class OtherDataSources implements Synchronization, TransactionParticipants.Internal {
 
     /** What happens to a connection that is acquired from another data source. */
     enum Mode {
@@ -77,6 +77,10 @@ final class OtherDataSources implements Synchronization {
     boolean includes(TransactionIntegration pool) {
         return !pool.equals(fencedPool)
                 && !arjPropertyManager.getCoreEnvironmentBean().isAllowMultipleLastResources();
+    }
+
+    boolean hasTransactions() {
+        return !transactions.isEmpty();
     }
 
     Optional<TransactionAware> transactionOf(TransactionIntegration pool) {

@@ -1,10 +1,13 @@
 package io.incumbent.quarkus;
 
-import java.util.function.BooleanSupplier;
+import io.incumbent.client.Checkpoint;
+import java.util.List;
 
 /** The JPA persistence contexts of the current transaction. There is no such bean without Hibernate ORM. */
 interface PersistenceContexts {
 
-    /** Returns a test of whether the entities are known to be as they are now. */
-    BooleanSupplier snapshot();
+    Checkpoint checkpoint();
+
+    /** Returns the sessions that a checkpoint covers. */
+    List<Object> sessions();
 }

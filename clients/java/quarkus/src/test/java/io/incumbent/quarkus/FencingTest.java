@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.incumbent.client.Session;
 import io.incumbent.client.StaleTermException;
 import io.incumbent.client.testing.RealInstance;
+import io.incumbent.scenarios.Invoice;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.enterprise.context.ApplicationScoped;

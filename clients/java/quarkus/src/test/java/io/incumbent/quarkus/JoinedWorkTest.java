@@ -1,9 +1,7 @@
 package io.incumbent.quarkus;
 
-import static io.incumbent.client.testing.RealInstance.SUPERSEDE_TERM;
 import static io.incumbent.client.testing.RealInstance.takeInvoices;
 import static io.incumbent.client.testing.Sql.insert;
-import static io.incumbent.client.testing.Sql.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -12,17 +10,25 @@ import io.incumbent.client.SqlWork;
 import io.incumbent.client.testing.ClientLog;
 import io.incumbent.client.testing.RealInstance;
 import io.incumbent.quarkus.ReleasedProgramsTest.Program;
+import io.incumbent.scenarios.JoinedWorkScenarios;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.test.junit.QuarkusTest;
+import jakarta.enterprise.event.Event;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.TransactionPhase;
 import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import jakarta.persistence.EntityManager;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.TransactionScoped;
+import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +36,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @QuarkusTest
 @Timeout(300)
-class JoinedWorkTest {
+class JoinedWorkTest extends JoinedWorkScenarios {
+
+    @Singleton
+    static class Payments {
+        void pay(@Observes(during = TransactionPhase.AFTER_SUCCESS) Payment payment) {
+            payment.action().run();
+        }
+    }
+
+    @TransactionScoped
+    static class Outbox {
+        private int size;
+
+        int add() {
+            return ++size;
+        }
+    }
+
+    private record DeferredWrites(List<Runnable> writes) implements Synchronization {
+        @Override
+        public void beforeCompletion() {
+            writes.forEach(Runnable::run);
+        }
+
+        @Override
+        public void afterCompletion(int status) {}
+    }
 
     @Inject
     Program program;
@@ -45,99 +77,49 @@ class JoinedWorkTest {
     @Inject
     EntityManager entities;
 
-    @BeforeEach
-    void resetTable() throws SQLException {
-        RealInstance.createInvoices(dataSource);
-        takeInvoices(dataSource);
-    }
+    @Inject
+    Event<Payment> payments;
 
-    @Test
-    void staleTermThrowsBeforeThePayment() throws SQLException {
-        var paid = new AtomicBoolean();
-        assertThatThrownBy(() -> program.transaction(() -> {
-                    fenced(
-                            dataSource,
-                            connection -> insert(connection, "payment")
-                                    + query(connection, SUPERSEDE_TERM + " RETURNING term"));
-                    return paid.getAndSet(true);
-                }))
-                .hasStackTraceContaining("StaleTermException");
-        assertThat(paid).isFalse();
-        assertThat(takeInvoices(dataSource)).isEmpty();
-    }
+    @Inject
+    TransactionSynchronizationRegistry registry;
 
-    @Test
-    void failedItemDoesNotDiscardTheOthers() throws Exception {
-        var failures = program.transaction(() -> {
-            var states = new ArrayList<String>();
-            for (var item : List.of("a", "a", "b")) {
-                try {
-                    program.transaction(() -> fenced(dataSource, connection -> insert(connection, item)));
-                } catch (SQLException e) {
-                    states.add(e.getSQLState());
-                }
-            }
-            return states;
-        });
-        assertThat(failures).containsExactly("23505");
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("a", "b");
-    }
-
-    @Test
-    void failedItemNeitherFlushesNorDiscardsTheCallersEntities() throws Exception {
-        insert(dataSource, "loaded");
-        insert(dataSource, "pending");
-        program.transaction(() -> {
-            entities.persist(new Invoice());
-            var pending = entities.find(Invoice.class, "pending");
-            pending.amount = -1; // A flush would violate a constraint.
-            pending.tags.add("urgent");
-            assertThatThrownBy(() -> fenced(dataSource, connection -> {
-                        insert(connection, "undone");
-                        assertThat(entities.find(Invoice.class, "loaded").tags).isEmpty();
-                        throw new IllegalStateException("bad item");
-                    }))
-                    .hasMessage("bad item")
-                    .hasNoSuppressedExceptions();
-            pending.amount = 1;
-            return 0;
-        });
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("loaded", "pending", "jpa");
-    }
+    @Inject
+    Outbox outbox;
 
     @ParameterizedTest
-    @ValueSource(strings = {"persist", "update", "collection", "remove", "flush", "load and update"})
-    void failedWorkThatChangedEntitiesRollsEverythingBack(String change) throws SQLException {
-        insert(dataSource, "first");
-        insert(dataSource, "second");
-        assertThatThrownBy(() -> QuarkusTransaction.requiringNew().call(() -> {
-                    var invoice = entities.find(Invoice.class, "first");
-                    invoice.amount = 1;
-                    fenced(dataSource, connection -> insert(connection, "earlier item"));
-                    return catchThrowable(() -> fenced(dataSource, connection -> {
-                        switch (change) {
-                            case "persist" -> entities.persist(new Invoice());
-                            case "update" -> invoice.amount = 2;
-                            case "collection" -> invoice.tags.add("paid");
-                            case "remove" -> entities.remove(invoice);
-                            case "flush" -> entities.flush();
-                            default -> entities.find(Invoice.class, "second").amount = 2;
+    @ValueSource(strings = {"interposed callback", "scoped bean", "own session", "second transaction"})
+    void earlierParticipantThatCannotBeInspectedPreventsRecovery(String participant) throws SQLException {
+        assertThatThrownBy(() -> transaction(() -> {
+                    fenced(connection -> {
+                        switch (participant) {
+                            case "interposed callback" ->
+                                registry.registerInterposedSynchronization(new DeferredWrites(List.of()));
+                            case "scoped bean" -> outbox.add();
+                            case "own session" ->
+                                entities.getEntityManagerFactory()
+                                        .createEntityManager()
+                                        .close();
+                            default ->
+                                assertThat(catchThrowable(() -> transaction(() -> insert(second, "b"))))
+                                        .isNull();
                         }
-                        throw new SQLException("bad item");
-                    }));
+                        return insert(connection, "a");
+                    });
+                    return failAfter(connection -> 0);
                 }))
-                .hasStackTraceContaining("RollbackException");
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("first", "second");
+                .hasMessageContaining(ADVICE);
+        assertThat(takeInvoices(dataSource)).isEmpty();
     }
 
     @Test
-    void uncaughtFailureRollsBackTheCallersWrites() throws SQLException {
-        assertThatThrownBy(() -> program.transaction(() -> {
-                    entities.persist(new Invoice());
-                    return fenced(dataSource, connection -> query(connection, "SELECT 1 / 0"));
-                }))
-                .isInstanceOf(SQLException.class);
-        assertThat(takeInvoices(dataSource)).isEmpty();
+    void applicationCanRollBackWithoutAnException() throws Exception {
+        var paid = new AtomicBoolean();
+        transaction(() -> {
+            var failure = failAfter(connection -> pay(paid));
+            QuarkusTransaction.setRollbackOnly();
+            return failure;
+        });
+        assertThat(paid).isFalse();
     }
 
     @Test
@@ -161,7 +143,50 @@ class JoinedWorkTest {
         }
     }
 
+    @Override
+    public void programmaticTransaction(Runnable work) {
+        QuarkusTransaction.requiringNew().run(work);
+    }
+
+    @Override
+    public void publish(Payment payment) {
+        payments.fire(payment);
+    }
+
+    @Override
+    public List<Runnable> deferredWrites() {
+        if (registry.getResource(DeferredWrites.class) instanceof DeferredWrites attached) {
+            return attached.writes();
+        }
+        var deferred = new DeferredWrites(new ArrayList<>());
+        registry.putResource(DeferredWrites.class, deferred);
+        registry.registerInterposedSynchronization(deferred);
+        return deferred.writes();
+    }
+
+    @Override
+    public DataSource dataSource() {
+        return dataSource;
+    }
+
+    @Override
+    public EntityManager entities() {
+        return entities;
+    }
+
+    @Override
+    public <T> T transaction(Callable<T> work) throws Exception {
+        return program.transaction(work);
+    }
+
+    @Override
+    public <T> T fenced(SqlWork<T> work) throws SQLException {
+        return fenced(dataSource, work);
+    }
+
     private <T> T fenced(DataSource source, SqlWork<T> work) throws SQLException {
-        return RealInstance.awaitTerm(program::term).fenced(source, "public", work);
+        return program.term()
+                .orElseGet(() -> RealInstance.awaitTerm(program::term))
+                .fenced(source, "public", work);
     }
 }

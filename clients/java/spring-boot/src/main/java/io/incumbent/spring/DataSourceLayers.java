@@ -94,7 +94,7 @@ record DataSourceLayers(List<DataSource> layers) {
         };
     }
 
-    private static boolean hasOwnTransaction(DataSource layer) {
+    static boolean hasOwnTransaction(DataSource layer) {
         return !(TransactionSynchronizationManager.getResource(layer) instanceof SharedConnection)
                 && (OpenTransaction.on(layer).isPresent()
                         || UntrackedTransaction.on(layer).isPresent());

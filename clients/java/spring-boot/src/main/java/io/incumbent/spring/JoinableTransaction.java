@@ -4,7 +4,6 @@ import io.incumbent.client.Fence;
 import io.incumbent.client.SurroundingTransaction;
 import java.sql.Connection;
 import java.sql.Savepoint;
-import java.util.function.BooleanSupplier;
 
 /** A Spring transaction that fenced work can join, whether or not its manager is a bean. */
 interface JoinableTransaction extends SurroundingTransaction {
@@ -13,12 +12,7 @@ interface JoinableTransaction extends SurroundingTransaction {
     void add(Fence fence);
 
     @Override
-    default BooleanSupplier snapshotEntities() {
-        return PersistenceContexts.snapshot();
-    }
-
-    @Override
-    default Connection connectionForWork(Connection connection, Savepoint start) {
-        return JoinedConnection.wrap(connection, start);
+    default Connection connectionForWork(Connection connection, Savepoint start, Rollback rollback) {
+        return JoinedConnection.wrap(connection, rollback);
     }
 }

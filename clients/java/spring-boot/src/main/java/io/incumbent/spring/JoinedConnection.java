@@ -1,29 +1,29 @@
 package io.incumbent.spring;
 
+import io.incumbent.client.SurroundingTransaction.Rollback;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.sql.Savepoint;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 
 /** Lets work that has joined a transaction use its connection as if the transaction were its own. */
-record JoinedConnection(Connection target, Savepoint start) implements InvocationHandler {
+record JoinedConnection(Connection target, Rollback rollback) implements InvocationHandler {
 
-    static Connection wrap(Connection target, Savepoint start) {
+    static Connection wrap(Connection target, Rollback rollback) {
         return (Connection) Proxy.newProxyInstance(
                 JoinedConnection.class.getClassLoader(),
                 new Class<?>[] {ConnectionProxy.class},
-                new JoinedConnection(target, start));
+                new JoinedConnection(target, rollback));
     }
 
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         var name = method.getName();
         if (name.equals("rollback") && method.getParameterCount() == 0) {
-            target.rollback(start);
+            rollback.run();
             return null;
         }
         // The driver rejects these calls within a transaction, even though they would change nothing.

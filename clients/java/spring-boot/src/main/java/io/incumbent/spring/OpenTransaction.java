@@ -1,5 +1,6 @@
 package io.incumbent.spring;
 
+import io.incumbent.client.Checkpoint;
 import io.incumbent.client.Fence;
 import io.incumbent.client.FenceException;
 import io.incumbent.client.StaleTermException;
@@ -9,8 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -23,6 +26,8 @@ final class OpenTransaction implements JoinableTransaction {
     private final Set<Fence> fences = new HashSet<>();
     private Optional<SQLException> rejection = Optional.empty();
     private Optional<Throwable> workFailure = Optional.empty();
+    private Optional<TransactionParticipants> participants = Optional.empty();
+    private Optional<CommitVeto> veto = Optional.empty();
     private boolean completing;
 
     OpenTransaction(TrackedManager manager, TransactionStatus status) {
@@ -88,6 +93,35 @@ final class OpenTransaction implements JoinableTransaction {
         manager.delegate().commit(participant);
     }
 
+    @Override
+    public Checkpoint checkpoint() {
+        if (participants.isEmpty()) {
+            participants = connection.map(TransactionParticipants::new);
+        }
+        return participants.orElseThrow().checkpoint();
+    }
+
+    @Override
+    public void abort(SQLException reason) {
+        veto = Optional.of(CommitVeto.register(reason));
+        // A JDBC manager would skip the veto of a marked transaction, and report no reason.
+        if (!(manager.delegate() instanceof DataSourceTransactionManager)) {
+            preventCommit(reason);
+        }
+    }
+
+    @Override
+    public Optional<SQLException> abortReason() {
+        return veto.map(CommitVeto::reason);
+    }
+
+    /** Reports a vetoed commit with the exception that Spring uses for a transaction that is rollback-only. */
+    void afterRollback() {
+        veto.filter(CommitVeto::wasTriggered).map(CommitVeto::reason).ifPresent(reason -> {
+            throw new UnexpectedRollbackException(String.valueOf(reason.getMessage()), reason);
+        });
+    }
+
     void onWorkFailed(Throwable failure) {
         workFailure = Optional.of(failure);
     }
@@ -106,6 +140,8 @@ final class OpenTransaction implements JoinableTransaction {
     /** Spring rolls back if this throws anything other than a TransactionException. */
     void beforeCommit() {
         try {
+            // Spring has not called a veto that was registered during the commit, or in an inner transaction.
+            veto.ifPresent(it -> it.beforeCommit(false));
             if (rejection.isPresent()) {
                 throw rejection.get();
             }

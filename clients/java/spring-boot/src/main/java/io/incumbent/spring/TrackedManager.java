@@ -68,7 +68,7 @@ final class TrackedManager implements TransactionExecutionListener {
 
     @Override
     public void beforeCommit(TransactionExecution execution) {
-        openTransactions().stream().filter(it -> it.status().equals(execution)).forEach(OpenTransaction::beforeCommit);
+        find(execution).ifPresent(OpenTransaction::beforeCommit);
     }
 
     @Override
@@ -78,12 +78,20 @@ final class TrackedManager implements TransactionExecutionListener {
 
     @Override
     public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
+        var transaction = find(execution);
         forget(execution);
+        if (failure == null) {
+            transaction.ifPresent(OpenTransaction::afterRollback);
+        }
     }
 
     @Override
     public String toString() {
         return manager.getClass().getSimpleName();
+    }
+
+    private static Optional<OpenTransaction> find(TransactionExecution execution) {
+        return OPEN.get().stream().filter(it -> it.status().equals(execution)).findFirst();
     }
 
     private static void forget(TransactionExecution execution) {

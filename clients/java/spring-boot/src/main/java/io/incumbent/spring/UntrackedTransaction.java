@@ -1,5 +1,6 @@
 package io.incumbent.spring;
 
+import io.incumbent.client.Checkpoint;
 import io.incumbent.client.Fence;
 import io.incumbent.client.FenceException;
 import java.sql.SQLException;
@@ -21,9 +22,12 @@ final class UntrackedTransaction implements JoinableTransaction, TransactionSync
 
     private final ConnectionHolder holder;
     private final Set<Fence> unchecked = new HashSet<>();
+    private final TransactionParticipants participants;
+    private Optional<CommitVeto> veto = Optional.empty();
 
     private UntrackedTransaction(ConnectionHolder holder) {
         this.holder = holder;
+        this.participants = new TransactionParticipants(holder);
     }
 
     /** Returns the transaction in progress on a data source that has no {@link OpenTransaction}. */
@@ -68,6 +72,21 @@ final class UntrackedTransaction implements JoinableTransaction, TransactionSync
         holder.setRollbackOnly();
     }
 
+    @Override
+    public Checkpoint checkpoint() {
+        return participants.checkpoint();
+    }
+
+    @Override
+    public void abort(SQLException reason) {
+        veto = Optional.of(CommitVeto.register(reason));
+    }
+
+    @Override
+    public Optional<SQLException> abortReason() {
+        return veto.map(CommitVeto::reason);
+    }
+
     /**
      * Fences the commit immediately if the work has run in a callback of a transaction, because Spring may then not
      * call {@link #beforeCommit} anymore. Spring exposes that phase only through the stack.
@@ -93,7 +112,13 @@ final class UntrackedTransaction implements JoinableTransaction, TransactionSync
     @Override
     public void beforeCompletion() {
         try {
-            check();
+            if (veto.isPresent()) {
+                // Spring does not call a veto that is registered during the commit, and a mark alone is then too late.
+                holder.setRollbackOnly();
+                holder.getConnection().rollback();
+            } else {
+                check();
+            }
         } catch (SQLException ignored) {
             // The transaction is now marked for rollback.
         }

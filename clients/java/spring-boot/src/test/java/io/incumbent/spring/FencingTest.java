@@ -13,6 +13,7 @@ import io.incumbent.client.Term;
 import io.incumbent.client.TestTerm;
 import io.incumbent.client.testing.ClientLog;
 import io.incumbent.client.testing.RealInstance;
+import io.incumbent.scenarios.Invoice;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.SQLException;

@@ -8,20 +8,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.incumbent.client.FenceException;
 import io.incumbent.client.SqlWork;
 import io.incumbent.client.StaleTermException;
 import io.incumbent.client.testing.ClientLog;
 import io.incumbent.client.testing.RealInstance;
+import io.incumbent.scenarios.JoinedWorkScenarios;
 import io.incumbent.spring.ReleasedProgramsTest.Program;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -31,26 +35,41 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class JoinedWorkTest {
+class JoinedWorkTest extends JoinedWorkScenarios {
 
-    private final ConfigurableApplicationContext context = TestApplication.start(Program.class);
+    static class Payments {
+        @TransactionalEventListener
+        void pay(Payment payment) {
+            payment.action().run();
+        }
+    }
+
+    private static final class DeferredWrites implements TransactionSynchronization {
+        private final List<Runnable> writes = new ArrayList<>();
+
+        @Override
+        public void beforeCommit(boolean readOnly) {
+            writes.forEach(Runnable::run);
+        }
+    }
+
+    private final ConfigurableApplicationContext context = TestApplication.start(Program.class, Payments.class);
     private final Program program = context.getBean(Program.class);
     private final DataSource dataSource = context.getBean(DataSource.class);
     private final EntityManager entities =
             SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
-
-    @BeforeEach
-    void resetTable() throws SQLException {
-        RealInstance.createInvoices(dataSource);
-        takeInvoices(dataSource);
-    }
 
     @AfterAll
     void close() {
@@ -58,37 +77,66 @@ class JoinedWorkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"persist", "update", "collection", "remove", "flush", "load and update"})
-    void failedWorkThatChangedEntitiesRollsEverythingBack(String change) throws SQLException {
-        insert(dataSource, "first");
-        insert(dataSource, "second");
-        assertThatThrownBy(() -> program.transaction(() -> {
-                    var invoice = entities.find(Invoice.class, "first");
-                    invoice.amount = 1;
-                    fenced(dataSource, connection -> insert(connection, "earlier item"));
-                    return catchThrowable(() -> fenced(dataSource, connection -> {
-                        switch (change) {
-                            case "persist" -> entities.persist(new Invoice());
-                            case "update" -> invoice.amount = 2;
-                            case "collection" -> invoice.tags.add("paid");
-                            case "remove" -> entities.remove(invoice);
-                            case "flush" -> entities.flush();
-                            default -> entities.find(Invoice.class, "second").amount = 2;
-                        }
-                        throw new SQLException("bad item");
-                    }));
+    @ValueSource(strings = {"JPA", "JDBC", "not a bean"})
+    void everyManagerReportsWhyItCannotCommit(String kind) throws SQLException {
+        var paid = new AtomicBoolean();
+        assertThatThrownBy(() -> template(kind).execute(status -> {
+                    new JdbcTemplate(dataSource).update("INSERT INTO invoice VALUES ('earlier')");
+                    return failAfter(connection -> pay(paid));
                 }))
-                .hasStackTraceContaining("RollbackException");
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("first", "second");
+                .isInstanceOf(kind.equals("not a bean") ? FenceException.class : UnexpectedRollbackException.class)
+                .hasMessageContaining(ADVICE);
+        assertThat(takeInvoices(dataSource)).isEmpty();
+        assertThat(paid).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JPA", "JDBC", "not a bean"})
+    void workThatFailsDuringTheCommitStillPreventsIt(String kind) throws SQLException {
+        var paid = new AtomicBoolean();
+        assertThatThrownBy(() -> template(kind).executeWithoutResult(status -> {
+                    new JdbcTemplate(dataSource).update("INSERT INTO invoice VALUES ('earlier')");
+                    deferredWrites().add(() -> assertThat(failAfter(connection -> pay(paid)))
+                            .hasStackTraceContaining(ADVICE));
+                }))
+                .isInstanceOf(UnexpectedRollbackException.class);
+        assertThat(takeInvoices(dataSource)).isEmpty();
+        assertThat(paid).isFalse();
     }
 
     @Test
-    void uncaughtFailureRollsBackTheCallersWrites() throws SQLException {
-        assertThatThrownBy(() -> program.transaction(() -> {
-                    entities.persist(new Invoice());
-                    return fenced(dataSource, connection -> query(connection, "SELECT 1 / 0"));
-                }))
-                .isInstanceOf(SQLException.class);
+    void workThatRollsItselfBackLeavesNoEventBehind() {
+        var paid = new AtomicBoolean();
+        assertThatThrownBy(() -> transaction(() -> fenced(connection -> {
+                    pay(paid);
+                    connection.rollback();
+                    return 0;
+                })))
+                .hasMessageContaining(ADVICE);
+        assertThat(paid).isFalse();
+    }
+
+    @Test
+    void unknownResourcePreventsRecovery() {
+        TransactionSynchronizationManager.bindResource(this, new ArrayList<>());
+        try {
+            assertThatThrownBy(() -> transaction(() -> failAfter(connection -> 0)))
+                    .hasMessageContainingAll("ArrayList", ADVICE);
+        } finally {
+            TransactionSynchronizationManager.unbindResource(this);
+        }
+    }
+
+    @Test
+    void secondDataSourcePreventsRecoveryOnlyIfItHasATransaction() throws Exception {
+        var second = new DriverManagerDataSource(RealInstance.shared().jdbcUrl());
+        SqlWork<Integer> write = connection -> new JdbcTemplate(second).update("INSERT INTO invoice VALUES ('second')");
+        assertThat(transaction(() -> failAfter(write))).hasNoSuppressedExceptions();
+        assertThat(takeInvoices(dataSource)).containsExactly("second");
+
+        var inner = new TransactionTemplate(new DataSourceTransactionManager(second));
+        assertThatThrownBy(() -> transaction(() -> inner.execute(status -> failAfter(write))))
+                .hasMessageContaining(ADVICE);
         assertThat(takeInvoices(dataSource)).isEmpty();
     }
 
@@ -164,7 +212,62 @@ class JoinedWorkTest {
         }
     }
 
+    private TransactionTemplate template(String kind) {
+        return new TransactionTemplate(
+                switch (kind) {
+                    case "JPA" -> context.getBean(PlatformTransactionManager.class);
+                    case "JDBC" ->
+                        TrackedManager.track(new DataSourceTransactionManager(dataSource))
+                                .delegate();
+                    default -> new DataSourceTransactionManager(dataSource);
+                });
+    }
+
+    @Override
+    public void programmaticTransaction(Runnable work) {
+        template("JPA").executeWithoutResult(status -> work.run());
+    }
+
+    @Override
+    public void publish(Payment payment) {
+        context.publishEvent(payment);
+    }
+
+    @Override
+    public List<Runnable> deferredWrites() {
+        for (var callback : TransactionSynchronizationManager.getSynchronizations()) {
+            if (callback instanceof DeferredWrites attached) {
+                return attached.writes;
+            }
+        }
+        var deferred = new DeferredWrites();
+        TransactionSynchronizationManager.registerSynchronization(deferred);
+        return deferred.writes;
+    }
+
+    @Override
+    public DataSource dataSource() {
+        return dataSource;
+    }
+
+    @Override
+    public EntityManager entities() {
+        return entities;
+    }
+
+    @Override
+    public <T> T transaction(Callable<T> work) throws Exception {
+        return program.transaction(work);
+    }
+
+    @Override
+    public <T> T fenced(SqlWork<T> work) throws SQLException {
+        return fenced(dataSource, work);
+    }
+
     private <T> T fenced(DataSource source, SqlWork<T> work) throws SQLException {
-        return RealInstance.awaitTerm(program::term).fenced(source, "public", work);
+        return program.term()
+                .orElseGet(() -> RealInstance.awaitTerm(program::term))
+                .fenced(source, "public", work);
     }
 }

@@ -1,27 +1,20 @@
 package io.incumbent.spring;
 
-import static io.incumbent.client.testing.RealInstance.SUPERSEDE_TERM;
 import static io.incumbent.client.testing.RealInstance.takeInvoices;
 import static io.incumbent.client.testing.Sql.insert;
-import static io.incumbent.client.testing.Sql.query;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.client.SqlWork;
 import io.incumbent.client.Term;
 import io.incumbent.client.testing.RealInstance;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -32,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -64,8 +56,6 @@ class ReleasedProgramsTest {
     private final ConfigurableApplicationContext context = TestApplication.start(Program.class);
     private final Program program = context.getBean(Program.class);
     private final DataSource dataSource = context.getBean(DataSource.class);
-    private final EntityManager entities =
-            SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
 
     @BeforeEach
     void resetTable() throws SQLException {
@@ -76,60 +66,6 @@ class ReleasedProgramsTest {
     @AfterAll
     void close() {
         context.close();
-    }
-
-    @Test
-    void staleTermThrowsBeforeThePayment() throws SQLException {
-        var paid = new AtomicBoolean();
-        assertThatThrownBy(() -> program.transaction(() -> {
-                    fenced(
-                            dataSource,
-                            connection -> insert(connection, "payment")
-                                    + query(connection, SUPERSEDE_TERM + " RETURNING term"));
-                    return paid.getAndSet(true);
-                }))
-                .hasStackTraceContaining("StaleTermException");
-        assertThat(paid).isFalse();
-        assertThat(takeInvoices(dataSource)).isEmpty();
-    }
-
-    @Test
-    void failedItemDoesNotDiscardTheOthers() throws Exception {
-        var failures = program.transaction(() -> {
-            var states = new ArrayList<String>();
-            for (var item : List.of("a", "a", "b")) {
-                try {
-                    program.transaction(() -> fenced(dataSource, connection -> insert(connection, item)));
-                } catch (SQLException e) {
-                    states.add(e.getSQLState());
-                }
-            }
-            return states;
-        });
-        assertThat(failures).containsExactly("23505");
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("a", "b");
-    }
-
-    @Test
-    void failedItemNeitherFlushesNorDiscardsTheCallersEntities() throws Exception {
-        insert(dataSource, "loaded");
-        insert(dataSource, "pending");
-        program.transaction(() -> {
-            entities.persist(new Invoice());
-            var pending = entities.find(Invoice.class, "pending");
-            pending.amount = -1; // A flush would violate a constraint.
-            pending.tags.add("urgent");
-            assertThatThrownBy(() -> fenced(dataSource, connection -> {
-                        insert(connection, "undone");
-                        assertThat(entities.find(Invoice.class, "loaded").tags).isEmpty();
-                        throw new IllegalStateException("bad item");
-                    }))
-                    .hasMessage("bad item")
-                    .hasNoSuppressedExceptions();
-            pending.amount = 1;
-            return 0;
-        });
-        assertThat(takeInvoices(dataSource)).containsExactlyInAnyOrder("loaded", "pending", "jpa");
     }
 
     @Test

@@ -1,14 +1,17 @@
 package io.incumbent.spring;
 
 import io.incumbent.client.testing.RealInstance;
+import io.incumbent.scenarios.Invoice;
 import java.util.List;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /** An application with JPA, JMS and Actuator, which attaches to a real instance. */
 @EnableAutoConfiguration
+@AutoConfigurationPackage(basePackageClasses = Invoice.class)
 @EnableScheduling
 final class TestApplication {
 
