@@ -22,6 +22,8 @@ final class ProxyConfiguration {
     private static final Pattern HAPROXY_APPLICATION_BLOCK =
             Pattern.compile("```haproxy\n([^`]*listen application\n[^`]*)```");
     private static final Pattern FRONTEND = Pattern.compile("(?s)frontend clients\n.*?\n\n");
+    private static final Pattern NGINX_SERVER_PAIR =
+            Pattern.compile("server instance-1:8080 (.*;)\n *server instance-2:8080 \\1");
     private static final Pattern SERVER_LINE = Pattern.compile("(?m)^( *)server instance-\\d\\S*[: ].*\n");
 
     private static final String HAPROXY_FOR_TARGET = """
@@ -144,10 +146,10 @@ final class ProxyConfiguration {
             throw new IllegalStateException("no nginx configuration in " + DOCUMENTATION_PAGE);
         }
         var text = matcher.group(1).replace("listen 8080", "listen 127.0.0.1:" + port);
-        var options = text.replaceFirst("(?s).*?server instance-1\\S* (.*?;).*", "$1");
-        return NGINX_TEMPLATE.formatted("access_log off;\n"
-                + withServers(
-                        text, n -> "server 127.0.0.1:%d %s".formatted(instances.get(n), options), instances.size()));
+        var configuration = NGINX_SERVER_PAIR.matcher(text).replaceAll(pair -> instances.stream()
+                .map(instance -> "server 127.0.0.1:%d %s".formatted(instance, pair.group(1)))
+                .collect(joining("\n")));
+        return NGINX_TEMPLATE.formatted("access_log off;\n" + configuration);
     }
 
     static String haproxyForBufferingInstances(int port, List<Integer> instances) throws IOException {

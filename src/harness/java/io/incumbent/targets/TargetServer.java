@@ -174,7 +174,7 @@ public final class TargetServer implements AutoCloseable {
         return started;
     }
 
-    static void awaitListening(Process process, int port, Path log) {
+    public static void awaitListening(Process process, int port, Path log) {
         Awaitility.await("a server on port " + port)
                 .atMost(START_TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
