@@ -168,6 +168,17 @@ final class ProxyConfiguration {
                         .replace("listen 8080", "listen 127.0.0.1:" + port));
     }
 
+    /** Applies the directives that the recipe gives for alerts without an event ID. */
+    static String withoutEventId(String configuration) throws IOException {
+        var directive = Pattern.compile("`((proxy_read_timeout|timeout server) \\d+ms)`")
+                .matcher(Files.readString(RECIPE_PAGE));
+        var result = configuration;
+        while (directive.find()) {
+            result = result.replaceAll(directive.group(2) + " \\d+ms", directive.group(1));
+        }
+        return result;
+    }
+
     /** Returns the code block that starts with the given text, pointed at two instances. */
     private static String documentedBlock(Path file, String start, List<Integer> instances) throws IOException {
         var page = Files.readString(file);

@@ -91,12 +91,20 @@ public final class ReverseProxy implements AutoCloseable {
     /** Starts a proxy with the documented route to the outage buffers of two instances. */
     public static ReverseProxy forBufferingInstances(Kind kind, List<Integer> instances) throws IOException {
         int port = Ports.free();
-        var configuration =
-                switch (kind) {
-                    case HAPROXY -> ProxyConfiguration.haproxyForBufferingInstances(port, instances);
-                    case NGINX -> ProxyConfiguration.nginxForBufferingInstances(port, instances);
-                };
-        return new ReverseProxy(kind, configuration, port);
+        return new ReverseProxy(kind, routeToBuffers(kind, port, instances), port);
+    }
+
+    /** Like {@link #forBufferingInstances}, with the timeouts that the recipe requires without an event ID. */
+    public static ReverseProxy forAlertsWithoutEventId(Kind kind, List<Integer> instances) throws IOException {
+        int port = Ports.free();
+        return new ReverseProxy(kind, ProxyConfiguration.withoutEventId(routeToBuffers(kind, port, instances)), port);
+    }
+
+    private static String routeToBuffers(Kind kind, int port, List<Integer> instances) throws IOException {
+        return switch (kind) {
+            case HAPROXY -> ProxyConfiguration.haproxyForBufferingInstances(port, instances);
+            case NGINX -> ProxyConfiguration.nginxForBufferingInstances(port, instances);
+        };
     }
 
     /** Starts HAProxy with the documented configuration that routes to the leader's application. */

@@ -11,7 +11,6 @@ import io.incumbent.targets.ReverseProxy.Kind;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +37,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 class TradingViewTest {
     private static final int ALERTS = 200;
     private static final Pattern ALERT_NAME = Pattern.compile("\"(alert \\d+ via \\d+)\"}");
-    private static final String RESENT_AFTER_SUCCESS = """
-            SELECT DISTINCT convert_from(s.body, 'UTF8')::json ->> 'name'
-              FROM signals s JOIN signal_requests r USING (body_digest) JOIN signal_requests resend USING (body_digest)
-             WHERE r.confirmed AND resend.arrived_at > r.arrived_at""";
 
     @AutoClose
     private final PostgresServer postgres = PostgresServer.start();
@@ -114,8 +109,8 @@ class TradingViewTest {
             try (var leaderOnly = ReverseProxy.forInstances(Kind.HAPROXY, ports);
                     var nginx = ReverseProxy.forInstances(Kind.NGINX, ports);
                     var allInstances = ReverseProxy.forStoringInstances(ports);
-                    var bufferedHaproxy = ReverseProxy.forBufferingInstances(Kind.HAPROXY, ports);
-                    var bufferedNginx = ReverseProxy.forBufferingInstances(Kind.NGINX, ports)) {
+                    var bufferedHaproxy = ReverseProxy.forAlertsWithoutEventId(Kind.HAPROXY, ports);
+                    var bufferedNginx = ReverseProxy.forAlertsWithoutEventId(Kind.NGINX, ports)) {
                 var urls = List.of(
                         url(bufferedHaproxy.port(), "tradingview"),
                         url(bufferedNginx.port(), "tradingview"),
@@ -135,14 +130,9 @@ class TradingViewTest {
                     .as("alerts on the routes to the buffer")
                     .filteredOn(name -> name.matches(".* [01]"))
                     .hasSize(2 * ALERTS);
-            var stored =
-                    new ArrayList<>(cluster.rows("SELECT convert_from(body, 'UTF8')::json ->> 'name' FROM signals"));
-            assertThat(stored).hasSameElementsAs(reached);
-            // A documented limit: a route to the buffer can time out just as an instance sends HTTP 200.
-            var lostResponses = cluster.rows(RESENT_AFTER_SUCCESS);
-            System.out.println("Lost responses: " + lostResponses);
-            lostResponses.stream().filter(name -> name.matches(".* [01]")).forEach(stored::remove);
-            assertThat(stored).doesNotHaveDuplicates();
+            assertThat(cluster.rows("SELECT convert_from(body, 'UTF8')::json ->> 'name' FROM signals"))
+                    .doesNotHaveDuplicates()
+                    .containsExactlyInAnyOrderElementsOf(reached);
             assertThat(cluster.rows("SELECT key FROM signal_requests WHERE confirmed"))
                     .isNotEmpty();
         }
