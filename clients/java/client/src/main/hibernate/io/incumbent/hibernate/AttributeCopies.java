@@ -12,9 +12,11 @@ import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.property.access.internal.PropertyAccessStrategyBackRefImpl;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.Type;
+import org.hibernate.type.descriptor.java.spi.FormatMapperBasedJavaType;
 import org.jspecify.annotations.Nullable;
 
 /** Makes deep copies of attribute values, and compares values with them. It never loads anything. */
@@ -60,7 +62,31 @@ record AttributeCopies(SessionImplementor session) {
         }
         return copy instanceof CompositeCopy composite
                 ? composite.compare(value)
-                : Change.modifiedUnless(type.isSame(value, copy));
+                : Change.modifiedUnless(type.isSame(value, copy) || hasSameStoredForm(type, value, copy));
+    }
+
+    /** A copy is not equal to its original if the class lacks equals, or if JSON has turned a Long into an Integer. */
+    private static boolean hasSameStoredForm(Type type, Object value, Object copy) {
+        var json = jsonTypeOf(type);
+        if (json != null) {
+            return json.toString(value).equals(json.toString(copy));
+        }
+        return type instanceof BasicType<?> basic
+                && Objects.deepEquals(basic.convertToRelationalValue(value), basic.convertToRelationalValue(copy));
+    }
+
+    /** Returns whether Hibernate's copy of a row shares a JSON object with the entity, which hides a change. */
+    static boolean sharesJson(Type[] types, Object[] values, Object[] row) {
+        return IntStream.range(0, types.length)
+                .anyMatch(i -> isValue(values[i]) && values[i] == row[i] && jsonTypeOf(types[i]) != null);
+    }
+
+    @SuppressWarnings("unchecked") // It only receives values of this attribute.
+    private static @Nullable FormatMapperBasedJavaType<Object> jsonTypeOf(Type type) {
+        return type instanceof BasicType<?> basic
+                        && basic.getJavaTypeDescriptor() instanceof FormatMapperBasedJavaType<?> json
+                ? (FormatMapperBasedJavaType<Object>) json
+                : null;
     }
 
     private Object copyValue(Type type, Object value) {
@@ -70,7 +96,9 @@ record AttributeCopies(SessionImplementor session) {
         if (type instanceof CollectionType collection) {
             return isLazy(value) ? copyLazy((PersistentCollection<?>) value) : copyElements(collection, value);
         }
-        return Objects.requireNonNullElse(type.deepCopy(value, session.getFactory()), value);
+        var json = jsonTypeOf(type); // Hibernate treats some JSON classes as immutable, and would not copy them.
+        return Objects.requireNonNullElse(
+                json == null ? type.deepCopy(value, session.getFactory()) : json.deepCopy(value), value);
     }
 
     private CompositeCopy copyEmbeddable(ComponentType type, Object value) {
@@ -103,7 +131,9 @@ record AttributeCopies(SessionImplementor session) {
         Arrays.fill(types, type.getElementType(session.getFactory()));
         var copies = copy(types, elements);
         return current -> {
-            if (isLazy(current) || !keys.equals(keysOf(current))) {
+            // Hibernate itself replaces a plain collection with its wrapper.
+            boolean replaced = current != container && container instanceof PersistentCollection;
+            if (replaced || isLazy(current) || !keys.equals(keysOf(current))) {
                 return Change.MODIFIED;
             }
             var values = elementsOf(current);
@@ -132,7 +162,7 @@ record AttributeCopies(SessionImplementor session) {
                         .toArray();
     }
 
-    private static boolean isLazy(Object container) {
+    static boolean isLazy(Object container) {
         return container instanceof PersistentCollection<?> collection && !collection.wasInitialized();
     }
 

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * The call of a {@code runOnElection} method in each term. It backs off after a failure, because a failure that ends the
- * term causes the next election, and thus the next call.
+ * The call of a {@code runOnElection} method in each term. It backs off after a failure, because a failure that ends
+ * the term causes the next election, and thus the next call.
  */
 final class ElectionJob {
 

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,9 +106,12 @@ public abstract class JoinedWorkScenarios implements Framework {
             var pending = find("pending");
             pending.amount = -1; // A flush would violate a constraint.
             pending.lines.add(new Invoice.Line());
+            pending.note = new Invoice.Note();
+            pending.domainEvents.add("created");
             assertThat(failAfter(connection -> insert(connection, "undone"))).hasNoSuppressedExceptions();
             assertThat(failAfter(connection -> find("loaded").lines.size())).hasNoSuppressedExceptions();
             pending.amount = 1;
+            pending.note = null; // Hibernate would write it again after the fence, which this table rejects.
             return 0;
         });
         assertThat(takeInvoices(dataSource())).containsExactlyInAnyOrder("loaded", "pending", "jpa");
@@ -126,6 +130,11 @@ public abstract class JoinedWorkScenarios implements Framework {
                 "flush",
                 "clear",
                 "lock",
+                "replace collection",
+                "json",
+                "domain event",
+                "load read-only",
+                "load and register event",
                 "load and update",
                 "load and add",
                 "write and load collection"
@@ -136,6 +145,8 @@ public abstract class JoinedWorkScenarios implements Framework {
         }
         assertThatThrownBy(() -> transaction(() -> {
                     var invoice = find("changed");
+                    var note = new Invoice.Note();
+                    invoice.note = note;
                     fenced(connection -> {
                         invoice.amount = 1;
                         invoice.lines.add(new Invoice.Line());
@@ -153,6 +164,13 @@ public abstract class JoinedWorkScenarios implements Framework {
                             case "remove reference" ->
                                 entities().remove(entities().getReference(Invoice.class, "unloaded"));
                             case "flush" -> entities().flush();
+                            case "json" -> note.text = "paid";
+                            case "domain event" -> invoice.domainEvents.add("paid");
+                            case "load and register event" ->
+                                find("unloaded").domainEvents.add("paid");
+                            case "load read-only" ->
+                                entities().unwrap(Session.class).setReadOnly(find("unloaded"), true);
+                            case "replace collection" -> invoice.lines = new ArrayList<>(invoice.lines);
                             case "clear" -> entities().clear();
                             case "lock" -> entities().lock(loaded, LockModeType.PESSIMISTIC_WRITE);
                             case "load and update" -> find("unloaded").amount = 2;
@@ -181,6 +199,14 @@ public abstract class JoinedWorkScenarios implements Framework {
                 }))
                 .hasMessageContaining(ADVICE);
         assertThat(takeInvoices(dataSource())).isEmpty();
+    }
+
+    @Test
+    public void caughtFailureOfATransactionalMethodFailsTheTransaction() {
+        assertThatThrownBy(() -> transaction(() -> failAfter(connection -> catchThrowable(() -> transaction(() -> {
+                    throw new IllegalStateException("bad service");
+                })))))
+                .hasMessageContaining(ADVICE);
     }
 
     @Test

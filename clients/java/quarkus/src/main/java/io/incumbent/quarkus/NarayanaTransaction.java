@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Lists what takes part in a transaction. JTA has no API for that, so this reads private fields of Narayana and Quarkus.
- * The lookups have constant arguments, which lets a native image resolve them without configuration.
+ * Lists what takes part in a transaction. JTA has no API for that, so this reads private fields of Narayana and
+ * Quarkus. The lookups have constant arguments, which lets a native image resolve them without configuration.
  */
 record NarayanaTransaction(TransactionImple transaction) {
 

@@ -6,15 +6,15 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Fails the commit that would run the callbacks of failed work, before it runs any of them. Unlike a rollback-only mark,
- * it reports a reason, and the rollback of a nested transaction does not reset it.
+ * Fails the commit that would run the callbacks of failed work, before it runs any of them. Unlike a rollback-only
+ * mark, it reports a reason, and the rollback of a nested transaction does not reset it.
  */
 final class CommitVeto implements TransactionSynchronization {
 
     private final SQLException reason;
     private boolean triggered;
 
-    private CommitVeto(SQLException reason) {
+    CommitVeto(SQLException reason) {
         this.reason = reason;
     }
 

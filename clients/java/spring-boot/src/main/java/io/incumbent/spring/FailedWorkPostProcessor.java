@@ -1,5 +1,6 @@
 package io.incumbent.spring;
 
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
@@ -11,19 +12,21 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /**
  * Rolls a transaction back if fenced work in it has failed and its {@code @Transactional} method then throws. After a
- * checked exception, such as an SQLException, Spring would otherwise commit the transaction without that work.
+ * checked exception, such as an SQLException, Spring would otherwise commit the transaction without that work. If
+ * the method returns although its transaction is rollback-only, this reports the failed work as the cause.
  */
 final class FailedWorkPostProcessor implements SmartInstantiationAwareBeanPostProcessor {
 
     private static final MethodInterceptor ADVICE = invocation -> {
+        Object result;
         try {
-            return invocation.proceed();
+            result = invocation.proceed();
         } catch (Throwable failure) {
-            TrackedManager.openTransactions().stream()
-                    .filter(FailedWorkPostProcessor::wasBegunByCurrentMethod)
-                    .forEach(OpenTransaction::rollBackIfWorkFailed);
+            ownTransactions().forEach(OpenTransaction::rollBackIfWorkFailed);
             throw failure;
         }
+        ownTransactions().forEach(OpenTransaction::explainIfMarked);
+        return result;
     };
 
     /** A bean with a circular reference gets its proxy here. */
@@ -45,6 +48,10 @@ final class FailedWorkPostProcessor implements SmartInstantiationAwareBeanPostPr
             }
         }
         return bean;
+    }
+
+    private static Stream<OpenTransaction> ownTransactions() {
+        return TrackedManager.openTransactions().stream().filter(FailedWorkPostProcessor::wasBegunByCurrentMethod);
     }
 
     private static boolean wasBegunByCurrentMethod(OpenTransaction transaction) {

@@ -14,6 +14,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -115,11 +116,36 @@ final class OpenTransaction implements JoinableTransaction {
         return veto.map(CommitVeto::reason);
     }
 
+    /** Called when the method that began this transaction returns. A JDBC manager would not report the reason. */
+    void explainIfMarked() {
+        reasonForMark().ifPresent(OpenTransaction::reportRollback);
+    }
+
+    /** The mark is read only at the end, because the rollback of a nested transaction resets it. */
+    private Optional<SQLException> reasonForMark() {
+        return workFailure
+                .filter(failure -> rejection.isEmpty() && isMarkedByParticipant())
+                .map(failure -> abortReason()
+                        .orElseGet(() -> new SQLException(
+                                "The transaction cannot commit: work in Term.fenced failed, and the transaction was"
+                                        + " marked as rollback-only. To keep the other items,"
+                                        + " use one transaction per item.",
+                                failure)));
+    }
+
+    private boolean isMarkedByParticipant() {
+        return status instanceof AbstractTransactionStatus marks
+                && marks.isGlobalRollbackOnly()
+                && !marks.isLocalRollbackOnly();
+    }
+
+    private static void reportRollback(SQLException reason) {
+        throw new UnexpectedRollbackException(String.valueOf(reason.getMessage()), reason);
+    }
+
     /** Reports a vetoed commit with the exception that Spring uses for a transaction that is rollback-only. */
     void afterRollback() {
-        veto.filter(CommitVeto::wasTriggered).map(CommitVeto::reason).ifPresent(reason -> {
-            throw new UnexpectedRollbackException(String.valueOf(reason.getMessage()), reason);
-        });
+        veto.filter(CommitVeto::wasTriggered).map(CommitVeto::reason).ifPresent(OpenTransaction::reportRollback);
     }
 
     void onWorkFailed(Throwable failure) {
@@ -140,6 +166,7 @@ final class OpenTransaction implements JoinableTransaction {
     /** Spring rolls back if this throws anything other than a TransactionException. */
     void beforeCommit() {
         try {
+            veto = veto.or(() -> reasonForMark().map(CommitVeto::new));
             // Spring has not called a veto that was registered during the commit, or in an inner transaction.
             veto.ifPresent(it -> it.beforeCommit(false));
             if (rejection.isPresent()) {

@@ -17,8 +17,8 @@ final class TransactionParticipants {
             isPresent("org.springframework.orm.jpa.EntityManagerHolder") && isPresent("org.hibernate.Session");
 
     /** Each of these callbacks carries a single event, so later work cannot add to it. */
-    private static final String EVENT_CALLBACK =
-            "org.springframework.transaction.event.TransactionalApplicationListenerSynchronization$PlatformSynchronization";
+    private static final String EVENT_CALLBACK = "org.springframework.transaction.event."
+            + "TransactionalApplicationListenerSynchronization$PlatformSynchronization";
 
     /** These callbacks only complete a bound resource, which is inspected itself. */
     private static final Set<String> RESOURCE_CALLBACKS = Set.of(
