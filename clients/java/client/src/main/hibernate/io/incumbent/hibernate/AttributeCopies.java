@@ -15,6 +15,7 @@ import org.hibernate.property.access.internal.PropertyAccessStrategyBackRefImpl;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.ComponentType;
+import org.hibernate.type.SqlTypes;
 import org.hibernate.type.Type;
 import org.hibernate.type.descriptor.java.spi.FormatMapperBasedJavaType;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +79,17 @@ record AttributeCopies(SessionImplementor session) {
     /** Returns whether Hibernate's copy of a row shares a JSON object with the entity, which hides a change. */
     static boolean sharesJson(Type[] types, Object[] values, Object[] row) {
         return IntStream.range(0, types.length)
-                .anyMatch(i -> isValue(values[i]) && values[i] == row[i] && jsonTypeOf(types[i]) != null);
+                .anyMatch(i -> isValue(values[i]) && values[i] == row[i] && isJsonObject(types[i], values[i]));
+    }
+
+    private static boolean isJsonObject(Type type, Object value) {
+        boolean isJson = jsonTypeOf(type) != null
+                || (type instanceof BasicType<?> basic && basic.getJdbcType().getDefaultSqlTypeCode() == SqlTypes.JSON);
+        return isJson
+                && !(value instanceof String
+                        || value instanceof Number
+                        || value instanceof Boolean
+                        || value instanceof Enum);
     }
 
     @SuppressWarnings("unchecked") // It only receives values of this attribute.
@@ -97,8 +108,11 @@ record AttributeCopies(SessionImplementor session) {
             return isLazy(value) ? copyLazy((PersistentCollection<?>) value) : copyElements(collection, value);
         }
         var json = jsonTypeOf(type); // Hibernate treats some JSON classes as immutable, and would not copy them.
-        return Objects.requireNonNullElse(
-                json == null ? type.deepCopy(value, session.getFactory()) : json.deepCopy(value), value);
+        var copy = json == null ? type.deepCopy(value, session.getFactory()) : json.deepCopy(value);
+        if (json == null && copy == value && isJsonObject(type, value)) {
+            return (CompositeCopy) current -> Change.MODIFIED; // Without a copy, a change cannot be ruled out.
+        }
+        return Objects.requireNonNullElse(copy, value);
     }
 
     private CompositeCopy copyEmbeddable(ComponentType type, Object value) {
