@@ -153,7 +153,11 @@ public final class TestCoordinator implements AutoCloseable {
                 syncMeters);
 
         election = ElectionFactory.create(
-                beans.settings(identity, heartbeatConfig, TestConfig.of(LeadershipLogConfig.class, settings)),
+                beans.settings(
+                        identity,
+                        TestConfig.of(ApplicationConfig.class, settings),
+                        heartbeatConfig,
+                        TestConfig.of(LeadershipLogConfig.class, settings)),
                 new Environment(
                         new Environment.Clocks(ticker, InstantSource.system()),
                         Threads.VIRTUAL,

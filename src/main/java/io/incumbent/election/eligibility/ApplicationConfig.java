@@ -24,6 +24,13 @@ public interface ApplicationConfig {
     @WithDefault("3")
     int healthFailureThreshold();
 
+    /**
+     * Whether an instance that has stepped down because its application was unhealthy waits for its backoff before it
+     * accepts a handover. If false, it is available again after one successful health check.
+     */
+    @WithDefault("true")
+    boolean healthBackoff();
+
     /** How long the program of {@code incumbent run} may take to pass its first health check. */
     @WithDefault("5m")
     Duration startTimeout();

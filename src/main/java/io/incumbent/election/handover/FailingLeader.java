@@ -30,6 +30,7 @@ public final class FailingLeader implements TransitionListener, PollListener {
 
     private final Eligibility eligibility;
     private final Timing timing;
+    private final boolean healthBackoff;
     private final Threads threads;
     private final Handover handover;
     private volatile boolean inProgress;
@@ -38,9 +39,11 @@ public final class FailingLeader implements TransitionListener, PollListener {
     private Optional<FailedTerm> attempted = Optional.empty();
     private Deadline retryAt = new Deadline(0);
 
-    public FailingLeader(Eligibility eligibility, Timing timing, Threads threads, Handover handover) {
+    public FailingLeader(
+            Eligibility eligibility, Timing timing, boolean healthBackoff, Threads threads, Handover handover) {
         this.eligibility = eligibility;
         this.timing = timing;
+        this.healthBackoff = healthBackoff;
         this.threads = threads;
         this.handover = handover;
     }
@@ -79,7 +82,7 @@ public final class FailingLeader implements TransitionListener, PollListener {
                 LOG.warn(LogMessage.of("gave up leadership because " + problem + " on this instance")
                         .with("term", failed.term()));
                 // The check of a program never decides whether a standby is eligible.
-                if (unhealthy && !checksProgram) {
+                if (healthBackoff && unhealthy && !checksProgram) {
                     startBackoff();
                 }
             } else if (first) {

@@ -109,8 +109,12 @@ final class CoordinatorBeans {
 
     @Produces
     @Singleton
-    ElectionSettings settings(InstanceIdentity identity, InstanceHeartbeatConfig heartbeat, LeadershipLogConfig log) {
-        return ElectionSettings.of(identity, config, heartbeat, log);
+    ElectionSettings settings(
+            InstanceIdentity identity,
+            ApplicationConfig application,
+            InstanceHeartbeatConfig heartbeat,
+            LeadershipLogConfig log) {
+        return ElectionSettings.of(identity, config, application, heartbeat, log);
     }
 
     @Produces

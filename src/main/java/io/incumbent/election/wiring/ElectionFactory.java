@@ -103,7 +103,7 @@ public final class ElectionFactory {
                         it, ticker, threads, currentRole, eligibility, directory, handover::onSessionEnded));
         var handoverWindow = new HandoverWindow();
         var precedence = new BidPrecedence(timing, advertisement, inbox);
-        var failingLeader = new FailingLeader(eligibility, timing, threads, handover);
+        var failingLeader = new FailingLeader(eligibility, timing, settings.healthBackoff(), threads, handover);
 
         var operators = new CommandHandler(eligibility, inbox, stores, handover);
         PollListener failures = (poll, _, sentAt) -> eligibility.onPoll(poll, sentAt, timing.renewInterval());

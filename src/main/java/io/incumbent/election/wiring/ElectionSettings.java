@@ -1,5 +1,6 @@
 package io.incumbent.election.wiring;
 
+import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.monitoring.LeadershipLogConfig;
 import io.incumbent.election.postgres.InstanceHeartbeatConfig;
 import io.incumbent.election.protocol.Timing;
@@ -20,6 +21,7 @@ import org.jboss.logging.Logger.Level;
 /**
  * The validated settings of the election.
  *
+ * @param healthBackoff whether the backoff after failed health checks rules out handovers to this instance
  * @param leadershipLevel the level at which changes of leadership are logged, or empty for the default levels
  */
 public record ElectionSettings(
@@ -27,6 +29,7 @@ public record ElectionSettings(
         Timing timing,
         LeaseStoreType leaseStore,
         Optional<Duration> failbackDelay,
+        boolean healthBackoff,
         Duration heartbeatInterval,
         Duration consistencyCheckInterval,
         Optional<Level> leadershipLevel) {
@@ -34,6 +37,7 @@ public record ElectionSettings(
     static ElectionSettings of(
             InstanceIdentity identity,
             ElectionConfig config,
+            ApplicationConfig application,
             InstanceHeartbeatConfig heartbeat,
             LeadershipLogConfig log) {
         int renewalsPerCheck = config.renewalsPerConsistencyCheck();
@@ -50,6 +54,7 @@ public record ElectionSettings(
                 timing(config),
                 config.leaseStore(),
                 config.failbackDelay(),
+                application.healthBackoff(),
                 heartbeat.heartbeatInterval(),
                 config.renewInterval().multipliedBy(renewalsPerCheck),
                 log.leadershipLevel());

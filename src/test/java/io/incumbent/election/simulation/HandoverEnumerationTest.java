@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HandoverEnumerationTest {
 
     private static final Setup WITHOUT_NOTIFICATIONS =
-            new Setup(Mode.POSTGRESQL, Notifications.NONE, List.of(0, 0), Optional.empty());
+            new Setup(Mode.POSTGRESQL, Notifications.NONE, List.of(0, 0), Optional.empty(), true);
 
     @ParameterizedTest
     @EnumSource

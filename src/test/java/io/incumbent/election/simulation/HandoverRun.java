@@ -101,7 +101,8 @@ final class HandoverRun {
                 .map(i -> i == 1 ? 1 : 0)
                 .boxed()
                 .toList();
-        var failback = new Setup(setup.mode(), setup.notifications(), priorities, Optional.of(Duration.ofSeconds(7)));
+        var failback =
+                new Setup(setup.mode(), setup.notifications(), priorities, Optional.of(Duration.ofSeconds(7)), true);
         this.simulation = Simulation.settled(kind == Kind.FAILBACK ? failback : setup, 0, bug, trace);
         this.leader = simulation.instances().getFirst();
         this.standbys = List.copyOf(simulation.instances().subList(1, priorities.size()));

@@ -252,6 +252,21 @@ class PrecedenceTest {
     }
 
     @Test
+    void recoveredInstanceTakesOverPromptlyWithoutHealthBackoff() {
+        for (var mode : List.of(Mode.REDIS, Mode.POSTGRESQL)) {
+            simulate(Setup.of(mode, 0, 0).withoutHealthBackoff(), group -> {
+                for (int round = 0; round < 12; round++) {
+                    int failing = round % 2;
+                    group.instances().get(failing).setApplicationHealthy(false);
+                    group.instances().get(1 - failing).setApplicationHealthy(true);
+                    group.runFor(Duration.ofSeconds(15));
+                    assertThat(leaderOf(group)).as("round " + round).isEqualTo(1 - failing);
+                }
+            });
+        }
+    }
+
+    @Test
     void instanceInBackoffStillTakesOverAfterCrash() {
         simulate(Setup.of(Mode.REDIS, 0, 0), group -> {
             var first = group.instances().getFirst();

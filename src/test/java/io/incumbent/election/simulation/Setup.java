@@ -15,7 +15,8 @@ record Setup(
         LeaseModes.Mode mode,
         LeaseModes.Notifications notifications,
         List<Integer> priorities,
-        Optional<Duration> failbackDelay) {
+        Optional<Duration> failbackDelay,
+        boolean healthBackoff) {
 
     static final Timing TIMING = new Timing(
             Duration.ofSeconds(9),
@@ -29,11 +30,15 @@ record Setup(
     static final Duration DRAIN_TIME = Duration.ofSeconds(1);
 
     static Setup of(LeaseModes.Mode mode, Integer... priorities) {
-        return new Setup(mode, LeaseModes.Notifications.LISTEN, List.of(priorities), Optional.empty());
+        return new Setup(mode, LeaseModes.Notifications.LISTEN, List.of(priorities), Optional.empty(), true);
     }
 
     Setup withFailback(Duration delay) {
-        return new Setup(mode, notifications, priorities, Optional.of(delay));
+        return new Setup(mode, notifications, priorities, Optional.of(delay), healthBackoff);
+    }
+
+    Setup withoutHealthBackoff() {
+        return new Setup(mode, notifications, priorities, failbackDelay, false);
     }
 
     SimulationParameters parameters(PlantedBug bug) {

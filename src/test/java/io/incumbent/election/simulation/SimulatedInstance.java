@@ -135,6 +135,7 @@ final class SimulatedInstance {
                 timing,
                 leaseStore == Store.REDIS ? LeaseStoreType.REDIS : LeaseStoreType.POSTGRESQL,
                 simulation.priorities().failbackDelay(),
+                simulation.setup().map(Setup::healthBackoff).orElse(true),
                 timing.ttl(),
                 timing.renewInterval().multipliedBy(simulation.parameters().renewalsPerConsistencyCheck()),
                 Optional.of(Level.TRACE));
