@@ -279,6 +279,17 @@ class HttpDeliveryTest {
     }
 
     @Test
+    void timeOfHangingAttemptCountsTowardTheMaximumAge() {
+        receiver.respondWith(_ -> new Reply.NoResponse());
+        var delivery = newDelivery(Map.of("timeout", "500ms", "expire", "always", "max-age", "2m"));
+
+        // The final attempt is due at 115 seconds, which passes while this one hangs.
+        var outcome = deliver(delivery, signal(1, "k", Duration.ofMillis(114_600)));
+
+        assertThat(retryDelay(outcome)).isZero();
+    }
+
+    @Test
     void timesOutWhenTargetDoesNotRespond() {
         receiver.respondWith(_ -> new Reply.NoResponse());
 

@@ -188,6 +188,19 @@ public abstract class JoinedWorkScenarios implements Framework {
     }
 
     @Test
+    public void failedWorkThatChangedAJsonRecordRollsEverythingBack() throws SQLException {
+        var names = new ArrayList<String>();
+        assertThatThrownBy(() -> transaction(() -> {
+                    var invoice = new Invoice();
+                    invoice.tags = new Invoice.Tags(names);
+                    entities().persist(invoice);
+                    return failAfter(connection -> names.add("paid"));
+                }))
+                .hasMessageContaining(ADVICE);
+        assertThat(takeInvoices(dataSource())).isEmpty();
+    }
+
+    @Test
     public void caughtConstraintViolationInJpaFailsTheTransaction() throws SQLException {
         assertThatThrownBy(() -> transaction(() -> {
                     fenced(connection -> insert(connection, "jpa"));
