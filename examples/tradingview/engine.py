@@ -13,6 +13,8 @@ from uuid import UUID
 import psycopg
 from broker import Broker, Order
 from orders import Delivery, Response, place_once
+from psycopg.conninfo import make_conninfo
+from psycopg.pq import PGconn, Ping
 
 
 def parse_order(key: UUID, body: bytes) -> Order | None:
@@ -27,6 +29,19 @@ def parse_order(key: UUID, body: bytes) -> Order | None:
     return None
 
 
+def check_health() -> Response:
+    try:
+        Broker(sys.argv[2]).check()
+        database = make_conninfo(os.environ["DATABASE_URL"], connect_timeout=2)
+        # The other engine is no better off during a PostgreSQL outage, so only a rejected login is a failure.
+        if PGconn.ping(database.encode()) == Ping.OK:
+            psycopg.connect(database).close()
+    except Exception as error:
+        print(f"unhealthy: {error!r}", flush=True)
+        return 503, "unhealthy"
+    return 200, "healthy"
+
+
 class DeliveryHandler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         status, message = self.process(self.rfile.read(int(self.headers.get("Content-Length", 0))))
@@ -34,7 +49,7 @@ class DeliveryHandler(BaseHTTPRequestHandler):
         self.respond(status, message)
 
     def do_GET(self) -> None:  # The health check endpoint for incumbent.application.health-url.
-        self.respond(200, "healthy")
+        self.respond(*check_health())
 
     def process(self, body: bytes) -> Response:
         try:

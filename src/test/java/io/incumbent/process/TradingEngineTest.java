@@ -102,6 +102,16 @@ class TradingEngineTest {
     }
 
     @Test
+    void healthCheckFailsAfterRejectedLoginButNotDuringDatabaseOutage() throws IOException {
+        example.killEngines();
+        example.startEngineWithDatabase(first, PostgresServer.shared().newDatabase() + "_missing");
+        example.startEngineWithDatabase(second, "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/down");
+
+        given(at(first)).get("/health").then().statusCode(503);
+        given(at(second)).get("/health").then().statusCode(200);
+    }
+
+    @Test
     void brokerRestrictsClientOrderIdsButFillsRepeatedOrder() {
         var order = JsonObject.of("ticker", "AAPL", "side", "buy", "quantity", "1", "deadline", Long.MAX_VALUE);
         assertThat(List.of("a-b", "a".repeat(33)))

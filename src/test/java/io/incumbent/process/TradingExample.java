@@ -47,7 +47,7 @@ final class TradingExample implements AutoCloseable {
     TradingExample(String database) throws IOException {
         this.database = database;
         PostgresServer.execute(database, Files.readString(Path.of("examples/tradingview/schema.sql")));
-        start("mock_broker.py", brokerPort, Map.of("4000", String.valueOf(brokerPort)));
+        start("mock_broker.py", brokerPort, Map.of("4000", String.valueOf(brokerPort)), database);
         relay.respondWith(request -> {
             var body = request.body().text();
             return !body.isEmpty() && heldOrder.get().complete(body)
@@ -58,9 +58,20 @@ final class TradingExample implements AutoCloseable {
     }
 
     void startEngine(int port) throws IOException {
-        var addresses =
-                Map.of("3000", String.valueOf(port), "http://localhost:4000", "http://127.0.0.1:" + relay.port());
-        engines.put(port, start("engine.py", port, addresses));
+        launchEngine(port, relay.port(), database);
+    }
+
+    void startEngineWithoutBroker(int port) throws IOException {
+        launchEngine(port, Ports.free(), database);
+    }
+
+    void startEngineWithDatabase(int port, String jdbcUrl) throws IOException {
+        launchEngine(port, relay.port(), jdbcUrl);
+    }
+
+    private void launchEngine(int port, int broker, String jdbcUrl) throws IOException {
+        var addresses = Map.of("3000", String.valueOf(port), "http://localhost:4000", "http://127.0.0.1:" + broker);
+        engines.put(port, start("engine.py", port, addresses, jdbcUrl));
     }
 
     void killEngines() {
@@ -105,12 +116,12 @@ final class TradingExample implements AutoCloseable {
     }
 
     /** Runs the recipe's command for the file, with some of its arguments replaced. */
-    private Process start(String file, int port, Map<String, String> replacements) throws IOException {
+    private Process start(String file, int port, Map<String, String> replacements, String jdbcUrl) throws IOException {
         var command = Stream.of(TradingViewRecipe.command(file).split(" ", -1))
                 .map(word -> word.equals("python3") ? python : replacements.getOrDefault(word, word))
                 .toList();
         var environment = Map.of(
-                "DATABASE_URL", database.replace("jdbc:", "") + "?user=" + PostgresServer.USER,
+                "DATABASE_URL", jdbcUrl.replace("jdbc:", "") + "?user=" + PostgresServer.USER,
                 "PYTHONDONTWRITEBYTECODE", "1",
                 "no_proxy", "*");
         var process = processes.start(command, environment, log);

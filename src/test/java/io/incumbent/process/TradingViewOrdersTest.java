@@ -88,6 +88,7 @@ class TradingViewOrdersTest {
         restartInstancesInTurn();
         restartPostgresDuringOrder();
         leaveEngineOfLeaderDown();
+        disconnectEngineOfLeaderFromBroker();
         sendRounds((ALERTS - sent) / TICKERS);
 
         await().until(sender::isIdle);
@@ -162,6 +163,19 @@ class TradingViewOrdersTest {
         example.startEngine(enginePorts.get(standby));
         sendRounds(2);
         awaitFills("the loss of the leader's engine");
+    }
+
+    /** Leadership must return to the instance whose engine has just failed. */
+    private void disconnectEngineOfLeaderFromBroker() throws IOException {
+        int leader = leaderIndex();
+        example.killEngines();
+        example.startEngineWithoutBroker(enginePorts.get(leader));
+        example.startEngine(enginePorts.get(1 - leader));
+        sendRounds(1);
+        awaitFills("the loss of the leader's connection to the broker");
+        assertThat(cluster.log(instances[1 - leader]))
+                .contains("gave up leadership because the application is unhealthy")
+                .doesNotContain("will not be handed back");
     }
 
     /** Lets the broker fill an order while its engine keeps waiting, so that the delivery will be repeated. */
