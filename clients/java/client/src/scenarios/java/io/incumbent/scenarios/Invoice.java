@@ -24,9 +24,6 @@ public class Invoice {
         public String text = "";
     }
 
-    /** Hibernate considers a record immutable, even if its components are not. */
-    public record Tags(List<String> names) {}
-
     @Id
     String id = "jpa";
 
@@ -41,10 +38,6 @@ public class Invoice {
     @JdbcTypeCode(SqlTypes.JSON)
     @Nullable
     Note note;
-
-    @JdbcTypeCode(SqlTypes.JSON)
-    @Nullable
-    Tags tags;
 
     transient List<String> domainEvents = new ArrayList<>();
 

@@ -187,14 +187,21 @@ public abstract class JoinedWorkScenarios implements Framework {
         assertThat(takeInvoices(dataSource())).containsExactlyInAnyOrder("changed", "loaded", "unloaded");
     }
 
-    @Test
-    public void failedWorkThatChangedAJsonRecordRollsEverythingBack() throws SQLException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    public void changeToJsonThatHibernateDoesNotCopyRollsEverythingBack(boolean isRecord) throws SQLException {
+        var label = new Receipt.Label();
         var names = new ArrayList<String>();
         assertThatThrownBy(() -> transaction(() -> {
-                    var invoice = new Invoice();
-                    invoice.tags = new Invoice.Tags(names);
-                    entities().persist(invoice);
-                    return failAfter(connection -> names.add("paid"));
+                    var receipt = new Receipt();
+                    receipt.tags = isRecord ? new Receipt.Tags(names) : null;
+                    receipt.label = isRecord ? null : label;
+                    entities().persist(receipt);
+                    entities().persist(new Invoice());
+                    return failAfter(connection -> {
+                        label.text = "paid";
+                        return names.add("paid");
+                    });
                 }))
                 .hasMessageContaining(ADVICE);
         assertThat(takeInvoices(dataSource())).isEmpty();
