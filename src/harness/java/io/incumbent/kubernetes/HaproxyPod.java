@@ -1,5 +1,6 @@
 package io.incumbent.kubernetes;
 
+import io.incumbent.kubernetes.RoutedRelease.EntryPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,8 +19,7 @@ final class HaproxyPod {
     private static final Path COMPOSE_CONFIG = Path.of("src/main/docker/haproxy.cfg");
     private static final Path DOCUMENTATION_PAGE = Path.of("docs/load-balancers.md");
     private static final Pattern SERVER_LINES = Pattern.compile("( *server instance-\\d+ .*\n)+");
-    private static final Pattern SIGNALS_BACKEND = Pattern.compile("(?s)backend signals\n.*?(?=```)");
-    private static final Pattern KUBERNETES_SERVER_LINE = Pattern.compile("\n *(server.*svc.*)\n");
+    private static final Pattern KUBERNETES_SERVERS = Pattern.compile("```haproxy\n([^`]*\\.svc\\.[^`]*)```");
 
     private static final String MANIFEST = """
             apiVersion: v1
@@ -60,40 +60,40 @@ final class HaproxyPod {
 
     private HaproxyPod() {}
 
-    /**
-     * Starts HAProxy and waits until it is ready.
-     *
-     * @param routeToAll whether to route signals to all instances instead of only the leader, as described in
-     *     docs/load-balancers.md
-     */
-    static void start(Namespace namespace, Release release, TestImages images, String node, boolean routeToAll) {
+    /** Starts HAProxy and waits until it is ready. */
+    static void start(Namespace namespace, Release release, TestImages images, String node, EntryPoint entry) {
         namespace.apply(MANIFEST.formatted(
-                configuration(namespace, release, routeToAll).indent(4),
+                configuration(namespace, release, entry).indent(4),
                 node.isEmpty() ? "{}" : "{kubernetes.io/hostname: " + node + "}",
                 images.haproxy()));
         namespace.kubectl("wait", "--for=condition=Ready", "pod", NAME, "--timeout=2m");
     }
 
-    private static String configuration(Namespace namespace, Release release, boolean routeToAll) {
+    private static String configuration(Namespace namespace, Release release, EntryPoint entry) {
         try {
-            var document = Files.readString(DOCUMENTATION_PAGE);
-            var servers = KUBERNETES_SERVER_LINE
-                    .matcher(document)
-                    .results()
-                    .map(match ->
-                            match.group(1).replace("RELEASE", release.service()).replace("NAMESPACE", namespace.name()))
-                    .map(server -> "    " + server + "\n")
-                    .toList();
-            var configuration =
-                    SERVER_LINES.matcher(Files.readString(COMPOSE_CONFIG)).replaceFirst(servers.getFirst());
-            var signalsBackend = SIGNALS_BACKEND.matcher(document);
-            if (!routeToAll || !signalsBackend.find()) {
-                return configuration;
-            }
-            return configuration.replace("default_backend leader", "default_backend signals") + "\n"
-                    + SERVER_LINES.matcher(signalsBackend.group()).replaceFirst(servers.getLast());
+            var document = Files.readString(DOCUMENTATION_PAGE)
+                    .replace("RELEASE", release.service())
+                    .replace("NAMESPACE", namespace.name());
+            var configuration = withKubernetesServers(Files.readString(COMPOSE_CONFIG), document);
+            return switch (entry) {
+                case SERVICE, HAPROXY -> configuration;
+                case HAPROXY_TO_ALL -> withBackend(configuration, "signals", document);
+                case HAPROXY_BUFFERED -> withBackend(configuration, "buffered", document);
+            };
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static String withBackend(String configuration, String name, String document) {
+        var section = document.substring(document.indexOf("\nbackend " + name + "\n"));
+        return configuration.replace("default_backend leader", "default_backend " + name)
+                + withKubernetesServers(section.substring(0, section.indexOf("```")), section);
+    }
+
+    /** Replaces the servers with the first code block of the text that refers to a Service. */
+    private static String withKubernetesServers(String configuration, String text) {
+        var servers = KUBERNETES_SERVERS.matcher(text).results().findFirst().orElseThrow();
+        return SERVER_LINES.matcher(configuration).replaceFirst(servers.group(1));
     }
 }

@@ -18,7 +18,9 @@ public record RoutedRelease(TestStores stores, Namespace namespace, Release rele
         /** An HAProxy that forwards to the chart's Service. */
         HAPROXY,
         /** An HAProxy that forwards to all instances. */
-        HAPROXY_TO_ALL
+        HAPROXY_TO_ALL,
+        /** An HAProxy with the route to the outage buffer. */
+        HAPROXY_BUFFERED
     }
 
     /**
@@ -63,8 +65,8 @@ public record RoutedRelease(TestStores stores, Namespace namespace, Release rele
         var service =
                 switch (entry) {
                     case SERVICE -> release.service();
-                    case HAPROXY, HAPROXY_TO_ALL -> {
-                        HaproxyPod.start(namespace, release, images, stableNode, entry == EntryPoint.HAPROXY_TO_ALL);
+                    case HAPROXY, HAPROXY_TO_ALL, HAPROXY_BUFFERED -> {
+                        HaproxyPod.start(namespace, release, images, stableNode, entry);
                         yield HaproxyPod.NAME;
                     }
                 };
