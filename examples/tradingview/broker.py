@@ -1,4 +1,4 @@
-"""The client for mock_broker.py. To use a real broker, replace the methods of Broker."""
+"""The client for mock_broker.py. To use a real broker, replace the two methods of Broker."""
 import json
 from dataclasses import dataclass
 from datetime import datetime
@@ -24,10 +24,6 @@ class OrderRejected(Exception):
 @dataclass(frozen=True)
 class Broker:
     url: str
-
-    def check(self) -> None:
-        """Raises an exception if the broker is unusable. Use a cheap request that requires your credentials."""
-        urlopen(f"{self.url}/orders?clientOrderId=health", timeout=TIMEOUT_SECONDS).close()
 
     def place(self, order: Order, deadline: datetime) -> None:
         """Places a market order. The broker must discard the request if it arrives after the deadline."""

@@ -5,6 +5,7 @@ Usage: DATABASE_URL=postgresql://... python3 engine.py PORT BROKER_URL
 import json
 import os
 import sys
+import time
 from datetime import datetime
 from decimal import Decimal, InvalidOperation
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -13,8 +14,9 @@ from uuid import UUID
 import psycopg
 from broker import Broker, Order
 from orders import Delivery, Response, place_once
-from psycopg.conninfo import make_conninfo
-from psycopg.pq import PGconn, Ping
+
+# Longer than the time between two failed deliveries. It must end, because a standby's engine receives no deliveries.
+UNHEALTHY_SECONDS = 10
 
 
 def parse_order(key: UUID, body: bytes) -> Order | None:
@@ -29,27 +31,20 @@ def parse_order(key: UUID, body: bytes) -> Order | None:
     return None
 
 
-def check_health() -> Response:
-    try:
-        Broker(sys.argv[2]).check()
-        database = make_conninfo(os.environ["DATABASE_URL"], connect_timeout=2)
-        # The other engine is no better off during a PostgreSQL outage, so only a rejected login is a failure.
-        if PGconn.ping(database.encode()) == Ping.OK:
-            psycopg.connect(database).close()
-    except Exception as error:
-        print(f"unhealthy: {error!r}", flush=True)
-        return 503, "unhealthy"
-    return 200, "healthy"
-
-
 class DeliveryHandler(BaseHTTPRequestHandler):
+    unhealthy_until: float = 0
+
     def do_POST(self) -> None:
         status, message = self.process(self.rfile.read(int(self.headers.get("Content-Length", 0))))
+        DeliveryHandler.unhealthy_until = time.monotonic() + UNHEALTHY_SECONDS if status == 503 else 0
         print(self.headers["Idempotency-Key"], message, flush=True)
         self.respond(status, message)
 
     def do_GET(self) -> None:  # The health check endpoint for incumbent.application.health-url.
-        self.respond(*check_health())
+        if time.monotonic() < DeliveryHandler.unhealthy_until:
+            self.respond(503, "the latest delivery failed")
+        else:
+            self.respond(200, "healthy")
 
     def process(self, body: bytes) -> Response:
         try:

@@ -102,13 +102,19 @@ class TradingEngineTest {
     }
 
     @Test
-    void healthCheckFailsAfterRejectedLoginButNotDuringDatabaseOutage() throws IOException {
-        example.killEngines();
-        example.startEngineWithDatabase(first, PostgresServer.shared().newDatabase() + "_missing");
-        example.startEngineWithDatabase(second, "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/down");
+    void isUnhealthyFromFailedDeliveryUntilSuccessOrTimeout() throws IOException {
+        int port = Ports.free();
+        example.startEngineWithoutBroker(port);
+        assertThat(deliver(first, key, 1, BUY)).isEqualTo(200);
+        assertThat(health(port)).isEqualTo(200);
 
-        given(at(first)).get("/health").then().statusCode(503);
-        given(at(second)).get("/health").then().statusCode(200);
+        assertThat(deliverOnce(port, UUID.randomUUID(), 1, BUY)).isEqualTo(503);
+        assertThat(health(port)).isEqualTo(503);
+        assertThat(deliverOnce(port, key, 1, BUY)).isEqualTo(200);
+        assertThat(health(port)).isEqualTo(200);
+
+        assertThat(deliverOnce(port, UUID.randomUUID(), 1, BUY)).isEqualTo(503);
+        await("recovery without a delivery").until(() -> health(port) == 200);
     }
 
     @Test
@@ -133,16 +139,22 @@ class TradingEngineTest {
                 .dontCatchUncaughtExceptions()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(500))
-                .until(
-                        () -> given(at(port))
-                                .header("Idempotency-Key", signal.toString())
-                                .header("Incumbent-Group", "default")
-                                .header("Incumbent-Term", term)
-                                .header("Incumbent-Accepted-At", acceptedAt.toString())
-                                .body(body)
-                                .post("/")
-                                .statusCode(),
-                        status -> status != 503);
+                .until(() -> deliverOnce(port, signal, term, body), status -> status != 503);
+    }
+
+    private int deliverOnce(int port, UUID signal, long term, String body) {
+        return given(at(port))
+                .header("Idempotency-Key", signal.toString())
+                .header("Incumbent-Group", "default")
+                .header("Incumbent-Term", term)
+                .header("Incumbent-Accepted-At", acceptedAt.toString())
+                .body(body)
+                .post("/")
+                .statusCode();
+    }
+
+    private static int health(int port) {
+        return given(at(port)).get("/health").statusCode();
     }
 
     private static String alert(String action, String contracts) {

@@ -47,7 +47,7 @@ final class TradingExample implements AutoCloseable {
     TradingExample(String database) throws IOException {
         this.database = database;
         PostgresServer.execute(database, Files.readString(Path.of("examples/tradingview/schema.sql")));
-        start("mock_broker.py", brokerPort, Map.of("4000", String.valueOf(brokerPort)), database);
+        start("mock_broker.py", brokerPort, Map.of("4000", String.valueOf(brokerPort)));
         relay.respondWith(request -> {
             var body = request.body().text();
             return !body.isEmpty() && heldOrder.get().complete(body)
@@ -58,20 +58,16 @@ final class TradingExample implements AutoCloseable {
     }
 
     void startEngine(int port) throws IOException {
-        launchEngine(port, relay.port(), database);
+        launchEngine(port, relay.port());
     }
 
     void startEngineWithoutBroker(int port) throws IOException {
-        launchEngine(port, Ports.free(), database);
+        launchEngine(port, Ports.free());
     }
 
-    void startEngineWithDatabase(int port, String jdbcUrl) throws IOException {
-        launchEngine(port, relay.port(), jdbcUrl);
-    }
-
-    private void launchEngine(int port, int broker, String jdbcUrl) throws IOException {
+    private void launchEngine(int port, int broker) throws IOException {
         var addresses = Map.of("3000", String.valueOf(port), "http://localhost:4000", "http://127.0.0.1:" + broker);
-        engines.put(port, start("engine.py", port, addresses, jdbcUrl));
+        engines.put(port, start("engine.py", port, addresses));
     }
 
     void killEngines() {
@@ -116,12 +112,12 @@ final class TradingExample implements AutoCloseable {
     }
 
     /** Runs the recipe's command for the file, with some of its arguments replaced. */
-    private Process start(String file, int port, Map<String, String> replacements, String jdbcUrl) throws IOException {
+    private Process start(String file, int port, Map<String, String> replacements) throws IOException {
         var command = Stream.of(TradingViewRecipe.command(file).split(" ", -1))
                 .map(word -> word.equals("python3") ? python : replacements.getOrDefault(word, word))
                 .toList();
         var environment = Map.of(
-                "DATABASE_URL", jdbcUrl.replace("jdbc:", "") + "?user=" + PostgresServer.USER,
+                "DATABASE_URL", database.replace("jdbc:", "") + "?user=" + PostgresServer.USER,
                 "PYTHONDONTWRITEBYTECODE", "1",
                 "no_proxy", "*");
         var process = processes.start(command, environment, log);

@@ -87,8 +87,9 @@ class TradingViewOrdersTest {
         killLeaderDuringOrder();
         restartInstancesInTurn();
         restartPostgresDuringOrder();
-        leaveEngineOfLeaderDown();
-        disconnectEngineOfLeaderFromBroker();
+        int standby = 1 - leaderIndex();
+        leaveEngineOfLeaderDown(standby);
+        disconnectEngineOfLeaderFromBroker(standby);
         sendRounds((ALERTS - sent) / TICKERS);
 
         await().until(sender::isIdle);
@@ -157,8 +158,7 @@ class TradingViewOrdersTest {
         awaitFills("a PostgreSQL restart");
     }
 
-    private void leaveEngineOfLeaderDown() throws IOException {
-        int standby = 1 - leaderIndex();
+    private void leaveEngineOfLeaderDown(int standby) throws IOException {
         example.killEngines();
         example.startEngine(enginePorts.get(standby));
         sendRounds(2);
@@ -166,8 +166,7 @@ class TradingViewOrdersTest {
     }
 
     /** Leadership must return to the instance whose engine has just failed. */
-    private void disconnectEngineOfLeaderFromBroker() throws IOException {
-        int leader = leaderIndex();
+    private void disconnectEngineOfLeaderFromBroker(int leader) throws IOException {
         example.killEngines();
         example.startEngineWithoutBroker(enginePorts.get(leader));
         example.startEngine(enginePorts.get(1 - leader));
