@@ -15,7 +15,8 @@ import psycopg
 from broker import Broker, Order
 from orders import Delivery, Response, place_once
 
-# Longer than the time between two failed deliveries. It must end, because a standby's engine receives no deliveries.
+# How long a failed delivery makes the engine unhealthy. Keep this longer than the time between two attempts. The state
+# has to expire, because a standby's engine receives no delivery that could clear it.
 UNHEALTHY_SECONDS = 10
 
 
@@ -36,13 +37,16 @@ class DeliveryHandler(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         status, message = self.process(self.rfile.read(int(self.headers.get("Content-Length", 0))))
-        DeliveryHandler.unhealthy_until = time.monotonic() + UNHEALTHY_SECONDS if status == 503 else 0
+        if status == 503:
+            DeliveryHandler.unhealthy_until = time.monotonic() + UNHEALTHY_SECONDS
+        elif status == 200:
+            DeliveryHandler.unhealthy_until = 0
         print(self.headers["Idempotency-Key"], message, flush=True)
         self.respond(status, message)
 
     def do_GET(self) -> None:  # The health check endpoint for incumbent.application.health-url.
         if time.monotonic() < DeliveryHandler.unhealthy_until:
-            self.respond(503, "the latest delivery failed")
+            self.respond(503, "a recent delivery failed")
         else:
             self.respond(200, "healthy")
 

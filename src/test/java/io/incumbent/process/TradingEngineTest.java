@@ -110,6 +110,8 @@ class TradingEngineTest {
 
         assertThat(deliverOnce(port, UUID.randomUUID(), 1, BUY)).isEqualTo(503);
         assertThat(health(port)).isEqualTo(503);
+        assertThat(deliverOnce(port, UUID.randomUUID(), 1, "{}")).isEqualTo(410);
+        assertThat(health(port)).as("after an invalid alert").isEqualTo(503);
         assertThat(deliverOnce(port, key, 1, BUY)).isEqualTo(200);
         assertThat(health(port)).isEqualTo(200);
 
