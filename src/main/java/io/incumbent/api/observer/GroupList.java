@@ -1,7 +1,7 @@
 package io.incumbent.api.observer;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.incumbent.api.status.StatusResponse;
+import io.incumbent.api.status.DeliveryFindings;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.status.Evidence;
 import io.incumbent.election.status.GroupStatus;
@@ -78,7 +78,7 @@ public record GroupList(Instant asOf, List<Entry> groups) {
     }
 
     private static Entry evaluate(Evidence evidence, DeliveryState deliveries) {
-        var status = StatusResponse.withDeliveries(StatusEvaluator.evaluate(evidence), deliveries);
+        var status = StatusEvaluator.evaluate(evidence, DeliveryFindings.of(deliveries));
         var runs = status.job() == null ? List.<JobRun>of() : evidence.runs();
         return new Entry(
                 status.group(),

@@ -51,7 +51,7 @@ public final class DatabaseOnlyStatus {
 
     /** Returns the response of {@code GET /status}, in which {@code reportedBy} is null. */
     public JsonNode status() {
-        return json.valueToTree(StatusResponse.of(reader.status(group, Optional.empty()), signalQueries));
+        return json.valueToTree(StatusResponse.of(reader.evidence(group, Optional.empty()), signalQueries));
     }
 
     /** Returns the response of {@code GET /instances}. */

@@ -52,10 +52,10 @@ class HistoryResource {
     public StatusResponse status() {
         var group = leadership.state().group();
         try {
-            return StatusResponse.of(reader.status(group, Optional.of(leaderlessImpact())), signalQueries);
+            return StatusResponse.of(reader.evidence(group, Optional.of(leaderlessImpact())), signalQueries);
         } catch (DatabaseUnavailableException | PoolExhaustedException e) {
             LOG.debug("failed to query the status of the group", e);
-            return StatusResponse.withoutDeliveries(reader.statusWithoutDatabase(group));
+            return StatusResponse.withoutDeliveries(reader.evidenceWithoutDatabase(group));
         }
     }
 

@@ -7,7 +7,6 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code GET /status} says about the election. The fields are documented in META-INF/openapi.yaml. */
@@ -33,32 +32,6 @@ public record GroupStatus(
         @Nullable Work work,
         @Nullable JobStatus job,
         List<Problem> problems) {
-
-    /** Returns a copy with another verdict, for conditions that are outside the election. */
-    public GroupStatus withVerdict(
-            State state, String title, String reason, @Nullable String action, List<Problem> moreProblems) {
-        return new GroupStatus(
-                group,
-                asOf,
-                reportedBy,
-                state,
-                title,
-                reason,
-                action,
-                runbook,
-                runbookUrl,
-                leader,
-                standbys,
-                worstCaseFailoverMillis,
-                rideThrough,
-                pause,
-                outage,
-                instances,
-                runs,
-                work,
-                job,
-                Stream.concat(problems.stream(), moreProblems.stream()).toList());
-    }
 
     /** The overall state of the group. */
     @RegisterForReflection
@@ -93,6 +66,13 @@ public record GroupStatus(
         DELIVERIES_FAILING,
         /** The state is degraded or unknown, and no other problem of the election or the work explains it. */
         DEGRADED;
+
+        boolean replacesDegraded() {
+            return switch (this) {
+                case NO_LEADER, WORK_FAILING, JOB_FAILED, JOB_OVERDUE -> true;
+                case DELIVERIES_FAILING, DEGRADED -> false;
+            };
+        }
 
         @JsonValue
         public String code() {

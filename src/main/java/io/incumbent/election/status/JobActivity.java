@@ -3,6 +3,7 @@ package io.incumbent.election.status;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.status.GroupStatus.Leader;
+import java.util.List;
 import java.util.Optional;
 
 /** Determines whether a group is running an {@code incumbent run --once} job, is between runs, or has no job. */
@@ -25,6 +26,11 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
         // The history is newer than the snapshot, so the gap after the snapshot's term may already have ended.
         return evidence.history().stream().anyMatch(gap -> gap.idle() && gap.term() == row.term())
                 && !Jobs.needsLeader(row, evidence.snapshot().orElseThrow(), evidence.local());
+    }
+
+    List<Finding> findings() {
+        return status().map(job -> new JobFindings(job, evidence, isIdle()).findings())
+                .orElse(List.of());
     }
 
     /** Old runs alone do not make a job, because the group may now be used for something else. */

@@ -40,17 +40,15 @@ final class Jobs {
         return row.lastHeartbeat().isAfter(waitingSince.plus(failover));
     }
 
-    static Summary running(Leader leader) {
-        return new Summary(
-                State.HEALTHY,
-                "Leader: %s (job running)".formatted(leader.name()),
-                "%s holds term %d for a run of the job. A job needs no standby."
-                        .formatted(leader.name(), leader.term()));
+    static Finding running(Leader leader) {
+        return Finding.of("%s holds term %d for a run of the job. A job needs no standby."
+                .formatted(leader.name(), leader.term()));
     }
 
-    static Summary idle(JobRun last, boolean paused) {
+    static Finding idle(JobRun last, boolean paused) {
         var pause = paused ? " Automatic failover is paused, but that does not prevent the next run." : "";
-        return new Summary(State.IDLE, "Idle", "The job is not running. " + lastRunSentence("Its", last) + pause);
+        return Finding.of("The job is not running. " + lastRunSentence("Its", last) + pause)
+                .withState(State.IDLE);
     }
 
     static String lastRunSentence(String owner, JobRun run) {

@@ -6,7 +6,6 @@ import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.GroupStatus.Pause;
-import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
 import java.time.Duration;
@@ -29,6 +28,8 @@ public final class StatusEvaluator {
     private final Optional<Leader> leader;
     private final List<InstanceStatus> instances;
     private final Optional<LeadershipState.Pause> pause;
+    private final StandbyFindings standbys;
+    private final ElectionFindings election;
     private final WorkHealth work;
     private final JobActivity jobActivity;
 
@@ -42,28 +43,35 @@ public final class StatusEvaluator {
                 : local.flatMap(Roles::selfAsLeader).or(() -> local.flatMap(Roles::ridingLeader));
         this.instances = roles.map(known -> known.instances(Optional.empty())).orElse(List.of());
         this.pause = roles.isPresent() ? term.flatMap(TermRow::pause) : local.flatMap(LeadershipState::pause);
+        this.standbys = new StandbyFindings(instances);
+        this.election = new ElectionFindings(evidence, standbys);
         this.work = new WorkHealth(evidence.work());
         this.jobActivity = new JobActivity(evidence, leader);
     }
 
     public static GroupStatus evaluate(Evidence evidence) {
-        return new StatusEvaluator(evidence).status();
+        return evaluate(evidence, List.of());
     }
 
-    private GroupStatus status() {
-        var job = jobActivity.status();
-        var summary = job.map(known -> new JobProblems(known, evidence).amend(summary()))
-                .orElseGet(this::summary);
+    /** @param otherFindings findings from outside the election, which are less urgent than its own */
+    public static GroupStatus evaluate(Evidence evidence, List<Finding> otherFindings) {
+        return new StatusEvaluator(evidence).status(otherFindings);
+    }
+
+    private GroupStatus status(List<Finding> otherFindings) {
+        var findings = new ArrayList<>(leader.map(this::findingsWithLeader).orElseGet(this::findingsWithoutLeader));
+        findings.addAll(otherFindings);
+        var verdict = new Verdict(subject(), findings);
         return new GroupStatus(
                 evidence.group(),
                 evidence.asOf(),
                 local.map(LeadershipState::instance).orElse(null),
-                summary.state(),
-                summary.title(),
-                summary.reason(),
-                summary.action().orElse(null),
-                summary.runbook().orElse(null),
-                summary.runbookUrl().orElse(null),
+                verdict.state(),
+                verdict.title(),
+                verdict.reason(),
+                verdict.action().orElse(null),
+                verdict.runbook().orElse(null),
+                verdict.runbookUrl().orElse(null),
                 leader.orElse(null),
                 roles.map(Roles::standbys).orElse(null),
                 worstCaseFailover().map(Duration::toMillis).orElse(null),
@@ -74,8 +82,8 @@ public final class StatusEvaluator {
                 roles.isPresent() ? listedInstances() : null,
                 roles.isPresent() ? evidence.runs() : null,
                 work.describe(leader).orElse(null),
-                job.orElse(null),
-                problems(summary.state(), job));
+                jobActivity.status().orElse(null),
+                verdict.problems());
     }
 
     private Optional<GroupStatus.RideThrough> rideThrough(Leader current) {
@@ -85,33 +93,62 @@ public final class StatusEvaluator {
                 .map(obstacle -> new GroupStatus.RideThrough(obstacle.isEmpty(), obstacle.isEmpty() ? null : obstacle));
     }
 
-    private List<Problem> problems(State state, Optional<JobStatus> job) {
-        var problems = new ArrayList<Problem>();
-        if (state == State.NO_LEADER) {
-            problems.add(Problem.NO_LEADER);
-        }
-        if (state != State.IDLE && work.keepsFailing()) {
-            problems.add(Problem.WORK_FAILING);
-        }
-        job.filter(JobStatus::failed).ifPresent(_ -> problems.add(Problem.JOB_FAILED));
-        job.filter(JobStatus::overdue).ifPresent(_ -> problems.add(Problem.JOB_OVERDUE));
-        if (problems.isEmpty() && (state == State.DEGRADED || state == State.UNKNOWN)) {
-            problems.add(Problem.DEGRADED);
-        }
-        return List.copyOf(problems);
-    }
-
-    private Summary summary() {
-        var summarizer = new Summarizer(evidence, roles, instances, pause, work);
+    private String subject() {
         if (leader.isPresent()) {
-            return summarizer.withLeader(leader.get(), jobActivity.isRunning(), worstCaseFailover());
+            return "Leader: " + leader.get().name() + (jobActivity.isRunning() ? " (job running)" : "");
         }
         if (roles.isEmpty()) {
-            return summarizer.leaderUnknown();
+            return "Leader unknown";
         }
-        return jobActivity.isIdle()
-                ? Jobs.idle(evidence.runs().getFirst(), pause.isPresent())
-                : summarizer.noLeader(ongoingOutage());
+        return jobActivity.isIdle() ? "Idle" : "No leader";
+    }
+
+    /** Lists the findings, the most urgent one first. */
+    private List<Finding> findingsWithLeader(Leader current) {
+        var findings = new ArrayList<Finding>();
+        election.withLeader(current).ifPresent(findings::add);
+        findings.addAll(work.findings(current));
+        // The status says nothing about a failover while something more urgent is wrong, or while it is paused.
+        boolean describesFailover = pause.isEmpty()
+                && findings.stream().allMatch(finding -> finding.state().isEmpty());
+        findings.addAll(jobActivity.findings());
+        pause.ifPresent(it -> findings.add(paused(it)));
+        if (describesFailover) {
+            findings.add(
+                    jobActivity.isRunning()
+                            ? Jobs.running(current)
+                            : standbys.availability(current, worstCaseFailover()));
+        }
+        return findings;
+    }
+
+    private List<Finding> findingsWithoutLeader() {
+        if (roles.isEmpty()) {
+            return List.of(election.leaderUnknown());
+        }
+        var findings = new ArrayList<Finding>();
+        if (jobActivity.isIdle()) {
+            findings.addAll(jobActivity.findings());
+            findings.add(Jobs.idle(evidence.runs().getFirst(), pause.isPresent()));
+        } else {
+            findings.add(election.noLeader(ongoingOutage()));
+            work.findingWithoutLeader().ifPresent(findings::add);
+            findings.addAll(jobActivity.findings());
+            pause.ifPresent(it -> findings.add(Finding.of(pauseSentence(it))));
+        }
+        return findings;
+    }
+
+    private static Finding paused(LeadershipState.Pause pause) {
+        return Finding.of(pauseSentence(pause) + " If the leader crashes, no standby will take over.")
+                .withState(State.PAUSED)
+                .withLabel("failover paused")
+                .withAction("Run 'incumbent resume' when maintenance is complete.");
+    }
+
+    private static String pauseSentence(LeadershipState.Pause pause) {
+        return "Automatic failover is paused%s."
+                .formatted(pause.reason().map(" (reason: %s)"::formatted).orElse(""));
     }
 
     /** Every invocation of a job leaves a stopped instance behind, so only the most recent leader is listed. */

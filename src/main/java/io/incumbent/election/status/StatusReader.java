@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Collects the evidence and evaluates it. Unless noted otherwise, a method throws {@link DatabaseUnavailableException}
+ * Collects the evidence. Unless noted otherwise, a method throws {@link DatabaseUnavailableException}
  * or {@link PoolExhaustedException} if PostgreSQL cannot be queried.
  */
 public final class StatusReader {
@@ -43,11 +43,11 @@ public final class StatusReader {
     }
 
     /**
-     * Returns the status of the group.
+     * Returns the evidence for the status of the group.
      *
      * @param leaderlessImpact a sentence that describes the consequences of having no leader
      */
-    public GroupStatus status(String group, Optional<String> leaderlessImpact) {
+    public Evidence evidence(String group, Optional<String> leaderlessImpact) {
         var snapshot = Optional.of(queries.snapshot()).filter(GroupSnapshot::primary);
         // The local state must be nearly as old as the snapshot, so it is read before the next query.
         var local = localState.get();
@@ -58,8 +58,7 @@ public final class StatusReader {
         var work = snapshot.isPresent() ? queries.work() : WorkSnapshot.NONE;
         var job = snapshot.flatMap(_ -> queries.job());
         var blocker = snapshot.flatMap(queries::claimBlocker);
-        return StatusEvaluator.evaluate(
-                new Evidence(group, now(), local, snapshot, history, runs, work, job, blocker, leaderlessImpact));
+        return new Evidence(group, now(), local, snapshot, history, runs, work, job, blocker, leaderlessImpact);
     }
 
     /** Returns the evidence for the state of every group, by name. It omits past outages and stopped instances. */
@@ -80,8 +79,8 @@ public final class StatusReader {
     }
 
     /** Returns what this instance knows about the group without querying PostgreSQL. */
-    public GroupStatus statusWithoutDatabase(String group) {
-        return StatusEvaluator.evaluate(new Evidence(
+    public Evidence evidenceWithoutDatabase(String group) {
+        return new Evidence(
                 group,
                 now(),
                 localState.get(),
@@ -91,7 +90,7 @@ public final class StatusReader {
                 WorkSnapshot.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty());
     }
 
     /**

@@ -6,10 +6,11 @@ import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.history.WorkSnapshot.Failure;
 import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.status.GroupStatus.Leader;
-import io.incumbent.election.status.GroupStatus.State;
+import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.Work;
 import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,7 +37,7 @@ public final class WorkHealth {
         return isUnhealthy() || awaitsHealthyRun() ? Math.max(count, WorkFailure.FAILURE_LIMIT) : count;
     }
 
-    boolean keepsFailing() {
+    private boolean keepsFailing() {
         return consecutiveFailures() >= WorkFailure.FAILURE_LIMIT;
     }
 
@@ -72,26 +73,33 @@ public final class WorkHealth {
                 : Optional.of(new Work(state.orElse(null), keepsFailing(), listed));
     }
 
-    /** Returns the summary of a group that is degraded by its work, or empty if it is not. */
-    Optional<Summary> degradation(Leader leader) {
-        return isInState(leader, WorkState.OVERDUE)
-                ? Optional.of(overdue(leader))
-                : failureSentence().map(sentence -> failing(leader, sentence));
+    /** Returns what there is to report about the work of a leader. */
+    List<Finding> findings(Leader leader) {
+        var findings = new ArrayList<Finding>();
+        if (isInState(leader, WorkState.OVERDUE)) {
+            findings.add(overdue(leader));
+        }
+        if (keepsFailing()) {
+            findings.add(failing(leader));
+        }
+        return findings;
     }
 
-    /** Returns a sentence about the failures if the work keeps failing. */
-    Optional<String> failureSentence() {
-        if (!keepsFailing()) {
-            return Optional.empty();
-        }
+    /** Returns the failures that may explain why there is no leader. */
+    Optional<Finding> findingWithoutLeader() {
+        return keepsFailing()
+                ? Optional.of(Finding.of(failureSentence()).withProblem(Problem.WORK_FAILING))
+                : Optional.empty();
+    }
+
+    private String failureSentence() {
         if (inARow.size() >= WorkFailure.FAILURE_LIMIT) {
-            return Optional.of("The work keeps failing, most recently " + describeLatest());
+            return "The work keeps failing, most recently " + describeLatest();
         }
         if (!exitLoop.isEmpty()) {
-            return Optional.of("The program keeps exiting with code 0 right after it starts.");
+            return "The program keeps exiting with code 0 right after it starts.";
         }
-        return Optional.of(
-                inARow.isEmpty() ? "The work fails its health checks." : "The work has failed " + describeLatest());
+        return inARow.isEmpty() ? "The work fails its health checks." : "The work has failed " + describeLatest();
     }
 
     private String describeLatest() {
@@ -99,16 +107,16 @@ public final class WorkHealth {
         return "on %s (%s).".formatted(InstanceNames.of(latest.instance()), describeCause(latest));
     }
 
-    private static Summary overdue(Leader leader) {
+    private static Finding overdue(Leader leader) {
         var reason = ("A failback is waiting for the application session on %s, which is still working after the stop"
                         + " timeout. It keeps term %d so that two replicas do not work at the same time.")
                 .formatted(leader.name(), leader.term());
-        return new Summary(State.DEGRADED, "Leader: %s (work slow to stop)".formatted(leader.name()), reason)
+        return Finding.degraded(Problem.DEGRADED, "work slow to stop", reason)
                 .withAction("Wait for the work to stop, or run 'incumbent step-down', which enforces the time limit.");
     }
 
-    private Summary failing(Leader leader, String failureSentence) {
-        var reason = failureSentence;
+    private Finding failing(Leader leader) {
+        var reason = failureSentence();
         var host = inARow.isEmpty() ? leader.hostname() : inARow.getFirst().hostname();
         var action = "Check the log of the program or application on host %s.".formatted(host);
         if (isUnhealthy()) {
@@ -124,7 +132,7 @@ public final class WorkHealth {
             reason += moved ? " It is now running on %s.".formatted(leader.name()) : " It is running there again.";
             reason += " This state clears once the work has run for %s.".formatted(DurationText.of(time));
         }
-        return new Summary(State.DEGRADED, "Leader: %s (work failing)".formatted(leader.name()), reason)
+        return Finding.degraded(Problem.WORK_FAILING, "work failing", reason)
                 .withAction(action)
                 .withRunbook("IncumbentWorkFailing");
     }

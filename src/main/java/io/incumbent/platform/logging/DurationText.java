@@ -33,6 +33,12 @@ public final class DurationText {
                 + " s";
     }
 
+    /** Keeps one decimal below a minute, so that a failover time such as 10.5 s is not rounded down. */
+    public static String roundedUp(Duration duration) {
+        long tenths = Math.ceilDiv(duration.toMillis(), 100);
+        return duration.toMinutes() > 0 ? of(duration) : tenths / 10 + "." + tenths % 10 + " s";
+    }
+
     private static String of(long count, String unit, int remainder, String remainderUnit) {
         return count + " " + unit + (remainder > 0 ? " " + remainder + " " + remainderUnit : "");
     }

@@ -9,6 +9,7 @@ import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.history.PostgresLeadershipQueries;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.history.WorkSnapshot.Failure;
+import io.incumbent.election.status.StatusEvaluator;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.TestConfig;
@@ -97,7 +98,8 @@ class WorkStatementsTest {
                 "ALTER TABLE instance_metadata DROP work, DROP work_stable_at",
                 "ALTER TABLE leadership_history DROP work_overran");
 
-        var status = new StatusReader(queries, Optional::empty).status(identity.group(), Optional.empty());
+        var status = StatusEvaluator.evaluate(
+                new StatusReader(queries, Optional::empty).evidence(identity.group(), Optional.empty()));
 
         assertThat(status.leader()).isNotNull();
         assertThat(status.work()).isNull();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.incumbent.election.status.InstanceStatus;
 import io.incumbent.election.status.Outage;
+import io.incumbent.election.status.StatusEvaluator;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.election.wiring.LeadershipStoreProfile;
 import io.incumbent.platform.database.schema.DatabaseSetup;
@@ -258,7 +259,8 @@ class HistoryAndInstancesTest {
                 VALUES ('orders', 1, now(), now() + interval '1 s', 2, 'a', 'h', now() - interval '%d s', 'shutdown')
                 """.formatted(secondsAfterRenewal));
 
-        var status = new StatusReader(queries, Optional::empty).status("orders", Optional.empty());
+        var status = StatusEvaluator.evaluate(
+                new StatusReader(queries, Optional::empty).evidence("orders", Optional.empty()));
 
         assertThat(status.outage())
                 .extracting(Outage::planned, Outage::millis, Outage::description)

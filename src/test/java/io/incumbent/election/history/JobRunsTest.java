@@ -10,6 +10,7 @@ import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.election.status.GroupStatus;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus;
+import io.incumbent.election.status.StatusEvaluator;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.election.wiring.LeadershipStoreProfile;
 import io.incumbent.platform.database.query.QueryRunner;
@@ -299,7 +300,7 @@ class JobRunsTest {
     }
 
     private GroupStatus status() {
-        return reader().status("orders", Optional.empty());
+        return StatusEvaluator.evaluate(reader().evidence("orders", Optional.empty()));
     }
 
     private String gaps() {

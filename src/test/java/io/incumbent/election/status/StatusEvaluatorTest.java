@@ -18,6 +18,7 @@ import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.history.WorkSnapshot.Failure;
 import io.incumbent.election.history.WorkSnapshot.Holder;
+import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
 import io.incumbent.platform.logging.OutageLog;
@@ -250,12 +251,39 @@ class StatusEvaluatorTest {
         assertThat(afterCrash.work()).isEqualTo(new GroupStatus.Work(null, true, failures));
     }
 
+    @Test
+    void otherFindingsDegradeOnlyAnOtherwiseHealthyGroup() {
+        var other = List.of(Finding.degraded(Problem.DELIVERIES_FAILING, "deliveries failing", "They fail.")
+                .withAction("Check the target."));
+        var withStandby = snapshot(term(A, 1), instance(A, 1), instance(B, 1));
+        var alone = snapshot(term(A, 1), instance(A, 1));
+
+        assertThat(StatusEvaluator.evaluate(evidence(Optional.of(withStandby)), other))
+                .extracting(GroupStatus::state, GroupStatus::title, GroupStatus::action, GroupStatus::problems)
+                .containsExactly(
+                        State.DEGRADED,
+                        "Leader: web-0 (deliveries failing)",
+                        "Check the target.",
+                        List.of(Problem.DELIVERIES_FAILING));
+        assertThat(StatusEvaluator.evaluate(evidence(Optional.of(alone)), other))
+                .extracting(GroupStatus::state, GroupStatus::title, GroupStatus::action, GroupStatus::problems)
+                .containsExactly(
+                        State.NO_STANDBY,
+                        "Leader: web-0 (no standby available) (deliveries failing)",
+                        "Start another instance.",
+                        List.of(Problem.DELIVERIES_FAILING));
+    }
+
     private GroupStatus evaluate(TermRow term, InstanceRow... instances) {
         return evaluate(Optional.of(snapshot(term, instances)));
     }
 
     private GroupStatus evaluate(Optional<GroupSnapshot> snapshot) {
-        return StatusEvaluator.evaluate(new Evidence(
+        return StatusEvaluator.evaluate(evidence(snapshot));
+    }
+
+    private Evidence evidence(Optional<GroupSnapshot> snapshot) {
+        return new Evidence(
                 "orders",
                 NOW,
                 local,
@@ -265,7 +293,7 @@ class StatusEvaluatorTest {
                 work,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty());
     }
 
     private static GroupSnapshot snapshot(TermRow term, InstanceRow... instances) {

@@ -49,20 +49,22 @@ class WorkHealthTest {
         var health = health(failures, stableAge, state, ledFor);
 
         assertThat(health.consecutiveFailures()).isEqualTo(count);
-        assertThat(health.degradation(LEADER).isPresent()).isEqualTo(degraded);
+        assertThat(health.findings(LEADER)).hasSize(degraded ? 1 : 0);
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "web-0, stopped, ''",
-        "web-0, running, ' It is running there again.'",
-        "web-1, running, ' It is now running on web-1.'"
-    })
+    @CsvSource(delimiter = '|', textBlock = """
+            web-0 | stopped | ''
+            web-0 | running | ' It is running there again. This state clears once the work has run for 1 min.'
+            web-1 | running | ' It is now running on web-1. This state clears once the work has run for 1 min.'
+            """)
     void saysWhereFailingWorkIsRunning(String leader, String state, String sentence) {
-        var summary = health("1 2 3", state).degradation(leader(leader, 7)).orElseThrow();
+        var finding = health("1 2 3", state).findings(leader(leader, 7)).getFirst();
 
-        assertThat(summary.reason()).contains("on web-0 (the program exited with code 3)." + sentence);
-        assertThat(summary.runbook()).contains("IncumbentWorkFailing");
+        assertThat(finding.reason())
+                .isEqualTo(
+                        "The work keeps failing, most recently on web-0 (the program exited with code 3)." + sentence);
+        assertThat(finding.runbook()).contains("IncumbentWorkFailing");
     }
 
     @ParameterizedTest
@@ -84,18 +86,18 @@ class WorkHealthTest {
         var health = health(failures, state);
 
         assertThat(health.consecutiveFailures()).isEqualTo(count);
-        assertThat(health.degradation(LEADER).isPresent()).isEqualTo(count >= 3);
+        assertThat(health.findings(LEADER)).hasSize(count >= 3 ? 1 : 0);
         assertThat(health.describe(Optional.of(LEADER)).orElseThrow().failures())
                 .hasSize(listed);
     }
 
     @Test
     void overdueStopIsDegradedAndNamesRemedy() {
-        var summary = health("", "overdue").degradation(LEADER).orElseThrow();
+        var finding = health("", "overdue").findings(LEADER).getFirst();
 
-        assertThat(summary.state()).isEqualTo(State.DEGRADED);
-        assertThat(summary.reason()).contains("failback");
-        assertThat(summary.action().orElseThrow()).contains("incumbent step-down");
+        assertThat(finding.state()).contains(State.DEGRADED);
+        assertThat(finding.reason()).contains("failback");
+        assertThat(finding.action().orElseThrow()).contains("incumbent step-down");
     }
 
     @ParameterizedTest

@@ -2,48 +2,49 @@ package io.incumbent.election.status;
 
 import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.history.JobRun;
+import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.platform.database.locks.LockHolder;
 import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 
-/** Adds the problems of a job to the summary of its group. */
-record JobProblems(JobStatus job, Evidence evidence) {
+/**
+ * Reports a job that has failed, is overdue or cannot start.
+ *
+ * @param idle whether the group is between two runs
+ */
+record JobFindings(JobStatus job, Evidence evidence, boolean idle) {
 
-    Summary amend(Summary summary) {
-        var amended = withFailures(summary);
+    List<Finding> findings() {
+        var findings = new ArrayList<Finding>();
         // A group without a leader already names its blocker. An idle group's blocker would stop the next run.
-        if (summary.state() != State.IDLE || evidence.claimBlocker().isEmpty()) {
-            return amended;
+        if (idle && evidence.claimBlocker().isPresent()) {
+            var blocker = LockHolder.diagnosis(evidence.claimBlocker().get());
+            findings.add(Finding.of(blocker.problem()).withAction(blocker.fix()));
         }
-        var blocker = LockHolder.diagnosis(evidence.claimBlocker().get());
-        return amended.withReasonSuffix(" " + blocker.problem()).withAction(blocker.fix());
+        if (job.failed()) {
+            findings.add(finding(Problem.JOB_FAILED, "last run failed", failureSentence())
+                    .withRunbook("IncumbentJobFailed"));
+        }
+        if (job.overdue()) {
+            findings.add(finding(Problem.JOB_OVERDUE, "job overdue", overdueSentence())
+                    .withRunbook("IncumbentJobOverdue"));
+        }
+        return findings;
     }
 
-    /** An outage keeps its title and its action, because it is more urgent. */
-    private Summary withFailures(Summary summary) {
-        if (!job.failed() && !job.overdue()) {
-            return summary;
-        }
-        boolean idle = summary.state() == State.IDLE;
-        var reason = explain(summary.reason(), idle);
-        return switch (summary.state()) {
-            case DEGRADED, NO_LEADER, UNKNOWN ->
-                new Summary(summary.state(), summary.title(), reason, summary.action(), summary.runbook());
-            case IDLE, HEALTHY, NO_STANDBY, PAUSED ->
-                new Summary(
-                                idle ? State.IDLE : State.DEGRADED,
-                                "%s (%s)".formatted(summary.title(), job.failed() ? "last run failed" : "job overdue"),
-                                reason)
-                        .withAction(action(idle))
-                        .withRunbook(job.failed() ? "IncumbentJobFailed" : "IncumbentJobOverdue");
-        };
+    private Finding finding(Problem problem, String label, String reason) {
+        return Finding.degraded(problem, label, reason)
+                .withState(idle ? State.IDLE : State.DEGRADED)
+                .withAction(action());
     }
 
-    /** The problems come first. The reason of an idle group already describes its last run. */
-    private String explain(String reason, boolean idle) {
+    /** The reason of an idle group already describes its last run. */
+    private String failureSentence() {
         var sentences = new StringJoiner(" ");
         if (missedLastRun()) {
             sentences.add(evidence.job()
@@ -52,13 +53,10 @@ record JobProblems(JobStatus job, Evidence evidence) {
                     .map(cause -> "The job could not start, because " + cause + ".")
                     .orElse("The job could not start before its deadline, for example because Redis was unreachable."));
         }
-        if (job.overdue()) {
-            sentences.add(overdueSentence());
-        }
         if (!idle) {
             failedRun().ifPresent(run -> sentences.add(Jobs.lastRunSentence("The job's", run)));
         }
-        return sentences.add(reason).toString();
+        return sentences.toString();
     }
 
     private String overdueSentence() {
@@ -72,7 +70,7 @@ record JobProblems(JobStatus job, Evidence evidence) {
                 : "The job is still running, and at least three later runs have been skipped.";
     }
 
-    private String action(boolean idle) {
+    private String action() {
         if (missedLastRun()) {
             return "Check the output of 'incumbent run' for the cause, and then run the job again.";
         }

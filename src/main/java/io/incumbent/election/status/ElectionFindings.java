@@ -1,15 +1,12 @@
 package io.incumbent.election.status;
 
-import static java.util.Comparator.comparing;
-import static java.util.Comparator.comparingDouble;
-import static java.util.stream.Collectors.joining;
-
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.LeadershipState.WaitingFor;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.status.GroupStatus.Leader;
+import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
 import io.incumbent.platform.database.locks.LockHolder;
@@ -18,70 +15,33 @@ import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.OutageLog;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Chooses the state of a group from the facts that {@link StatusEvaluator} has established, and explains it.
- *
- * @param roles empty if PostgreSQL did not respond
+ * Reports what is wrong with the election itself: there is no leader, or it may be about to lose its term.
  */
-record Summarizer(
-        Evidence evidence,
-        Optional<Roles> roles,
-        List<InstanceStatus> instances,
-        Optional<LeadershipState.Pause> pause,
-        WorkHealth work) {
+record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
 
-    private static final int MAX_LISTED_INSTANCES = 4;
-
-    Summary withLeader(Leader current, boolean runsJob, Optional<Duration> worstCaseFailover) {
-        var title = "Leader: " + current.name();
+    /** Returns what threatens the term of a leader, if anything does. */
+    Optional<Finding> withLeader(Leader current) {
         if (isRidingThrough(current)) {
-            return ridingThrough(current);
+            return Optional.of(ridingThrough(current));
         }
         var unreachable = unreachableStores();
         if (!unreachable.isEmpty()) {
             var reason = "%s cannot reach %s. %s holds term %d, but stops acting as the leader if it cannot renew it."
                     .formatted(reporterName(), unreachable, current.name(), current.term());
-            return new Summary(State.DEGRADED, title + " (" + unreachable + " unreachable)", reason + pauseSentence())
+            return Optional.of(Finding.degraded(Problem.DEGRADED, unreachable + " unreachable", reason)
                     .withAction("Restore access to %s. Do not restart the instances.".formatted(unreachable))
-                    .withRunbook("IncumbentSyncsFailing");
+                    .withRunbook("IncumbentSyncsFailing"));
         }
-        var sinceRenewal = overdueRenewal(current);
-        if (sinceRenewal.isPresent()) {
+        return overdueRenewal(current).map(sinceRenewal -> {
             var reason = "%s has not renewed term %d for %s. It may have crashed or lost connectivity."
-                    .formatted(current.name(), current.term(), format(sinceRenewal.get()));
-            return new Summary(State.DEGRADED, title + " (renewal overdue)", reason + pauseSentence())
+                    .formatted(current.name(), current.term(), DurationText.roundedUp(sinceRenewal));
+            return Finding.degraded(Problem.DEGRADED, "renewal overdue", reason)
                     .withAction("If this persists, check the leader's log and its connection to the stores.")
                     .withRunbook("IncumbentTrustLow");
-        }
-        var degradation = work.degradation(current);
-        if (degradation.isPresent()) {
-            return degradation.get().withReasonSuffix(pauseSentence());
-        }
-        if (pause.isPresent()) {
-            var reason = "%s holds term %d.%s If the leader crashes, no standby will take over."
-                    .formatted(current.name(), current.term(), pauseSentence());
-            return new Summary(State.PAUSED, title + " (failover paused)", reason)
-                    .withAction("Run 'incumbent resume' when maintenance is complete.");
-        }
-        if (runsJob) {
-            return Jobs.running(current);
-        }
-        int standbys = roles.map(Roles::standbys).orElse(0);
-        if (standbys == 0) {
-            var reason = "%s holds term %d. %s".formatted(current.name(), current.term(), describeOtherInstances());
-            return new Summary(State.NO_STANDBY, title + " (no standby available)", reason)
-                    .withAction(actionForMissingStandby().orElse("Start another instance."))
-                    .withRunbook("IncumbentNoTakeover");
-        }
-        var available = standbys == 1 ? "1 standby is available." : standbys + " standbys are available.";
-        var failover = worstCaseFailover.map(
-                time -> " Failover is immediate after a graceful shutdown and takes at most %s after a crash."
-                        .formatted(format(time)));
-        return new Summary(State.HEALTHY, title, available + failover.orElse(""));
+        });
     }
 
     /** A standby is not told when a ride-through ends, so a recent renewal takes precedence over what it has heard. */
@@ -90,15 +50,14 @@ record Summarizer(
                         .flatMap(Roles::ridingLeader)
                         .filter(riding -> riding.term() == current.term())
                         .isPresent()
-                && (roles.isEmpty() || overdueRenewal(current).isPresent());
+                && (evidence.snapshot().isEmpty() || overdueRenewal(current).isPresent());
     }
 
-    private Summary ridingThrough(Leader current) {
-        var title = "Leader: %s (riding through a PostgreSQL outage)".formatted(current.name());
+    private static Finding ridingThrough(Leader current) {
         var reason = "%s cannot renew term %d in PostgreSQL.".formatted(current.name(), current.term())
                 + " Its work continues for as long as the other instances promise not to take over, up to"
                 + " incumbent.election.database-outage-limit.";
-        return new Summary(State.DEGRADED, title, reason + pauseSentence())
+        return Finding.degraded(Problem.DEGRADED, "riding through a PostgreSQL outage", reason)
                 .withAction("Restore access to PostgreSQL. Do not restart the instances.")
                 .withRunbook("IncumbentSyncsFailing");
     }
@@ -113,15 +72,14 @@ record Summarizer(
                         .filter(age -> age.compareTo(Roles.overdueAfter(interval)) > 0)));
     }
 
-    Summary noLeader(Optional<Outage> ongoingOutage) {
+    Finding noLeader(Optional<Outage> ongoingOutage) {
         var blocker = Blocker.current(evidence.snapshot().flatMap(GroupSnapshot::term), evidence.local());
         var sentences = new ArrayList<String>();
         sentences.add(
                 ongoingOutage.map(outage -> outage.description() + ".").orElse("No leader has been elected yet."));
-        work.failureSentence().ifPresent(sentences::add);
-        boolean noCandidate = !hasRole(Role.STANDBY) && !hasRole(Role.SUSPENDED);
+        boolean noCandidate = !standbys.hasRole(Role.STANDBY) && !standbys.hasRole(Role.SUSPENDED);
         if (noCandidate) {
-            sentences.add(describeOtherInstances());
+            sentences.add(standbys.describeOtherInstances());
         }
         var waitingFor = evidence.local().flatMap(LeadershipState::waitingFor).filter(wait -> !wait.code()
                 .equals(Blocker.PAUSED.code()));
@@ -130,7 +88,7 @@ record Summarizer(
             sentences.add(lockHolder.get().problem());
         } else if (waitingFor.isPresent()) {
             sentences.add("Election status: " + withPeriod(waitingFor.get().detail()));
-        } else if (blocker.isEmpty() && hasRole(Role.STANDBY)) {
+        } else if (blocker.isEmpty() && standbys.hasRole(Role.STANDBY)) {
             sentences.add("A standby is waiting to take over.");
         }
         evidence.leaderlessImpact().ifPresent(sentences::add);
@@ -140,21 +98,22 @@ record Summarizer(
         var action = lockHolder
                 .map(Diagnosis::fix)
                 .or(() -> blocker.map(Blocker::action))
-                .or(() -> noCandidate ? actionForMissingStandby().or(() -> Optional.of(start)) : Optional.empty())
+                .or(() -> noCandidate
+                        ? standbys.actionForMissingStandby().or(() -> Optional.of(start))
+                        : Optional.empty())
                 .orElse("If this persists, check the logs of the instances and their connections to the stores.");
-        return new Summary(State.NO_LEADER, "No leader", String.join(" ", sentences) + pauseSentence())
+        return Finding.of(String.join(" ", sentences))
+                .withState(State.NO_LEADER)
+                .withProblem(Problem.NO_LEADER)
                 .withAction(action)
                 .withRunbook("IncumbentNoLeader");
     }
 
-    Summary leaderUnknown() {
+    Finding leaderUnknown() {
         var locked = evidence.local().flatMap(LeadershipState::waitingFor).filter(wait -> wait.code()
                 .equals(Blocker.DATABASE_LOCKED.code()));
         if (locked.isPresent()) {
-            return new Summary(
-                            State.UNKNOWN,
-                            "Leader unknown",
-                            withPeriod(locked.get().detail()))
+            return unknown(withPeriod(locked.get().detail()))
                     .withAction(Blocker.DATABASE_LOCKED.action())
                     .withRunbook("IncumbentNoLeader");
         }
@@ -173,9 +132,13 @@ record Summarizer(
                                 .formatted(InstanceNames.of(holder.instance()), holder.term())));
         var reason = "%s %sIf no other instance can reach PostgreSQL, no leader can be elected."
                 .formatted(cause, hint.orElse(""));
-        return new Summary(State.UNKNOWN, "Leader unknown", reason)
+        return unknown(reason)
                 .withAction("Restore access to PostgreSQL. If it is running, check the status on another instance.")
                 .withRunbook(notReady.isPresent() ? "IncumbentDatabaseNotReady" : "IncumbentNoLeader");
+    }
+
+    private static Finding unknown(String reason) {
+        return Finding.of(reason).withState(State.UNKNOWN).withProblem(Problem.DEGRADED);
     }
 
     /** Returns the names of the stores that the reporting instance cannot reach, or an empty string. */
@@ -185,7 +148,7 @@ record Summarizer(
         if (isUnreachable(stores.flatMap(LeadershipState.Stores::redis))) {
             names.add("Redis");
         }
-        if (roles.isEmpty() || isUnreachable(stores.flatMap(LeadershipState.Stores::postgresql))) {
+        if (evidence.snapshot().isEmpty() || isUnreachable(stores.flatMap(LeadershipState.Stores::postgresql))) {
             names.add("PostgreSQL");
         }
         return String.join(" and ", names);
@@ -197,51 +160,6 @@ record Summarizer(
 
     private String reporterName() {
         return evidence.local().map(state -> InstanceNames.of(state.instance())).orElse("This process");
-    }
-
-    /** Returns a sentence with a leading space, or an empty string if failover is not paused. */
-    private String pauseSentence() {
-        return pause.map(current -> " Automatic failover is paused%s."
-                        .formatted(current.reason()
-                                .map(reason -> " (reason: " + reason + ")")
-                                .orElse("")))
-                .orElse("");
-    }
-
-    private String describeOtherInstances() {
-        var others = instances.stream()
-                .filter(instance -> instance.role() != Role.LEADER && instance.role() != Role.STOPPED)
-                .sorted(comparingDouble(InstanceStatus::secondsSinceHeartbeat))
-                .limit(MAX_LISTED_INSTANCES)
-                .sorted(comparing(InstanceStatus::instance)) // Otherwise, the text would change with every heartbeat.
-                .map(instance -> "%s (%s)"
-                        .formatted(
-                                InstanceNames.of(instance.instance()),
-                                instance.roleLabel().toLowerCase(Locale.ROOT)))
-                .collect(joining(", "));
-        return others.isEmpty() ? "No other instance is running." : "No instance can take over: " + others + ".";
-    }
-
-    private Optional<String> actionForMissingStandby() {
-        if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN) || hasRole(Role.BACKOFF)) {
-            return Optional.of("Uncordon an instance, or start another one.");
-        }
-        if (hasRole(Role.DETACHED)) {
-            return Optional.of("Start the application, and check that it uses the instance's session socket.");
-        }
-        return hasRole(Role.UNHEALTHY)
-                ? Optional.of("Fix the unhealthy application on at least one instance.")
-                : Optional.empty();
-    }
-
-    private boolean hasRole(Role role) {
-        return instances.stream().anyMatch(instance -> instance.role() == role);
-    }
-
-    /** Keeps one decimal below a minute, so that a failover time such as 10.5 s is not rounded down. */
-    private static String format(Duration duration) {
-        long tenths = Math.ceilDiv(duration.toMillis(), 100);
-        return duration.toMinutes() > 0 ? DurationText.of(duration) : tenths / 10 + "." + tenths % 10 + " s";
     }
 
     private static String withPeriod(String text) {

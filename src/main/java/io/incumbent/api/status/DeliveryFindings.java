@@ -1,0 +1,55 @@
+package io.incumbent.api.status;
+
+import static java.util.stream.Collectors.joining;
+
+import io.incumbent.election.status.Finding;
+import io.incumbent.election.status.GroupStatus.Problem;
+import io.incumbent.webhook.query.DeliveryPause;
+import io.incumbent.webhook.query.DeliveryState;
+import io.incumbent.webhook.query.RejectedWebhooks;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reports deliveries that are paused or failing, and webhooks that were rejected. */
+public final class DeliveryFindings {
+    private DeliveryFindings() {}
+
+    public static List<Finding> of(DeliveryState deliveries) {
+        var findings = new ArrayList<Finding>();
+        if (!deliveries.pauses().isEmpty()) {
+            findings.add(Finding.of("Delivery is paused for %s.".formatted(describe(deliveries.pauses())))
+                    .withLabel("delivery paused")
+                    .withAction("Run 'incumbent queue resume' when the target is ready."));
+        }
+        if (deliveries.failing()) {
+            findings.add(failing());
+        }
+        if (deliveries.rejected().stream().anyMatch(RejectedWebhooks::recent)) {
+            findings.add(rejected(deliveries.rejected().getFirst()));
+        }
+        return findings;
+    }
+
+    private static Finding failing() {
+        return Finding.degraded(Problem.DELIVERIES_FAILING, "deliveries failing", "Every recent delivery has failed.")
+                .withAction("Check the target. To see the errors, run 'incumbent signals --status failed' or"
+                        + " '--status dead'.");
+    }
+
+    private static Finding rejected(RejectedWebhooks latest) {
+        var reason = "Authenticated webhooks were rejected within the last hour, most recently from source %s (%s)."
+                .formatted(latest.source(), latest.reason());
+        return Finding.of(reason)
+                .withLabel("webhooks rejected")
+                .withAction("Search the logs of the instances for 'signal not taken' to see the cause.");
+    }
+
+    private static String describe(List<DeliveryPause> pauses) {
+        return pauses.stream()
+                .map(pause -> pause.source().map(name -> "source " + name).orElse("all sources")
+                        + pause.reason()
+                                .map(reason -> " (reason: " + reason + ")")
+                                .orElse(""))
+                .collect(joining(", "));
+    }
+}

@@ -1,0 +1,66 @@
+package io.incumbent.election.status;
+
+import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingDouble;
+import static java.util.stream.Collectors.joining;
+
+import io.incumbent.election.status.GroupStatus.Leader;
+import io.incumbent.election.status.GroupStatus.State;
+import io.incumbent.election.status.InstanceStatus.Role;
+import io.incumbent.platform.logging.DurationText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Reports which instances can take over, and why the others cannot. */
+record StandbyFindings(List<InstanceStatus> instances) {
+    private static final int MAX_LISTED_INSTANCES = 4;
+
+    /** Returns what would happen if the leader failed. */
+    Finding availability(Leader leader, Optional<Duration> worstCaseFailover) {
+        long standbys = instances.stream().filter(InstanceStatus::mayTakeOver).count();
+        if (standbys == 0) {
+            return Finding.of("%s holds term %d. %s".formatted(leader.name(), leader.term(), describeOtherInstances()))
+                    .withState(State.NO_STANDBY)
+                    .withLabel("no standby available")
+                    .withAction(actionForMissingStandby().orElse("Start another instance."))
+                    .withRunbook("IncumbentNoTakeover");
+        }
+        var available = standbys == 1 ? "1 standby is available." : standbys + " standbys are available.";
+        var failover = worstCaseFailover.map(
+                time -> " Failover is immediate after a graceful shutdown and takes at most %s after a crash."
+                        .formatted(DurationText.roundedUp(time)));
+        return Finding.of(available + failover.orElse(""));
+    }
+
+    String describeOtherInstances() {
+        var others = instances.stream()
+                .filter(instance -> instance.role() != Role.LEADER && instance.role() != Role.STOPPED)
+                .sorted(comparingDouble(InstanceStatus::secondsSinceHeartbeat))
+                .limit(MAX_LISTED_INSTANCES)
+                .sorted(comparing(InstanceStatus::instance)) // Otherwise, the text would change with every heartbeat.
+                .map(instance -> "%s (%s)"
+                        .formatted(
+                                InstanceNames.of(instance.instance()),
+                                instance.roleLabel().toLowerCase(Locale.ROOT)))
+                .collect(joining(", "));
+        return others.isEmpty() ? "No other instance is running." : "No instance can take over: " + others + ".";
+    }
+
+    Optional<String> actionForMissingStandby() {
+        if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN) || hasRole(Role.BACKOFF)) {
+            return Optional.of("Uncordon an instance, or start another one.");
+        }
+        if (hasRole(Role.DETACHED)) {
+            return Optional.of("Start the application, and check that it uses the instance's session socket.");
+        }
+        return hasRole(Role.UNHEALTHY)
+                ? Optional.of("Fix the unhealthy application on at least one instance.")
+                : Optional.empty();
+    }
+
+    boolean hasRole(Role role) {
+        return instances.stream().anyMatch(instance -> instance.role() == role);
+    }
+}
