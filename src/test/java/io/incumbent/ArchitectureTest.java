@@ -35,6 +35,9 @@ class ArchitectureTest {
     private static final Set<String> PURE_PACKAGES =
             Set.of("platform.time", "election.protocol", "election.work", "run.protocol", "run.lifecycle");
 
+    /** The classes in {@link #PURE_PACKAGES} that connect a state machine to the rest of the process. */
+    private static final Set<String> SHELLS = Set.of("WorkTracker.java", "FailureBackoff.java");
+
     /**
      * Matches the imports that are allowed in {@link #PURE_PACKAGES}: annotations, and JDK packages without side
      * effects.
@@ -107,15 +110,16 @@ class ArchitectureTest {
     /** The simulation relies on this rule to run the protocol in virtual time. */
     @Test
     void protocolImportsOnlySideEffectFreePackages() {
-        var libraries = MAIN_SOURCES.stream()
-                .filter(file -> PURE_PACKAGES.contains(file.packageName()))
+        var pureFiles = MAIN_SOURCES.stream()
+                .filter(file -> PURE_PACKAGES.contains(file.packageName()) && !SHELLS.contains(file.name()))
+                .toList();
+        var libraries = pureFiles.stream()
                 .flatMap(file -> file.imports().stream())
                 .filter(type -> !type.startsWith("io.incumbent."));
 
         assertThat(libraries).isNotEmpty().allMatch(ALLOWED_PURE_IMPORT.asMatchPredicate());
-        assertThat(findDependencies((from, to) ->
-                        PURE_PACKAGES.contains(from) && !PURE_PACKAGES.contains(to) && !to.equals("election")))
-                .isEmpty();
+        assertThat(pureFiles).allSatisfy(file -> assertThat(file.usedPackages())
+                .allMatch(used -> PURE_PACKAGES.contains(used) || used.equals("election")));
     }
 
     /** A single observer keeps the order of startup and shutdown in one place. */

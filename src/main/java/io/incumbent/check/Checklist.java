@@ -4,10 +4,12 @@ import io.incumbent.api.access.AccessConfig;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.eligibility.HealthSettings;
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.platform.probe.Probe;
 import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Selects the checks that apply to the configuration. Only {@code incumbent check} instantiates this bean. */
@@ -30,9 +32,8 @@ public class Checklist {
         this.ports = ports;
         checks.addAll(stores.checks());
         checks.addAll(targets.checks());
-        checks.add(new HealthSettings(application, timing.renewInterval())
-                .urlProbe(vertx)
-                .map(EndpointChecks::application)
+        checks.add(HealthSettings.of(application, timing.renewInterval(), Optional.empty(), vertx)
+                .map(health -> EndpointChecks.application(health.probe(Probe.Kind.LIVENESS)))
                 .orElseGet(() -> SingleCheck.skipped("application", "No health URL is configured.")));
         application.socket().map(SocketCheck::new).ifPresent(checks::add);
         checks.addAll(EndpointChecks.access(access));

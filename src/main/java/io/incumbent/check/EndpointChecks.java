@@ -3,8 +3,8 @@ package io.incumbent.check;
 import io.incumbent.api.access.AccessConfig;
 import io.incumbent.api.access.KeySetProbe;
 import io.incumbent.check.Result.Status;
-import io.incumbent.election.eligibility.ApplicationProbe;
 import io.incumbent.platform.auth.TokenLine;
+import io.incumbent.platform.probe.Probe;
 import io.incumbent.webhook.dispatch.delivery.TargetProbe;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,16 +46,18 @@ final class EndpointChecks {
         });
     }
 
-    static Check application(ApplicationProbe probe) {
+    static Check application(Probe probe) {
         var name = "application";
-        return new SingleCheck(name, () -> probe.call()
-                .map(problem -> Result.failed(
+        return new SingleCheck(name, () -> switch (probe.run()) {
+            case Probe.Passed _ -> Result.ok(name, "The application at " + probe + " is healthy.");
+            case Probe.Failed failed ->
+                Result.failed(
                         name,
-                        "The application at " + probe + " is unhealthy: " + problem + ".",
+                        "The application at " + probe + " is unhealthy: " + failed.problem() + ".",
                         "Start the application, or correct incumbent.application.health-url. The instance is not"
                                 + " elected until the URL responds with a 2xx status. Under 'incumbent run', expect"
-                                + " this failure wherever the program is not running."))
-                .orElse(Result.ok(name, "The application at " + probe + " is healthy.")));
+                                + " this failure wherever the program is not running.");
+        });
     }
 
     static List<Check> access(AccessConfig config) {

@@ -6,13 +6,13 @@ import static io.incumbent.cli.Options.flag;
 import static io.incumbent.cli.Options.option;
 import static io.incumbent.cli.Options.positionals;
 
-import io.incumbent.election.ProgramProbe.Kind;
+import io.incumbent.platform.probe.ContainerProbe;
+import io.incumbent.platform.probe.Probe.Kind;
 import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.DaemonOptions;
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.lifecycle.ExitZero;
-import io.incumbent.run.probe.ContainerProbe;
 import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
 import java.util.EnumMap;

@@ -1,6 +1,6 @@
 package io.incumbent.run;
 
-import io.incumbent.election.ProgramProbe;
+import io.incumbent.platform.probe.Probe;
 import io.incumbent.run.lifecycle.ExitZero;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param healthCommand the shell command that checks the program
  * @param probes Kubernetes probes in JSON
  */
-public record DaemonOptions(ExitZero exitZero, Optional<String> healthCommand, Map<ProgramProbe.Kind, String> probes) {
+public record DaemonOptions(ExitZero exitZero, Optional<String> healthCommand, Map<Probe.Kind, String> probes) {
 
     public static final DaemonOptions DEFAULT = new DaemonOptions(ExitZero.UNSPECIFIED, Optional.empty(), Map.of());
 
@@ -29,9 +29,9 @@ public record DaemonOptions(ExitZero exitZero, Optional<String> healthCommand, M
 
     static DaemonOptions decode(String text) {
         var fields = text.split(SEPARATOR, -1);
-        var probes = new EnumMap<ProgramProbe.Kind, String>(ProgramProbe.Kind.class);
+        var probes = new EnumMap<Probe.Kind, String>(Probe.Kind.class);
         for (int i = 2; i < fields.length; i += 2) {
-            probes.put(ProgramProbe.Kind.valueOf(fields[i]), fields[i + 1]);
+            probes.put(Probe.Kind.valueOf(fields[i]), fields[i + 1]);
         }
         return new DaemonOptions(
                 ExitZero.valueOf(fields[0]), Optional.of(fields[1]).filter(command -> !command.isEmpty()), probes);

@@ -1,10 +1,10 @@
 package io.incumbent.run;
 
-import io.incumbent.election.ProgramProbe;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.os.Processes;
-import io.incumbent.run.probe.ProgramChecks;
+import io.incumbent.platform.probe.Probe;
+import io.incumbent.platform.probe.ProgramProbes;
 import io.incumbent.run.process.ProgramEnvironment;
 import io.quarkus.runtime.annotations.CommandLineArguments;
 import io.vertx.core.Vertx;
@@ -28,65 +28,69 @@ final class HealthCommandRunner {
 
     @Produces
     @Singleton
-    Optional<ProgramProbe> probe(RunMode runMode, @CommandLineArguments String[] arguments, Vertx vertx) {
+    Optional<ProgramProbes> probes(RunMode runMode, @CommandLineArguments String[] arguments, Vertx vertx) {
         if (runMode != RunMode.RUN) {
             return Optional.empty();
         }
         var options = ProgramOptions.decode(RunMode.parameters(arguments));
         var environment = ProgramEnvironment.ofThisProcess(options.passSettings());
-        return Optional.of(new ProgramChecks(
+        return Optional.of(new ProgramProbes(
                 options.daemon().healthCommand(),
                 options.daemon().probes(),
-                (command, input, timeout) -> run(new Probe(command, input, environment, timeout)),
+                (command, input, timeout) -> run(new Command(command, input, environment, timeout)),
                 vertx));
     }
 
-    private record Probe(List<String> command, String input, ProgramEnvironment environment, Duration timeout) {}
+    private record Command(List<String> arguments, String input, ProgramEnvironment environment, Duration timeout) {}
 
     /** Must be called before each start of the program. */
     void setTarget(ProgramProcess program, Map<String, String> variables) {
         target = Optional.of(new Target(program, variables));
     }
 
-    private Optional<String> run(Probe probe) throws IOException, InterruptedException {
+    private Probe.Result run(Command command) throws InterruptedException {
         var checked = target;
         if (checked.isPresent() && checked.get().program().isAlive()) {
-            var problem = execute(probe, checked.get());
-            // The cleanup after the program kills and reaps the command too, which Java then reports as exit code 0.
-            if (checked.get().program().isAlive()) {
-                return problem;
+            try {
+                var result = execute(command, checked.get());
+                // The cleanup after the program kills and reaps the command too, which Java reports as exit code 0.
+                if (checked.get().program().isAlive()) {
+                    return result;
+                }
+            } catch (IOException e) {
+                return Probe.Failed.toRun(e);
             }
         }
-        return Optional.of("the program is not running");
+        return new Probe.Failed("the program is not running");
     }
 
-    private static Optional<String> execute(Probe probe, Target target) throws IOException, InterruptedException {
-        var builder = new ProcessBuilder(probe.command())
+    private static Probe.Result execute(Command command, Target target) throws IOException, InterruptedException {
+        var builder = new ProcessBuilder(command.arguments())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectErrorStream(true);
-        probe.environment().applyTo(builder.environment());
+        command.environment().applyTo(builder.environment());
         builder.environment().putAll(target.variables());
         var process = builder.start();
         var startedAt = process.info().startInstant().orElse(Instant.MAX);
         try {
             try (var input = process.outputWriter(StandardCharsets.UTF_8)) {
-                input.write(probe.input());
+                input.write(command.input());
             }
-            return process.waitFor(probe.timeout())
+            return process.waitFor(command.timeout())
                     ? describe(process.exitValue())
-                    : Optional.of("no result within " + DurationText.of(probe.timeout()));
+                    : new Probe.Failed("no result within " + DurationText.of(command.timeout()));
         } finally {
             removeLeftovers(target.program(), startedAt);
             process.destroyForcibly();
         }
     }
 
-    private static Optional<String> describe(int exitCode) {
+    private static Probe.Result describe(int exitCode) {
         return switch (exitCode) {
-            case 0 -> Optional.empty();
-            case CommandLineException.NOT_EXECUTABLE -> Optional.of("exit code 126 (command not executable)");
-            case CommandLineException.NOT_FOUND -> Optional.of("exit code 127 (command not found)");
-            default -> Optional.of("exit code " + exitCode);
+            case 0 -> Probe.PASSED;
+            case CommandLineException.NOT_EXECUTABLE -> new Probe.Failed("exit code 126 (command not executable)");
+            case CommandLineException.NOT_FOUND -> new Probe.Failed("exit code 127 (command not found)");
+            default -> new Probe.Failed("exit code " + exitCode);
         };
     }
 

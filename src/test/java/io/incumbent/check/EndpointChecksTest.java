@@ -7,8 +7,8 @@ import static io.incumbent.check.ResultAssertions.assertResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.api.access.AccessConfig;
-import io.incumbent.election.eligibility.ApplicationProbe;
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.probe.HealthUrlProbe;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.stores.Ports;
 import io.incumbent.webhook.dispatch.delivery.DeliveryConfig;
@@ -53,7 +53,7 @@ class EndpointChecksTest {
 
     @Test
     void explainsUnhealthyApplication() {
-        var probe = new ApplicationProbe(vertx, URI.create("http://127.0.0.1:" + Ports.free()), Duration.ofSeconds(5));
+        var probe = new HealthUrlProbe(vertx, URI.create("http://127.0.0.1:" + Ports.free()), Duration.ofSeconds(5));
 
         assertResult(
                 CheckRunner.run(List.of(EndpointChecks.application(probe))),

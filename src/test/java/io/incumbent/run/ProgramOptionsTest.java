@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.cli.TestCli;
-import io.incumbent.election.ProgramProbe;
+import io.incumbent.platform.probe.Probe;
 import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.protocol.KillMode;
@@ -203,7 +203,7 @@ class ProgramOptionsTest {
 
         assertThat(options.daemon())
                 .isEqualTo(new DaemonOptions(
-                        ExitZero.EXPECTED, Optional.of("test -e 'a b'"), Map.of(ProgramProbe.Kind.READINESS, probe)));
+                        ExitZero.EXPECTED, Optional.of("test -e 'a b'"), Map.of(Probe.Kind.READINESS, probe)));
         assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
     }
 }

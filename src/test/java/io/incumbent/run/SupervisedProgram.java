@@ -2,8 +2,8 @@ package io.incumbent.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.ProgramProbe;
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.platform.probe.Probe;
 import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.process.DiscardedInput;
 import io.incumbent.run.protocol.KillMode;
@@ -108,7 +108,7 @@ final class SupervisedProgram implements AutoCloseable {
                 Supervision.class,
                 DiscardedInput.class,
                 ExitZero.class,
-                ProgramProbe.class,
+                Probe.class,
                 Kernel.class,
                 SupervisedProgram.class,
                 ImageMode.class,

@@ -1,11 +1,13 @@
 package io.incumbent.election.eligibility;
 
 import io.incumbent.election.LeadershipState;
-import io.incumbent.election.ProgramProbe.Kind;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.work.WorkEvent;
 import io.incumbent.election.work.WorkRun;
+import io.incumbent.election.work.WorkTracker;
 import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.probe.Probe;
+import io.incumbent.platform.probe.Probe.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -27,7 +29,7 @@ public final class ApplicationHealth {
 
     private final Eligibility eligibility;
     private final WorkTracker work;
-    private final HealthCheck check;
+    private final HealthSettings settings;
 
     private boolean firstCheckDone;
     private long slowRun;
@@ -36,12 +38,12 @@ public final class ApplicationHealth {
     private volatile LeadershipState.Application status =
             new LeadershipState.Application(false, "not checked yet", failingSince);
 
-    public ApplicationHealth(Eligibility eligibility, HealthCheck check) {
+    public ApplicationHealth(Eligibility eligibility, HealthSettings settings) {
         this.eligibility = eligibility;
         this.work = eligibility.work();
-        this.check = check;
-        work.apply(new WorkEvent.ChecksEnabled(check.policy()));
-        if (!check.policy().checksProgram()) {
+        this.settings = settings;
+        work.apply(new WorkEvent.ChecksEnabled(settings.policy()));
+        if (!settings.policy().checksProgram()) {
             eligibility.reportQuietly(Eligibility.Source.APPLICATION, Optional.of(unhealthy()));
         }
     }
@@ -49,27 +51,44 @@ public final class ApplicationHealth {
     /** Returns the health. A program has none while it is starting, stopping or stopped. */
     public Optional<LeadershipState.Application> status() {
         var state = work.current().run().state();
-        boolean known = !check.policy().checksProgram() || state == WorkState.RUNNING || state == WorkState.FAILED;
+        boolean known = !settings.policy().checksProgram() || state == WorkState.RUNNING || state == WorkState.FAILED;
         return known ? Optional.of(status) : Optional.empty();
     }
 
     /** Performs one health check for the given run, and blocks until it has finished. */
     public void check(long run) throws InterruptedException {
         var current = work.current().run();
-        var kind = current.awaitsCheck() && check.probes().containsKey(Kind.STARTUP) ? Kind.STARTUP : Kind.LIVENESS;
-        var problem = check.run(kind, current);
-        if (problem.isEmpty() && current.awaitsReadiness()) {
+        var kind = current.awaitsCheck() && settings.probes().containsKey(Kind.STARTUP) ? Kind.STARTUP : Kind.LIVENESS;
+        var result = run(kind, current);
+        if (result instanceof Probe.Passed && current.awaitsReadiness()) {
             kind = Kind.READINESS;
-            problem = check.run(kind, current);
+            result = run(kind, current);
         }
-        recordResult(run, kind, problem);
+        recordResult(run, kind, result);
     }
 
-    private synchronized void recordResult(long run, Kind kind, Optional<String> problem) {
+    private Probe.Result run(Kind kind, WorkRun current) throws InterruptedException {
+        var probe = settings.probe(kind);
+        boolean delayed = current.age().compareTo(probe.initialDelay()) < 0;
+        if (delayed && kind != Kind.LIVENESS) {
+            return new Probe.Failed("the initial delay has not elapsed");
+        }
+        // Until the first success, which requests wait for, only the start timeout can fail the program.
+        if (delayed && !current.awaitsCheck()) {
+            return Probe.PASSED;
+        }
+        try {
+            return probe.run();
+        } catch (RuntimeException e) {
+            return Probe.Failed.toRun(e);
+        }
+    }
+
+    private synchronized void recordResult(long run, Kind kind, Probe.Result result) {
         var before = work.current();
-        boolean notReady = kind == Kind.READINESS && problem.isPresent();
-        var after = work.applyAndGet(
-                notReady ? new WorkEvent.NotReady(run) : new WorkEvent.Checked(run, problem.isEmpty()));
+        boolean passed = result instanceof Probe.Passed;
+        boolean notReady = kind == Kind.READINESS && !passed;
+        var after = work.applyAndGet(notReady ? new WorkEvent.NotReady(run) : new WorkEvent.Checked(run, passed));
         if (!before.acceptsCheck(run)) {
             return;
         }
@@ -81,19 +100,23 @@ public final class ApplicationHealth {
             failingSince = now;
         }
         var healthySince = before.isHealthy() ? status.since() : now;
-        status = new LeadershipState.Application(
-                healthy, problem.orElse("healthy"), healthy ? healthySince : failingSince);
-        if (check.policy().checksProgram()) {
+        var detail =
+                switch (result) {
+                    case Probe.Passed _ -> "healthy";
+                    case Probe.Failed failed -> failed.problem();
+                };
+        status = new LeadershipState.Application(healthy, detail, healthy ? healthySince : failingSince);
+        if (settings.policy().checksProgram()) {
             logProgram(kind, before.run(), after.run());
         } else {
-            updateEligibility(problem, healthy != before.isHealthy() || !firstCheckDone);
+            updateEligibility(passed, healthy != before.isHealthy() || !firstCheckDone);
         }
         firstCheckDone = true;
     }
 
     /** Under {@code incumbent run}, only warnings and errors are logged by default. */
     private void logProgram(Kind kind, WorkRun before, WorkRun run) {
-        var result = " (" + check.describe(kind) + "): " + status.detail();
+        var result = " (" + settings.probe(kind) + "): " + status.detail();
         if (run.state() == WorkState.FAILED && before.state() != WorkState.FAILED) {
             LOG.warn(
                     run.awaitsCheck()
@@ -112,22 +135,22 @@ public final class ApplicationHealth {
         }
     }
 
-    private void updateEligibility(Optional<String> problem, boolean changed) {
+    private void updateEligibility(boolean passed, boolean changed) {
         if (changed && status.healthy()) {
-            LOG.info("the application at " + check.describe(Kind.LIVENESS)
+            LOG.info("the application at " + settings.probe(Kind.LIVENESS)
                     + " is healthy, so it no longer prevents this instance from being elected");
         } else if (changed) {
             LOG.warn("this instance is not eligible for election because "
                     + unhealthy().description());
         }
+        Ineligibility reason = status.healthy() ? new Ineligibility.FailedHealthCheck() : unhealthy();
         eligibility.report(
-                Eligibility.Source.APPLICATION,
-                status.healthy() ? problem.map(_ -> new Ineligibility.FailedHealthCheck()) : Optional.of(unhealthy()));
+                Eligibility.Source.APPLICATION, passed && status.healthy() ? Optional.empty() : Optional.of(reason));
     }
 
     private Ineligibility.Unhealthy unhealthy() {
         return new Ineligibility.Unhealthy(
-                "the application at " + check.describe(Kind.LIVENESS) + " has been unhealthy since "
+                "the application at " + settings.probe(Kind.LIVENESS) + " has been unhealthy since "
                         + status.since().truncatedTo(ChronoUnit.SECONDS) + ": " + status.detail());
     }
 }

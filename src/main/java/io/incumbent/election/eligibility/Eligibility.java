@@ -4,7 +4,9 @@ import io.incumbent.election.eligibility.Ineligibility.ByOperator;
 import io.incumbent.election.eligibility.Ineligibility.ForElection;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.work.FailureBackoff;
 import io.incumbent.election.work.WorkEvent;
+import io.incumbent.election.work.WorkTracker;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -79,7 +81,9 @@ public final class Eligibility {
 
     /** Begins or ends the backoff after failed health checks. */
     public void refreshBackoff(Duration renewInterval) {
-        report(Source.BACKOFF, backoff.ineligibility(renewInterval));
+        report(
+                Source.BACKOFF,
+                backoff.preventsHandover(renewInterval) ? Optional.of(new Ineligibility.Backoff()) : Optional.empty());
     }
 
     /** Returns why this instance may not bid, or empty if it may. */

@@ -1,23 +1,50 @@
 package io.incumbent.election.eligibility;
 
-import io.incumbent.election.ProgramProbe;
 import io.incumbent.election.work.HealthPolicy;
 import io.incumbent.platform.config.ConfigRules;
+import io.incumbent.platform.probe.HealthUrlProbe;
+import io.incumbent.platform.probe.Probe;
+import io.incumbent.platform.probe.ProgramProbes;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
-/** Validates the settings of the health check, and applies their defaults. */
-public record HealthSettings(ApplicationConfig config, Duration renewInterval) {
+/**
+ * What the health check of the work consists of, and how often it runs.
+ *
+ * @param probes an application that also runs on standbys has only a liveness probe
+ */
+public record HealthSettings(Map<Probe.Kind, Probe> probes, HealthPolicy policy) {
 
     private static final Duration MIN_DURATION = Duration.ofMillis(100);
     private static final Duration MAX_DURATION = Duration.ofDays(1);
     private static final int MAX_FAILURE_THRESHOLD = 1_000;
 
-    public HealthSettings {
+    /** Returns the settings, or empty if no probe is configured. The command line takes precedence over a URL. */
+    public static Optional<HealthSettings> of(
+            ApplicationConfig config, Duration renewInterval, Optional<ProgramProbes> program, Vertx vertx) {
+        validate(config);
+        var timeout = config.healthTimeout().orElse(renewInterval);
+        var probes = new EnumMap<Probe.Kind, Probe>(Probe.Kind.class);
+        program.ifPresent(it -> probes.putAll(it.create(timeout)));
+        config.healthUrl()
+                .ifPresent(url ->
+                        probes.computeIfAbsent(Probe.Kind.LIVENESS, _ -> new HealthUrlProbe(vertx, url, timeout)));
+        var policy = new HealthPolicy(
+                config.healthInterval().orElse(renewInterval),
+                config.healthFailureThreshold(),
+                program.map(_ -> config.startTimeout()));
+        return probes.isEmpty() ? Optional.empty() : Optional.of(new HealthSettings(probes, policy));
+    }
+
+    /** Returns the probe of the given kind. A probe that is not configured passes. */
+    public Probe probe(Probe.Kind kind) {
+        return probes.getOrDefault(kind, () -> Probe.PASSED);
+    }
+
+    private static void validate(ApplicationConfig config) {
         config.healthInterval().ifPresent(value -> validate("health-interval", value, Duration.ofSeconds(3)));
         config.healthTimeout().ifPresent(value -> validate("health-timeout", value, Duration.ofSeconds(3)));
         validate("start-timeout", config.startTimeout(), Duration.ofMinutes(5));
@@ -31,28 +58,5 @@ public record HealthSettings(ApplicationConfig config, Duration renewInterval) {
 
     private static void validate(String name, Duration value, Duration example) {
         ConfigRules.requireBetween("incumbent.application." + name, value, MIN_DURATION, MAX_DURATION, example);
-    }
-
-    public Optional<ApplicationProbe> urlProbe(Vertx vertx) {
-        return config.healthUrl().map(url -> new ApplicationProbe(vertx, url, timeout()));
-    }
-
-    /** Returns the configured check, if any. The command line takes precedence over a URL. */
-    public Optional<HealthCheck> check(Optional<ProgramProbe> program, Vertx vertx) {
-        var policy = new HealthPolicy(
-                config.healthInterval().orElse(renewInterval),
-                config.healthFailureThreshold(),
-                program.map(_ -> config.startTimeout()));
-        var probes = new EnumMap<ProgramProbe.Kind, Callable<Optional<String>>>(ProgramProbe.Kind.class);
-        program.ifPresent(it -> probes.putAll(it.checks(timeout())));
-        if (!probes.containsKey(ProgramProbe.Kind.LIVENESS)) {
-            urlProbe(vertx).ifPresent(probe -> probes.put(ProgramProbe.Kind.LIVENESS, probe));
-        }
-        var delays = program.map(ProgramProbe::initialDelays).orElse(Map.of());
-        return probes.isEmpty() ? Optional.empty() : Optional.of(new HealthCheck(probes, delays, policy));
-    }
-
-    private Duration timeout() {
-        return config.healthTimeout().orElse(renewInterval);
     }
 }

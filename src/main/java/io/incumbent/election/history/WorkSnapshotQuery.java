@@ -1,8 +1,8 @@
 package io.incumbent.election.history;
 
-import io.incumbent.election.eligibility.FailureBackoff;
 import io.incumbent.election.history.WorkSnapshot.Failure;
 import io.incumbent.election.history.WorkSnapshot.Holder;
+import io.incumbent.election.work.FailureBackoff;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import java.sql.Connection;

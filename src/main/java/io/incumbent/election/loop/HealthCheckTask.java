@@ -2,10 +2,10 @@ package io.incumbent.election.loop;
 
 import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.ApplicationHealth;
-import io.incumbent.election.eligibility.WorkTracker;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.work.WorkMachine;
+import io.incumbent.election.work.WorkTracker;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;

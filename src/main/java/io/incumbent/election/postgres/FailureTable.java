@@ -1,7 +1,7 @@
 package io.incumbent.election.postgres;
 
 import io.incumbent.election.RecentFailures;
-import io.incumbent.election.eligibility.FailureBackoff;
+import io.incumbent.election.work.FailureBackoff;
 import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.SqlStatement;

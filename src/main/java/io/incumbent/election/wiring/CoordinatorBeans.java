@@ -3,7 +3,6 @@ package io.incumbent.election.wiring;
 import io.incumbent.election.AdvertisedAddress;
 import io.incumbent.election.ElectionProperties;
 import io.incumbent.election.FenceTimeout;
-import io.incumbent.election.ProgramProbe;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.ApplicationConfig;
@@ -27,6 +26,7 @@ import io.incumbent.election.store.Threads;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.probe.ProgramProbes;
 import io.incumbent.platform.time.SystemTicker;
 import io.incumbent.platform.time.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -120,7 +120,7 @@ final class CoordinatorBeans {
     @Produces
     @Singleton
     Environment.Host host(
-            InstanceConfig instance, ApplicationConfig application, Optional<ProgramProbe> program, Vertx vertx) {
+            InstanceConfig instance, ApplicationConfig application, Optional<ProgramProbes> program, Vertx vertx) {
         ConfigRules.requireBetween(
                 "incumbent.application.stop-timeout",
                 application.stopTimeout(),
@@ -129,7 +129,7 @@ final class CoordinatorBeans {
                 Duration.ofSeconds(10));
         return new Environment.Host(
                 () -> LockedFile.open(instance.runtimeDirectory()),
-                new HealthSettings(application, config.renewInterval()).check(program, vertx),
+                HealthSettings.of(application, config.renewInterval(), program, vertx),
                 application.socket().map(_ -> application.stopTimeout()));
     }
 

@@ -2,7 +2,7 @@ package io.incumbent.election.wiring;
 
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Advertisement;
-import io.incumbent.election.eligibility.HealthCheck;
+import io.incumbent.election.eligibility.HealthSettings;
 import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.incumbent.election.loop.CommandExecutor;
 import io.incumbent.election.loop.ElectionDriver;
@@ -78,6 +78,6 @@ public record Environment(
      */
     public record Host(
             Callable<Optional<RestartFile>> restartFile,
-            Optional<HealthCheck> healthCheck,
+            Optional<HealthSettings> healthCheck,
             Optional<Duration> sessionStopTimeout) {}
 }

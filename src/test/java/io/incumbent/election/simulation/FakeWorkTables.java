@@ -2,12 +2,12 @@ package io.incumbent.election.simulation;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.WorkState;
-import io.incumbent.election.eligibility.FailureBackoff;
-import io.incumbent.election.eligibility.WorkTracker;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.work.FailedRun;
+import io.incumbent.election.work.FailureBackoff;
 import io.incumbent.election.work.Progress;
+import io.incumbent.election.work.WorkTracker;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;

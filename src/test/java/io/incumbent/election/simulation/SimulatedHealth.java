@@ -1,13 +1,11 @@
 package io.incumbent.election.simulation;
 
-import io.incumbent.election.ProgramProbe;
-import io.incumbent.election.eligibility.HealthCheck;
+import io.incumbent.election.eligibility.HealthSettings;
 import io.incumbent.election.work.HealthPolicy;
+import io.incumbent.platform.probe.Probe;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** The health check of one instance. It also plays the application if that is all that the instance knows about it. */
@@ -28,38 +26,37 @@ final class SimulatedHealth {
         this.hosts = simulation.hosts();
     }
 
-    Optional<HealthCheck> check() {
+    Optional<HealthSettings> check() {
         if (!simulation.applicationFaults().isEnabled() || simulation.workload() == Workload.UNCHECKED_PROGRAM) {
             return Optional.empty();
         }
         Optional<Duration> startTimeout =
                 simulation.workload().isProgram() ? Optional.of(START_TIMEOUT) : Optional.empty();
-        var probes = new EnumMap<ProgramProbe.Kind, Callable<Optional<String>>>(ProgramProbe.Kind.class);
-        probes.put(ProgramProbe.Kind.LIVENESS, this::probe);
+        var probes = new EnumMap<Probe.Kind, Probe>(Probe.Kind.class);
+        probes.put(Probe.Kind.LIVENESS, this::probe);
         // Programs on the first host have all three probes, so failures and pauses also fall between two probes.
         if (startTimeout.isPresent()
                 && hosts.names().indexOf(instance.identity().name()) == 0) {
-            probes.put(ProgramProbe.Kind.STARTUP, this::probe);
-            probes.put(
-                    ProgramProbe.Kind.READINESS, () -> ++readinessChecks % 2 == 0 ? probe() : Optional.of("loading"));
+            probes.put(Probe.Kind.STARTUP, this::probe);
+            probes.put(Probe.Kind.READINESS, () -> ++readinessChecks % 2 == 0 ? probe() : new Probe.Failed("loading"));
         }
-        return Optional.of(new HealthCheck(
-                probes, Map.of(), new HealthPolicy(instance.timing().renewInterval(), 3, startTimeout)));
+        return Optional.of(
+                new HealthSettings(probes, new HealthPolicy(instance.timing().renewInterval(), 3, startTimeout)));
     }
 
     void setHealthy(boolean isHealthy) {
         healthy = isHealthy;
     }
 
-    private Optional<String> probe() throws InterruptedException {
+    private Probe.Result probe() throws InterruptedException {
         if (shows(Defect.HANG)) {
             var _ = instance.threads()
                     .await(new CompletableFuture<>(), instance.timing().renewInterval());
-            return Optional.of("no response");
+            return new Probe.Failed("no response");
         }
         boolean ready = !shows(Defect.SLOW_START)
                 && !hosts.isNeverReady(instance.identity().name());
-        return healthy && ready ? Optional.empty() : Optional.of("503");
+        return healthy && ready ? Probe.PASSED : new Probe.Failed("503");
     }
 
     private boolean shows(Defect defect) {

@@ -1,4 +1,4 @@
-package io.incumbent.election.eligibility;
+package io.incumbent.platform.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
-class ApplicationProbeTest {
+class HealthUrlProbeTest {
 
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
 
@@ -45,7 +45,7 @@ class ApplicationProbeTest {
     void treatsOnlySuccessStatusAsHealthy(int status, String problem) throws Exception {
         application.respondWith(_ -> Reply.status(status));
 
-        assertThat(probe(LONG_TIMEOUT).call().orElse("")).isEqualTo(problem);
+        assertThat(probe(LONG_TIMEOUT).run()).isEqualTo(problem.isEmpty() ? Probe.PASSED : new Probe.Failed(problem));
     }
 
     @Test
@@ -54,7 +54,7 @@ class ApplicationProbeTest {
         application.respondWith(
                 _ -> new Reply.Status(302, Map.of("location", application.url().toString()), ""));
 
-        assertThat(probe(LONG_TIMEOUT).call()).contains("HTTP 302 (redirects are not followed)");
+        assertThat(probe(LONG_TIMEOUT).run()).isEqualTo(new Probe.Failed("HTTP 302 (redirects are not followed)"));
         assertThat(application.requests()).hasSize(initialRequestCount + 1);
     }
 
@@ -62,30 +62,30 @@ class ApplicationProbeTest {
     void timesOutWhenApplicationDoesNotRespond() throws Exception {
         application.respondWith(_ -> new Reply.NoResponse());
 
-        assertThat(probe(Duration.ofMillis(100)).call()).contains("no response within 100 ms");
+        assertThat(probe(Duration.ofMillis(100)).run()).isEqualTo(new Probe.Failed("no response within 100 ms"));
     }
 
     @Test
     void doesNotReadEndlessBody() throws Exception {
         application.respondWith(_ -> new Reply.EndlessBody(200));
 
-        assertThat(probe(LONG_TIMEOUT).call()).isEmpty();
+        assertThat(probe(LONG_TIMEOUT).run()).isEqualTo(Probe.PASSED);
         await().until(() -> application.abortedResponses() > 0);
     }
 
     @Test
     void reportsRefusedConnectionWithoutQueryString() throws Exception {
         var unusedAddress = "http://127.0.0.1:" + Ports.free() + "/health";
-        var probe = new ApplicationProbe(vertx, URI.create(unusedAddress + "?token=secret"), LONG_TIMEOUT);
+        var probe = new HealthUrlProbe(vertx, URI.create(unusedAddress + "?token=secret"), LONG_TIMEOUT);
 
-        assertThat(probe.call())
-                .hasValueSatisfying(problem -> assertThat(problem).startsWith("no response (Connection refused"));
+        assertThat(probe.run()).isInstanceOfSatisfying(Probe.Failed.class, failed -> assertThat(failed.problem())
+                .startsWith("no response (Connection refused"));
         assertThat(probe).hasToString(unusedAddress);
     }
 
     @Test
     void acceptsHostWithUnderscore() {
-        assertThat(new ApplicationProbe(vertx, URI.create("http://my_bot:3000/health"), LONG_TIMEOUT))
+        assertThat(new HealthUrlProbe(vertx, URI.create("http://my_bot:3000/health"), LONG_TIMEOUT))
                 .hasToString("http://my_bot:3000/health");
     }
 
@@ -93,14 +93,14 @@ class ApplicationProbeTest {
     @ValueSource(
             strings = {"localhost:8081/health", "/health", "ftp://localhost/health", "http://me:secret@localhost/"})
     void rejectsInvalidUrl(String url) {
-        assertThatThrownBy(() -> new ApplicationProbe(vertx, URI.create(url), LONG_TIMEOUT))
+        assertThatThrownBy(() -> new HealthUrlProbe(vertx, URI.create(url), LONG_TIMEOUT))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageStartingWith("incumbent.application.health-url is ")
                 .hasMessageContaining("it must be an http or https URL with a host")
                 .hasMessageNotContaining("secret");
     }
 
-    private static ApplicationProbe probe(Duration timeout) {
-        return new ApplicationProbe(vertx, application.url(), timeout);
+    private static HealthUrlProbe probe(Duration timeout) {
+        return new HealthUrlProbe(vertx, application.url(), timeout);
     }
 }

@@ -1,14 +1,12 @@
-package io.incumbent.election.eligibility;
+package io.incumbent.election.work;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.store.Poll;
-import io.incumbent.election.work.FailedRun;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +37,7 @@ public final class FailureBackoff {
     private long polledAt;
     private OptionalLong unhealthyHandoverAt = OptionalLong.empty();
 
-    FailureBackoff(Ticker ticker) {
+    public FailureBackoff(Ticker ticker) {
         this.ticker = ticker;
     }
 
@@ -56,7 +54,7 @@ public final class FailureBackoff {
         unhealthyHandoverAt = OptionalLong.of(ticker.nanos());
     }
 
-    void onPoll(Poll poll, long sentAt) {
+    public void onPoll(Poll poll, long sentAt) {
         synchronized (this) {
             saved = poll.failures();
             polledAt = sentAt;
@@ -88,11 +86,9 @@ public final class FailureBackoff {
     }
 
     /** A backoff delays failbacks. After failed health checks, it also rules out every other handover. */
-    synchronized Optional<Ineligibility> ineligibility(Duration renewInterval) {
-        if (unhealthyHandoverAt.isEmpty()) {
-            return Optional.empty();
-        }
-        var end = Deadline.after(failures().backoff(renewInterval), unhealthyHandoverAt.getAsLong());
-        return end.hasPassed(ticker.nanos()) ? Optional.empty() : Optional.of(new Ineligibility.Backoff());
+    public synchronized boolean preventsHandover(Duration renewInterval) {
+        return unhealthyHandoverAt.isPresent()
+                && !Deadline.after(failures().backoff(renewInterval), unhealthyHandoverAt.getAsLong())
+                        .hasPassed(ticker.nanos());
     }
 }

@@ -1,13 +1,10 @@
-package io.incumbent.election.eligibility;
+package io.incumbent.election.work;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.WorkState;
-import io.incumbent.election.work.WorkEvent;
-import io.incumbent.election.work.WorkMachine;
-import io.incumbent.election.work.WorkRun;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Ticker;
@@ -30,7 +27,7 @@ public final class WorkTracker implements WorkMonitor {
     private volatile Term overranTerm = Term.NONE;
 
     /** @param onChange wakes the election loop, and makes the next instance heartbeat due */
-    WorkTracker(Ticker ticker, FailureBackoff backoff, BooleanSupplier shuttingDown, Runnable onChange) {
+    public WorkTracker(Ticker ticker, FailureBackoff backoff, BooleanSupplier shuttingDown, Runnable onChange) {
         this.ticker = ticker;
         this.backoff = backoff;
         this.shuttingDown = shuttingDown;
@@ -109,7 +106,7 @@ public final class WorkTracker implements WorkMonitor {
     }
 
     /** Returns the state right after the event. Other threads may already have changed it in response. */
-    WorkMachine applyAndGet(WorkEvent event) {
+    public WorkMachine applyAndGet(WorkEvent event) {
         WorkMachine before;
         WorkMachine.Step step;
         synchronized (this) {

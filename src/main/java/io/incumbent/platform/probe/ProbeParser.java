@@ -1,4 +1,4 @@
-package io.incumbent.run.probe;
+package io.incumbent.platform.probe;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -73,7 +73,7 @@ final class ProbeParser {
         var scheme = text(get, "scheme", "HTTP").toLowerCase(Locale.ROOT);
         require(scheme.matches("https?"), "scheme must be HTTP or HTTPS.");
         var path = text(get, "path", "/").replace("[", "%5B").replace("]", "%5D");
-        var url = HttpGetCheck.parseUrl(scheme + "://" + address(get) + (path.startsWith("/") ? "" : "/") + path)
+        var url = HttpGetProbe.parseUrl(scheme + "://" + address(get) + (path.startsWith("/") ? "" : "/") + path)
                 .orElseThrow(() -> new IllegalArgumentException("path must be valid in a URL. " + EXAMPLE));
         require(
                 !get.hasNonNull("httpHeaders") || get.path("httpHeaders").isArray(),
@@ -107,7 +107,7 @@ final class ProbeParser {
 
     private static ServerAddress address(JsonNode handler) {
         var address = new ServerAddress(text(handler, "host", "localhost"), number(handler, "port", 1, MAX_PORT));
-        var parsed = HttpGetCheck.parseUrl("http://" + address).flatMap(ServerAddress::of);
+        var parsed = HttpGetProbe.parseUrl("http://" + address).flatMap(ServerAddress::of);
         require(parsed.equals(Optional.of(address)), "host must be a host name or an IP address.");
         return address;
     }

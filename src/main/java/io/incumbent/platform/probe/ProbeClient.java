@@ -1,7 +1,8 @@
-package io.incumbent.platform.network;
+package io.incumbent.platform.probe;
 
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.network.ServerAddress;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /** Sends health checks the way Kubernetes does: each on a new connection, and without verifying certificates. */
-public final class ProbeClient {
+final class ProbeClient {
 
     private static final int MAX_HEADER_BYTES = 256 * 1024;
 
@@ -35,7 +36,7 @@ public final class ProbeClient {
     private final Duration timeout;
 
     /** @param timeout the time limit for an entire check */
-    public ProbeClient(Vertx vertx, Duration timeout) {
+    ProbeClient(Vertx vertx, Duration timeout) {
         int millis = Math.toIntExact(timeout.toMillis());
         this.vertx = vertx;
         this.timeout = timeout;
@@ -49,7 +50,7 @@ public final class ProbeClient {
     }
 
     /** Sends a GET request, and returns the response without its body. */
-    public Future<HttpClientResponse> get(URI url, MultiMap headers) {
+    Future<HttpClientResponse> get(URI url, MultiMap headers) {
         return onAnyAddress(ServerAddress.of(url).orElseThrow(), server -> http.request(new RequestOptions()
                         .setMethod(HttpMethod.GET)
                         .setAbsoluteURI(url.toASCIIString())
@@ -60,14 +61,14 @@ public final class ProbeClient {
     }
 
     /** Opens a connection and closes it again. */
-    public Future<Void> connect(ServerAddress address) {
+    Future<Void> connect(ServerAddress address) {
         return onAnyAddress(address, tcp::connect)
                 .onSuccess(socket -> socket.exceptionHandler(_ -> {}).close())
                 .mapEmpty();
     }
 
-    /** Waits for a check, and returns its problem or the reason why it has no result. */
-    public Optional<String> await(Future<Optional<String>> check) throws InterruptedException {
+    /** Waits for a check, which fails if it has no result in time. */
+    Probe.Result await(Future<Probe.Result> check) throws InterruptedException {
         try {
             return check.toCompletionStage().toCompletableFuture().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
@@ -99,8 +100,8 @@ public final class ProbeClient {
                 .onComplete(_ -> request.connection().close());
     }
 
-    private Optional<String> describeFailure(Throwable cause) {
-        return Optional.of(
+    private Probe.Result describeFailure(Throwable cause) {
+        return new Probe.Failed(
                 cause instanceof TimeoutException
                         ? "no response within " + DurationText.of(timeout)
                         : "no response (" + LogText.excerpt(String.valueOf(cause.getMessage())) + ")");

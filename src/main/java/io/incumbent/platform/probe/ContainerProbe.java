@@ -1,6 +1,5 @@
-package io.incumbent.run.probe;
+package io.incumbent.platform.probe;
 
-import io.incumbent.election.ProgramProbe;
 import io.incumbent.platform.network.ServerAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -34,7 +33,7 @@ public record ContainerProbe(Handler handler, Optional<Duration> timeout, Durati
     }
 
     /** Returns the command-line option that specifies a probe. */
-    public static String optionName(ProgramProbe.Kind kind) {
+    public static String optionName(Probe.Kind kind) {
         return "--" + kind.name().toLowerCase(Locale.ROOT) + "-probe";
     }
 }

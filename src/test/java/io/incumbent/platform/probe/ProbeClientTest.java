@@ -1,4 +1,4 @@
-package io.incumbent.platform.network;
+package io.incumbent.platform.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,8 @@
-package io.incumbent.run.probe;
+package io.incumbent.platform.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.election.ProgramProbe;
 import io.incumbent.process.HttpReceiver;
 import io.incumbent.process.HttpReceiver.Reply;
 import io.incumbent.stores.NeedsServers;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @NeedsServers
-class ProgramChecksTest {
+class ProgramProbesTest {
 
     private static Vertx vertx;
     private static HttpReceiver program;
@@ -125,11 +124,18 @@ class ProgramChecksTest {
 
     private static Optional<String> check(String probe) throws Exception {
         var json = probe.replace('\'', '"').replace("PORT", Integer.toString(program.port()));
-        var checks = new ProgramChecks(
+        var probes = new ProgramProbes(
                 Optional.empty(),
-                Map.of(ProgramProbe.Kind.LIVENESS, json),
-                (command, _, timeout) -> Optional.of(command + " " + timeout),
+                Map.of(Probe.Kind.LIVENESS, json),
+                (command, _, timeout) -> new Probe.Failed(command + " " + timeout),
                 vertx);
-        return checks.checks(Duration.ofMinutes(1)).values().iterator().next().call();
+        return switch (probes.create(Duration.ofMinutes(1))
+                .values()
+                .iterator()
+                .next()
+                .run()) {
+            case Probe.Passed _ -> Optional.empty();
+            case Probe.Failed failed -> Optional.of(failed.problem());
+        };
     }
 }

@@ -1,23 +1,25 @@
-package io.incumbent.election.eligibility;
+package io.incumbent.election.work;
 
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.election.Bid;
-import io.incumbent.election.ProgramProbe.Kind;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
+import io.incumbent.election.eligibility.ApplicationHealth;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.HealthSettings;
+import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.loop.HealthCheckTask;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
-import io.incumbent.election.work.FailedTerm;
-import io.incumbent.election.work.HealthPolicy;
-import io.incumbent.election.work.WorkEvent;
+import io.incumbent.platform.probe.Probe;
+import io.incumbent.platform.probe.Probe.Kind;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -26,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -265,11 +266,21 @@ class WorkTrackerTest {
     }
 
     private HealthCheckTask probeProgram(Set<Kind> failing, Map<Kind, Duration> delays) {
-        var probes = new EnumMap<Kind, Callable<Optional<String>>>(Kind.class);
+        var probes = new EnumMap<Kind, Probe>(Kind.class);
         for (var kind : Kind.values()) {
-            probes.put(kind, () -> failing.contains(kind) ? Optional.of("HTTP 503") : Optional.empty());
+            probes.put(kind, new Probe() {
+                @Override
+                public Result run() {
+                    return failing.contains(kind) ? new Failed("HTTP 503") : PASSED;
+                }
+
+                @Override
+                public Duration initialDelay() {
+                    return delays.getOrDefault(kind, Duration.ZERO);
+                }
+            });
         }
-        var check = new HealthCheck(probes, delays, new HealthPolicy(RENEW_INTERVAL, 2, Optional.of(ofMinutes(5))));
+        var check = new HealthSettings(probes, new HealthPolicy(RENEW_INTERVAL, 2, Optional.of(ofMinutes(5))));
         var health = new ApplicationHealth(eligibility, check);
         start();
         return new HealthCheckTask(health, work, () -> now, Runnable::run, _ -> {});

@@ -1,6 +1,5 @@
-package io.incumbent.run.probe;
+package io.incumbent.platform.probe;
 
-import io.incumbent.platform.network.ProbeClient;
 import io.incumbent.platform.network.ServerAddress;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -9,14 +8,13 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
 /**
  * Performs an HTTP probe by the kubelet's rules, so that it passes whenever it has passed without Incumbent. Any status
  * from 200 to 399 is a success, and redirects are followed only on the same host.
  */
-final class HttpGetCheck implements Callable<Optional<String>> {
+final class HttpGetProbe implements Probe {
 
     private static final int MAX_REQUESTS = 10;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
@@ -28,7 +26,7 @@ final class HttpGetCheck implements Callable<Optional<String>> {
     private final URI url;
     private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
 
-    HttpGetCheck(ProbeClient client, ContainerProbe.HttpGet probe) {
+    HttpGetProbe(ProbeClient client, ContainerProbe.HttpGet probe) {
         this.client = client;
         this.url = probe.url();
         probe.headers().forEach(header -> headers.add(header.getKey(), header.getValue()));
@@ -47,21 +45,20 @@ final class HttpGetCheck implements Callable<Optional<String>> {
     }
 
     @Override
-    public Optional<String> call() throws InterruptedException {
+    public Result run() throws InterruptedException {
         return client.await(request(url, 1));
     }
 
-    private Future<Optional<String>> request(URI target, int number) {
+    private Future<Result> request(URI target, int number) {
         return client.get(target, headers).compose(response -> {
             var next = redirectOnSameHost(target, response);
             if (next.isPresent()) {
                 return number < MAX_REQUESTS
                         ? request(next.get(), number + 1)
-                        : Future.succeededFuture(Optional.of("too many redirects"));
+                        : Future.succeededFuture(new Failed("too many redirects"));
             }
             int status = response.statusCode();
-            return Future.succeededFuture(
-                    status >= 200 && status < 400 ? Optional.empty() : Optional.of("HTTP " + status));
+            return Future.succeededFuture(status >= 200 && status < 400 ? PASSED : new Failed("HTTP " + status));
         });
     }
 

@@ -1,0 +1,38 @@
+package io.incumbent.platform.probe;
+
+import io.incumbent.platform.logging.LogText;
+import java.time.Duration;
+
+/** A health check. Its {@code toString()} says what it checks, and contains no secret. */
+public interface Probe {
+
+    Result PASSED = new Passed();
+
+    enum Kind {
+        /** Replaces the liveness probe until it has passed. */
+        STARTUP,
+        /** Decides whether the work is healthy. */
+        LIVENESS,
+        /** Holds back requests and deliveries until it has passed, but never fails the work. */
+        READINESS
+    }
+
+    sealed interface Result {}
+
+    record Passed() implements Result {}
+
+    record Failed(String problem) implements Result {
+
+        public static Failed toRun(Exception cause) {
+            return new Failed("the check could not run (" + LogText.excerpt(String.valueOf(cause.getMessage())) + ")");
+        }
+    }
+
+    /** Runs the check, and blocks until it has finished or timed out. */
+    Result run() throws InterruptedException;
+
+    /** Returns the time after each start during which a liveness probe cannot fail, and another probe cannot pass. */
+    default Duration initialDelay() {
+        return Duration.ZERO;
+    }
+}
