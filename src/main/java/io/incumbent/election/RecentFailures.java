@@ -3,7 +3,8 @@ package io.incumbent.election;
 import java.time.Duration;
 
 /**
- * The failures that count against an instance, including those that it has inherited.
+ * The failures in a row of an instance's work, and the delays that follow from them. The owner of a value decides where
+ * the row begins. For the rank of an instance, it includes the failures that the instance has inherited.
  *
  * @param quickInARow how many of the latest failures were quick ones
  * @param sinceLatest the age of the latest failure, or zero if there is none
@@ -14,6 +15,8 @@ public record RecentFailures(int count, int quickInARow, Duration sinceLatest) {
 
     private static final int INITIAL_BACKOFF_INTERVALS = 10;
     private static final int MAX_DOUBLINGS = 4;
+    private static final Duration INITIAL_RESTART_DELAY = Duration.ofSeconds(1);
+    private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(1);
 
     /** Returns the failures after one more, which occurred {@code age} ago and is the latest. */
     public RecentFailures plus(Duration age, boolean quick) {
@@ -25,6 +28,19 @@ public record RecentFailures(int count, int quickInARow, Duration sinceLatest) {
     public RecentFailures after(Duration elapsed) {
         var age = sinceLatest.plus(elapsed);
         return count > 0 && age.compareTo(WorkFailure.MEMORY) < 0 ? new RecentFailures(count, quickInARow, age) : NONE;
+    }
+
+    public boolean hasReachedLimit() {
+        return count >= WorkFailure.FAILURE_LIMIT;
+    }
+
+    /** Returns how much longer a program waits before it restarts. It need not wait unless the result is positive. */
+    public Duration restartDelay() {
+        if (quickInARow == 0) {
+            return Duration.ZERO;
+        }
+        var delay = INITIAL_RESTART_DELAY.multipliedBy(1L << Math.min(quickInARow - 1, 10));
+        return (delay.compareTo(MAX_RESTART_DELAY) < 0 ? delay : MAX_RESTART_DELAY).minus(sinceLatest);
     }
 
     /** Returns how long a failback to the instance waits after its latest failure. */

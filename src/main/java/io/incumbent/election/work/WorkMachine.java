@@ -1,8 +1,10 @@
 package io.incumbent.election.work;
 
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -12,6 +14,9 @@ import java.util.Optional;
  * @param asOf the time of the latest event
  * @param failedChecks the health checks that have failed in a row
  * @param failureCount how many failures and early exits this process has recorded
+ * @param latestFailure the latest of them that counts against this instance
+ * @param failuresInTerm the failures in a row within the term of the latest one
+ * @param failedInEarlierTerm whether this instance already had recent failures before that term
  * @param progress the latest run that was ready for at least {@link WorkFailure#EARLY_EXIT_TIME}
  * @param failedTerm the term to hand over. Once the work is ready again, it keeps the term until it fails again.
  */
@@ -21,7 +26,9 @@ public record WorkMachine(
         WorkRun run,
         int failedChecks,
         long failureCount,
-        FailureStreak streak,
+        Optional<FailedRun> latestFailure,
+        RecentFailures failuresInTerm,
+        boolean failedInEarlierTerm,
         Optional<Progress> progress,
         Optional<FailedTerm> failedTerm) {
 
@@ -37,7 +44,16 @@ public record WorkMachine(
 
     public static WorkMachine initial(long now) {
         return new WorkMachine(
-                now, Optional.empty(), WorkRun.NONE, 0, 0, FailureStreak.NONE, Optional.empty(), Optional.empty());
+                now,
+                Optional.empty(),
+                WorkRun.NONE,
+                0,
+                0,
+                Optional.empty(),
+                RecentFailures.NONE,
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     public Step step(WorkEvent event, Context context) {
@@ -49,7 +65,18 @@ public record WorkMachine(
     }
 
     public boolean hasRecovered() {
-        return run.hasBeenReadyFor(streak.recoveryTime());
+        return run.hasBeenReadyFor(recoveryTime());
+    }
+
+    /**
+     * Returns how long the work must be ready to have recovered from the latest failure. This process does not know how
+     * long the runs of its predecessors lasted, so it assumes the longest time for an inherited failure.
+     */
+    Duration recoveryTime() {
+        return latestFailure
+                .map(FailedRun::readyFor)
+                .map(WorkFailure::recoveryTime)
+                .orElse(WorkFailure.RESET_TIME);
     }
 
     public boolean isHealthy() {

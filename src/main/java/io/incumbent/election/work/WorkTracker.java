@@ -124,8 +124,8 @@ public final class WorkTracker implements WorkMonitor {
         }
         if (recovered) {
             // Under "incumbent run", only warnings and errors are logged by default.
-            LOG.warn("the work has recovered, and has run for "
-                    + DurationText.of(after.streak().recoveryTime()) + " without failing");
+            LOG.warn("the work has recovered, and has run for " + DurationText.of(after.recoveryTime())
+                    + " without failing");
         }
         return after;
     }

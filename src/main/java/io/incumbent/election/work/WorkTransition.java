@@ -1,6 +1,7 @@
 package io.incumbent.election.work;
 
 import io.incumbent.election.EndReason;
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
@@ -16,7 +17,9 @@ final class WorkTransition {
     private WorkRun run;
     private int failedChecks;
     private long failureCount;
-    private FailureStreak streak;
+    private Optional<FailedRun> latestFailure;
+    private RecentFailures failuresInTerm;
+    private boolean failedInEarlierTerm;
     private Optional<Progress> progress;
     private Optional<FailedTerm> failedTerm;
     private Optional<FailedRun> newFailure = Optional.empty();
@@ -28,7 +31,9 @@ final class WorkTransition {
         this.run = before.run();
         this.failedChecks = before.failedChecks();
         this.failureCount = before.failureCount();
-        this.streak = before.streak();
+        this.latestFailure = before.latestFailure();
+        this.failuresInTerm = before.failuresInTerm();
+        this.failedInEarlierTerm = before.failedInEarlierTerm();
         this.progress = before.progress();
         this.failedTerm = before.failedTerm();
     }
@@ -64,15 +69,24 @@ final class WorkTransition {
             }
         }
         health.ifPresent(this::evaluateHealth);
-        var next =
-                new WorkMachine(context.now(), health, run, failedChecks, failureCount, streak, progress, failedTerm);
+        var next = new WorkMachine(
+                context.now(),
+                health,
+                run,
+                failedChecks,
+                failureCount,
+                latestFailure,
+                failuresInTerm,
+                failedInEarlierTerm,
+                progress,
+                failedTerm);
         return new WorkMachine.Step(next, newFailure);
     }
 
     private void advanceTime() {
         run = run.after(Duration.ofNanos(context.now() - before.asOf()));
         if (run.hasBeenReadyFor(WorkFailure.RESET_TIME)) {
-            streak = streak.reset();
+            failuresInTerm = RecentFailures.NONE;
             progress = Optional.of(new Progress(run.term(), failureCount, WorkFailure.RESET_TIME));
         } else if (run.hasBeenReadyFor(WorkFailure.EARLY_EXIT_TIME)) {
             progress = Optional.of(new Progress(run.term(), failureCount, run.readyFor()));
@@ -147,7 +161,7 @@ final class WorkTransition {
         }
         if (failure.cause() != WorkFailure.Cause.EXITED_EARLY) {
             record(failure, WorkRun.Verdict.ENDING);
-            if (restarts && streak.requiresHandover()) {
+            if (restarts && (failedInEarlierTerm || failuresInTerm.hasReachedLimit())) {
                 failedTerm = Optional.of(new FailedTerm(failure.term(), EndReason.FAILED, run.number()));
             }
         } else if (run.awaitsReadiness() || run.age().compareTo(WorkFailure.EARLY_EXIT_TIME) < 0) {
@@ -161,7 +175,17 @@ final class WorkTransition {
         newFailure = Optional.of(failed);
         run = run.with(verdict);
         if (failed.countsAgainstInstance()) {
-            streak = streak.plus(failed, context.hasRecentFailures());
+            count(failed);
         }
+    }
+
+    private void count(FailedRun failed) {
+        var latestTerm = latestFailure.map(it -> it.failure().term()).orElse(Term.NONE);
+        if (!context.hasRecentFailures() || !failed.failure().term().equals(latestTerm)) {
+            failuresInTerm = RecentFailures.NONE;
+            failedInEarlierTerm = context.hasRecentFailures();
+        }
+        failuresInTerm = failuresInTerm.plus(Duration.ZERO, failed.quick());
+        latestFailure = Optional.of(failed);
     }
 }

@@ -1,5 +1,6 @@
 package io.incumbent.run.lifecycle;
 
+import io.incumbent.election.RecentFailures;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.run.lifecycle.JobPhase.InRun;
 import io.incumbent.run.lifecycle.JobPhase.RecordingResult;
@@ -157,7 +158,8 @@ public final class JobLifecycle implements Lifecycle {
 
     private static Step prepareStart(RunDecision.Recorded recorded, Goal goal) {
         var term = recorded.term();
-        var run = new InRun(term, new ProgramState.Starting(term, 0), Optional.empty(), Optional.empty());
+        var run = new InRun(
+                term, new ProgramState.Starting(term, RecentFailures.NONE), Optional.empty(), Optional.empty());
         var block = new ProgramCommand.BlockRelease();
         return recorded.unknown()
                 .map(previous -> to(run, goal, new ProgramCommand.ReportUnknownOutcome(previous), block))
@@ -224,7 +226,8 @@ public final class JobLifecycle implements Lifecycle {
     }
 
     private static RunResult result(InRun run, ProgramEvent event, RunResult stopReason) {
-        if (run.program() instanceof ProgramState.Starting starting && starting.failures() == 0) {
+        if (run.program() instanceof ProgramState.Starting starting
+                && starting.failures().count() == 0) {
             return new RunResult.NotStarted();
         }
         return event instanceof ProgramEvent.Exited exit

@@ -92,11 +92,11 @@ public final class ProgramLifecycle implements Lifecycle {
             case ReadingHistory(var term, var _) when !isIn(term, startable) -> cancelStart(goal, observed, now);
             case ReadingHistory(var term, var timeoutAt) ->
                 timeoutAt.hasPassed(now)
-                        ? prepareStart(term, 0)
+                        ? prepareStart(term, RecentFailures.NONE)
                                 .precededBy(new ProgramCommand.ReportHistoryTimeout(ProgramPolicy.HISTORY_TIMEOUT))
                         : to(phase);
             case BackingOff(var term, var _, var _) when !isIn(term, startable) -> cancelStart(goal, observed, now);
-            case BackingOff(var term, int failures, var startAt) ->
+            case BackingOff(var term, var failures, var startAt) ->
                 startAt.hasPassed(now) ? prepareStart(term, failures) : to(phase);
             case Starting(var term, var _)
             when !isIn(term, startable) ->
@@ -134,20 +134,17 @@ public final class ProgramLifecycle implements Lifecycle {
     }
 
     /** The delay counts from the latest failure, so the time as a standby is part of it. */
-    private static Transition startAfterBackoff(Term term, RecentFailures recent, long now) {
-        int failures = recent.quickInARow();
-        var delay = failures == 0
-                ? Duration.ZERO
-                : ProgramPolicy.restartDelay(failures).minus(recent.sinceLatest());
+    private static Transition startAfterBackoff(Term term, RecentFailures failures, long now) {
+        var delay = failures.restartDelay();
         if (!delay.isPositive()) {
             return prepareStart(term, failures);
         }
         return to(
                 new BackingOff(term, failures, Deadline.after(delay, now)),
-                new ProgramCommand.ReportDelayedStart(failures, delay));
+                new ProgramCommand.ReportDelayedStart(failures.quickInARow(), delay));
     }
 
-    private static Transition prepareStart(Term term, int failures) {
+    private static Transition prepareStart(Term term, RecentFailures failures) {
         return to(new Starting(term, failures), new ProgramCommand.BlockRelease());
     }
 
@@ -219,8 +216,10 @@ public final class ProgramLifecycle implements Lifecycle {
         if (!policy.restart()) {
             return to(new Finished(), new ProgramCommand.StepDownAndExit(running.term(), exitCode));
         }
-        int failures = running.stableAt().hasPassed(now) || isExpected(exitCode) ? 1 : running.failures() + 1;
-        var delay = ProgramPolicy.restartDelay(failures);
+        // Every exit counts as a quick failure here, so that no restart is immediate.
+        boolean beginsNewRow = running.stableAt().hasPassed(now) || isExpected(exitCode);
+        var failures = (beginsNewRow ? RecentFailures.NONE : running.failures()).plus(Duration.ZERO, true);
+        var delay = failures.restartDelay();
         return to(
                 new BackingOff(running.term(), failures, Deadline.after(delay, now)),
                 new ProgramCommand.ReportRestart(exitCode, delay));

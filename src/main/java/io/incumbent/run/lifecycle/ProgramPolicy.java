@@ -23,8 +23,6 @@ public record ProgramPolicy(
     /** The supervisor enforces the stop timeout. Incumbent steps in only if it has not done so within this time. */
     static final Duration SUPERVISOR_ALLOWANCE = Duration.ofSeconds(1);
 
-    private static final Duration INITIAL_RESTART_DELAY = Duration.ofSeconds(1);
-    private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(1);
     private static final Duration MIN_LEADER_TIMEOUT = Duration.ofSeconds(30);
 
     /** The time allowed for connecting to the stores and joining the election. */
@@ -56,11 +54,5 @@ public record ProgramPolicy(
         return observed.trust()
                 .filter(trust ->
                         goal == ProgramState.Goal.RUN && timeUntilSigterm(trust).isPositive());
-    }
-
-    /** Returns the backoff after one or more consecutive failures. */
-    static Duration restartDelay(int failures) {
-        var delay = INITIAL_RESTART_DELAY.multipliedBy(1L << Math.min(failures - 1, 10));
-        return delay.compareTo(MAX_RESTART_DELAY) < 0 ? delay : MAX_RESTART_DELAY;
     }
 }

@@ -1,5 +1,6 @@
 package io.incumbent.run.lifecycle;
 
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkState;
 import io.incumbent.platform.time.Deadline;
@@ -48,19 +49,20 @@ public record ProgramState(Phase phase, Goal goal) {
     public record ReadingHistory(Term term, Deadline timeoutAt) implements Phase {}
 
     /** Waiting for the restart backoff to end. */
-    public record BackingOff(Term term, int failures, Deadline startAt) implements Phase {}
+    public record BackingOff(Term term, RecentFailures failures, Deadline startAt) implements Phase {}
 
     /** The release of the term is blocked, and the next leadership snapshot decides whether the program starts. */
-    public record Starting(Term term, int failures) implements Phase {}
+    public record Starting(Term term, RecentFailures failures) implements Phase {}
 
     /**
      * The program is running.
      *
-     * @param failures the number of consecutive failures before this run
+     * @param failures the failures in a row before this run
      * @param stableAt when this run has lasted long enough to reset the restart backoff
      * @param terminateAt when the program receives SIGTERM unless the lease is renewed
      */
-    public record Running(Term term, int failures, Deadline stableAt, Deadline terminateAt) implements Active {}
+    public record Running(Term term, RecentFailures failures, Deadline stableAt, Deadline terminateAt)
+            implements Active {}
 
     /** The program has received SIGTERM. */
     public record Terminating(Term term, Deadline killAt) implements Active {}
