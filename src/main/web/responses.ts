@@ -39,7 +39,7 @@ export interface GroupStatus {
   problems?: string[];
   job?: Job | null;
   /** Missing if the response comes from a release that does not report it. */
-  rideThrough?: {available: boolean; reason: string | null} | null;
+  rideThrough?: {available: boolean; reason: string | null; warning?: string | null} | null;
 }
 
 export interface GroupList {

@@ -15,6 +15,7 @@ const PROBLEM_LABELS: Record<string, string> = {
   job_failed: "Job failed",
   job_overdue: "Job overdue",
   deliveries_failing: "Deliveries failing",
+  standby_store_error: "Standby failing",
 };
 
 /** Returns the labels and the color of a group. Problems take precedence, because a failed job is still `idle`. */

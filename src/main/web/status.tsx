@@ -132,6 +132,15 @@ function WorkState({state, failing}: {state: string; failing: boolean}) {
   );
 }
 
+function RideThroughField({available, reason, warning}: NonNullable<GroupStatus["rideThrough"]>) {
+  if (!available) return <Field name="Ride-through">Unavailable. {reason}</Field>;
+  return (
+    <Field name="Ride-through" tone={warning ? "bad" : "good"}>
+      {warning ? "Available, but unsafe" : "Available"}
+    </Field>
+  );
+}
+
 function JobFields({job, now}: {job: Job; now: number}) {
   const {lastSuccessAt, expectEveryMillis, expectCron, overdue, overdueAt} = job;
   return (
@@ -195,11 +204,7 @@ function Details({status, leadership, queue, now}: DetailsProps) {
           {formatSeconds(leadership.trustedForMillis)}
         </Field>
       )}
-      {rideThrough && (
-        <Field name="Ride-through" tone={rideThrough.available ? "good" : undefined}>
-          {rideThrough.available ? "Available" : `Unavailable. ${rideThrough.reason}`}
-        </Field>
-      )}
+      {rideThrough && <RideThroughField {...rideThrough} />}
       {outage?.ongoing && (
         <Field name="No leader for" tone="bad">
           {formatElapsed(outage.from, now)}

@@ -319,7 +319,7 @@ paths:
                     leader: {instance: web-1-77aa01fe, name: web-1, hostname: web-1, term: 8, since: "2026-01-02T03:05:00Z"}
                     standbys: 0
                     worstCaseFailoverMillis: 9500
-                    rideThrough: {available: true, reason: null}
+                    rideThrough: {available: true, reason: null, warning: null}
                     pause: null
                     outage: {from: "2026-01-02T03:04:50.988Z", to: "2026-01-02T03:05:00Z", millis: 9012, ongoing: false,
                              planned: false, description: web-0 crashed}
@@ -327,7 +327,8 @@ paths:
                       - {instance: web-1-77aa01fe, hostname: web-1, version: 0.1.0, startedAt: "2026-01-02T03:00:00Z",
                          lastHeartbeat: "2026-01-02T03:05:10Z", leader: true, stale: false, secondsSinceHeartbeat: 1.25,
                          name: web-1, candidacy: standing, priority: 0, mayTakeOver: false, ttlMillis: 9000, marginMillis: 1000,
-                         heartbeatMillis: 3000, address: null, role: leader, roleLabel: Leader, actions: [cordon]}
+                         heartbeatMillis: 3000, address: null, role: leader, roleLabel: Leader, storeError: null,
+                         actions: [cordon]}
                     runs: []
                     work:
                       state: running
@@ -379,7 +380,7 @@ paths:
                     - {instance: web-1-77aa01fe, hostname: web-1, version: 0.1.0, startedAt: "2026-01-02T03:00:00Z",
                        lastHeartbeat: "2026-01-02T03:05:10Z", leader: false, stale: false, secondsSinceHeartbeat: 1.25, name: web-1,
                        candidacy: standing, priority: 0, mayTakeOver: true, ttlMillis: 9000, marginMillis: 1000, heartbeatMillis: 3000, address: null,
-                       role: standby, roleLabel: Standby, actions: [transfer, cordon]}
+                       role: standby, roleLabel: Standby, storeError: null, actions: [transfer, cordon]}
         "400": {$ref: "#/components/responses/InvalidQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "405": {$ref: "#/components/responses/MethodNotAllowed"}
@@ -1552,7 +1553,7 @@ paths:
                          lastHeartbeat: "2026-01-02T02:10:00Z", leader: false, stale: true, name: cron-0, priority: 0,
                          secondsSinceHeartbeat: 3311.25, candidacy: draining, mayTakeOver: false, ttlMillis: 9000,
                          marginMillis: 1000, heartbeatMillis: 3000, address: null, role: stopped, roleLabel: Stopped,
-                         actions: []}
+                         storeError: null, actions: []}
                     runs:
                       - {term: 7, instance: cron-0-1c9e04ab, hostname: cron-0, outcome: exited, exitCode: 0,
                          leftoversKilled: false,
@@ -1920,6 +1921,8 @@ components:
             available: {type: boolean, examples: [false], description: True if the leader knows of no obstacle.}
             reason: {type: [string, "null"], examples: [The leader cannot renew its lease in Redis.],
               description: "The obstacle, as text for people. Null if ride-through is available."}
+            warning: {type: [string, "null"], examples: ["incumbent.redis.replicas is 0, but Redis has more replicas (2)."],
+              description: "Why a ride-through would be unsafe, as text for people. Null if no such reason is known."}
         pause: {anyOf: [{$ref: "#/components/schemas/Pause"}, {type: "null"}],
           description: When and why failover was paused. Null if it is not paused.}
         outage: {anyOf: [{$ref: "#/components/schemas/Outage"}, {type: "null"}],
@@ -1941,7 +1944,7 @@ components:
     GroupProblem:
       description: "`degraded` stands for a degraded or unknown state with any other cause. More values may be added."
       type: string
-      enum: [no_leader, work_failing, job_failed, job_overdue, deliveries_failing, degraded]
+      enum: [no_leader, work_failing, job_failed, job_overdue, deliveries_failing, standby_store_error, degraded]
     GroupList:
       description: All groups in the database.
       type: object
@@ -2077,10 +2080,19 @@ components:
         address: {type: [string, "null"],
           description: The URL of the instance's proxy. Null if the proxy is disabled.}
         role: {type: string, examples: [standby],
-          description: "One of `leader`, `standby`, `suspended` (it holds the latest term but could not renew it),
+          description: "One of `leader`, `standby`, `store_error` (it still bids, but keeps failing the check of a
+            store), `suspended` (it holds the latest term but could not renew it),
             `cordoned`, `cooldown`, `ineligible`, `detached`, `unhealthy`, `backoff`, `stopped` or `no_heartbeat`. More
             values may be added."}
         roleLabel: {type: string, examples: [Standby], description: The role as text for display.}
+        storeError:
+          type: [object, "null"]
+          description: Why the instance may be unable to take over. Null unless `role` is `store_error`.
+          required: [store, code]
+          properties:
+            store: {type: string, examples: [postgres], description: "`redis` or `postgres`."}
+            code: {type: string, examples: [password-refused],
+              description: "The error code, as in the `stores` field of `/leadership`. More values may be added."}
         actions: {type: array, items: {type: string}, examples: [[transfer, cordon]],
           description: "The operator commands that would have an effect on this instance: `transfer` (make it the
             leader), `cordon` or `uncordon`. More values may be added."}

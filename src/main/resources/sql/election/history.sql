@@ -10,8 +10,7 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
        i.priority, i.takes_orders, starts_with(i.nonce, :frequent_heartbeats_prefix) AS frequent_heartbeats,
        1000 * extract(epoch FROM i.stale_after) AS stale_after, 1000 * extract(epoch FROM i.ttl) AS ttl,
        1000 * extract(epoch FROM i.margin) AS margin, 1000 * extract(epoch FROM i.heartbeat) AS renew,
-       -- This column is read through JSON, because the CLI also runs this before migration 17 has added it.
-       CASE WHEN i.instance = l.instance THEN to_jsonb(i) ->> 'ride_through_obstacle' END AS ride_through_obstacle,
+       newer.*,
        (SELECT CASE WHEN own.lost_reason = 'expired' THEN own.lost_at END FROM leadership_history own
          WHERE own.group_name = i.group_name AND own.instance = i.instance
          ORDER BY own.term DESC LIMIT 1) AS term_expired_at,
@@ -26,6 +25,10 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
   LEFT JOIN instance_metadata i ON i.group_name = :group_name
    AND (:include_stale OR statement_timestamp() - i.last_heartbeat_at <= i.stale_after)
         AND (:include_stopped OR i.candidacy <> 'draining' OR i.instance = l.instance)
+  -- These columns are read through JSON, because the CLI also runs this before migrations 17 and 24 have added them.
+  LEFT JOIN LATERAL jsonb_to_record(CASE WHEN i.candidacy = 'standing' OR i.instance = l.instance THEN to_jsonb(i) END)
+       AS newer (ride_through_obstacle text, ride_through_state text, ride_through_warning text, failing_store text,
+                 store_error text) ON true
  ORDER BY i.started_at, i.instance
    FOR KEY SHARE OF route;
 
@@ -37,7 +40,9 @@ SELECT statement_timestamp() AS now, l.term AS latest_term, l.elected_at, l.rene
        CASE WHEN f.instance IS NOT NULL
             THEN (SELECT max(work_stable_at) FROM instance_metadata WHERE group_name = :group_name) END AS stable_at,
        f.term, f.instance, f.hostname, f.failed_at, f.cause, f.exit_code, f.quick,
-       -- These are read through JSON, because the CLI and an observer also run this before migration 20.
+       -- These are read through JSON, because the CLI and an observer also run this before migrations 20 and 24.
+       1000 * extract(epoch FROM i.last_heartbeat_at - (to_jsonb(i) ->> 'work_started_at')::timestamptz) AS starting_ms,
+       1000 * extract(epoch FROM (to_jsonb(i) ->> 'work_start_timeout')::interval) AS start_timeout_ms,
        (1000 * extract(epoch FROM (to_jsonb(f) ->> 'ready_for')::interval))::bigint AS ready_ms,
        (1000 * extract(epoch FROM (to_jsonb(f) ->> 'ready_afterward')::interval))::bigint AS ready_afterward_ms
   FROM (SELECT) route

@@ -35,9 +35,12 @@ ON CONFLICT (instance) DO UPDATE SET
                           OR i.candidacy IN ('standing', 'unhealthy', 'detached', 'backoff', 'ineligible')
                         THEN excluded.candidacy ELSE i.candidacy END,
        handover_message = excluded.handover_message, work = nullif(:work, ''),
+       work_started_at = clock_timestamp() - nullif(:work_starting_ms, -1) * interval '1 ms',
+       work_start_timeout = nullif(:work_start_timeout_ms, -1) * interval '1 ms',
        work_stable_at = CASE WHEN :work_is_stable THEN clock_timestamp() ELSE i.work_stable_at END,
        last_heartbeat_at = CASE WHEN :is_heartbeat THEN clock_timestamp() ELSE i.last_heartbeat_at END,
        can_consent = excluded.can_consent, ride_through_obstacle = excluded.ride_through_obstacle,
+       ride_through_state = nullif(:ride_through_state, ''), ride_through_warning = nullif(:ride_through_warning, ''),
        redis_replicas = greatest(i.redis_replicas, excluded.redis_replicas),
        released_bid = greatest(i.released_bid, excluded.released_bid);
 

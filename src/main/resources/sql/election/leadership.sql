@@ -109,6 +109,18 @@ SELECT granted, left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostna
         WHERE l.successor IS NOT NULL AND l.reservation < interval '1 minute'
           AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation) r ON true;
 
+-- name: test_claim
+-- Makes the same kinds of changes as a claim, but to no row. It fails like a claim if a privilege is missing or the
+-- server is read-only, and it takes neither a row lock nor a transaction ID.
+WITH instance AS (
+    INSERT INTO instance_metadata AS i SELECT * FROM instance_metadata WHERE false
+    ON CONFLICT (instance) DO UPDATE SET candidacy = i.candidacy),
+history AS (
+    INSERT INTO leadership_history AS h SELECT * FROM leadership_history WHERE false
+    ON CONFLICT (group_name, term) DO UPDATE SET lost_at = h.lost_at),
+gap AS (INSERT INTO leadership_gap SELECT * FROM leadership_gap WHERE false)
+INSERT INTO leadership AS l SELECT * FROM leadership WHERE false ON CONFLICT (group_name) DO UPDATE SET term = l.term;
+
 -- name: test_row
 -- Tries the row lock that a claim needs. SKIP LOCKED does not wait, like NOWAIT, but logs no error on the server. A
 -- row lock is a write, so the commit is asynchronous. Otherwise, it would keep the lock while it waits for a replica.

@@ -8,8 +8,12 @@
 -- without an additional round trip. It never waits for a row lock, a disk flush or a synchronous replica. The heartbeat
 -- also dates the confirmation in stands_by_for, which must not be extended here because it shows that the standby is
 -- bidding. A recent confirmation is therefore left alone, and an older one is cleared.
+--
+-- A store error is published here, because the other writes to the row are part of a claim or a release, and fail if
+-- a privilege for those is missing.
 WITH refreshed AS (
-    UPDATE instance_metadata SET last_heartbeat_at = clock_timestamp(), stands_by_for = NULL
+    UPDATE instance_metadata SET last_heartbeat_at = clock_timestamp(), stands_by_for = NULL,
+           failing_store = nullif(:failing_store, ''), store_error = nullif(:store_error, '')
      WHERE instance = (
            SELECT i.instance FROM instance_metadata i
             WHERE i.instance = :instance

@@ -18,7 +18,7 @@ final class StatementLog {
     /** The reason why a statement was sent. */
     enum Purpose {
         RENEWAL,
-        /** Verifying the term on a new connection, including the statements that set up that connection. */
+        /** The split-brain check and the store check, including the statements that set up that connection. */
         SPLIT_BRAIN_CHECK,
         /** The traffic pool's check that its idle connections are still connected to the primary. */
         POOL_CHECK,
@@ -34,7 +34,10 @@ final class StatementLog {
         TRANSACTION;
 
         static Purpose of(String sql) {
-            if (sql.contains("pg_is_in_recovery() AS granted") || sql.startsWith("SET ") || sql.startsWith("SHOW ")) {
+            if (sql.contains("pg_is_in_recovery() AS granted")
+                    || sql.contains("FROM leadership_gap WHERE false")
+                    || sql.startsWith("SET ")
+                    || sql.startsWith("SHOW ")) {
                 return SPLIT_BRAIN_CHECK;
             }
             if (sql.contains("set_config('incumbent.leadership'")) {

@@ -46,10 +46,11 @@ public class HealthCommand implements QuarkusApplication {
         }
     }
 
-    /** As in the health probe, an instance that is merely excluded from the election is healthy. */
+    /** As in the health probe, an instance that is merely excluded from the election or fails a store check is
+     * healthy. */
     private static boolean isHealthy(Role role) {
         return switch (role) {
-            case LEADER, STANDBY, CORDONED, COOLDOWN, INELIGIBLE, BACKOFF -> true;
+            case LEADER, STANDBY, STORE_ERROR, CORDONED, COOLDOWN, INELIGIBLE, BACKOFF -> true;
             case SUSPENDED, DETACHED, UNHEALTHY, STOPPED, NO_HEARTBEAT -> false;
         };
     }

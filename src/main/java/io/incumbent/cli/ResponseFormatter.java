@@ -50,8 +50,9 @@ final class ResponseFormatter {
     }
 
     private static String rideThroughLine(JsonNode rideThrough) {
+        var warning = rideThrough.hasNonNull("warning") ? ", but unsafe" : "";
         return rideThrough.path("available").asBoolean()
-                ? "Ride-through: available" + System.lineSeparator()
+                ? "Ride-through: available" + warning + System.lineSeparator()
                 : line("Ride-through: unavailable. ", rideThrough.path("reason"));
     }
 

@@ -116,9 +116,7 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
                     "Always 1. The labels give the instance ID and hostname. Absent until the instance has"
                             + " registered"),
             metric("incumbent.instances.known", "Instances registered in the database. Reported by the leader only"),
-            metric(
-                    "incumbent.instances.may.take.over",
-                    "Standbys that are eligible to take over. Reported by the leader only"),
+            metric("incumbent.instances.may.take.over", "Standbys that can take over. Reported by the leader only"),
             metric(
                     "incumbent.instances.stale",
                     "Registered instances whose heartbeat is overdue. Reported by the leader only"),
@@ -160,6 +158,9 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
                     "incumbent.queue.signals",
                     "Signals by state, capped at 10,000 per state. A held signal is blocked by an earlier one"
                             + " with the same ordering key. Reported by the leader only"),
+            metric(
+                    "incumbent.ride.through.state",
+                    "1 for the current state of a configured ride-through, otherwise 0. Reported by the leader only"),
             metric("incumbent.role", "1 for the current role of this instance, 0 for the other roles"),
             metric(
                     "incumbent.routing.current",
@@ -188,6 +189,7 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric("incumbent.signals.taken", "Incoming webhook requests, by outcome"),
             metric("incumbent.signals.waiting", "Webhook requests that are being parsed or are waiting to be stored"),
             metric("incumbent.split.brains", "Times Redis and PostgreSQL disagreed about the leader, by kind"),
+            metric("incumbent.standby.store.error", "Always 1. Present while a standby cannot use a store"),
             metric(
                     "incumbent.store.reachable",
                     "1 if the store responded to the election's most recent calls, 0 if they failed. NaN before"

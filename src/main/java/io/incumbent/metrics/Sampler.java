@@ -46,6 +46,7 @@ public final class Sampler {
     private final InstanceIdentity identity;
     private final SampleMeters meters;
     private final WorkMeter workMeter;
+    private final StoreErrorMeter storeErrorMeter;
     private final Loop loop;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private Duration interval = INITIAL_INTERVAL;
@@ -58,12 +59,14 @@ public final class Sampler {
             InstanceIdentity identity,
             SampleMeters meters,
             WorkMeter workMeter,
+            StoreErrorMeter storeErrorMeter,
             Loops loops) {
         this.leadership = leadership;
         this.queries = queries;
         this.identity = identity;
         this.meters = meters;
         this.workMeter = workMeter;
+        this.storeErrorMeter = storeErrorMeter;
         this.loop = loops.create("maintenance-Sampler", Loop.Work.CALLS_STORES);
     }
 
@@ -88,6 +91,7 @@ public final class Sampler {
         }
         interval = INTERVAL;
         boolean isLeader = leadership.term().isPresent();
+        storeErrorMeter.update(isLeader);
         if (!isLeader) {
             meters.clear();
         }

@@ -80,6 +80,9 @@ class MetricsDocumentTest {
                 .forEach(row -> documented.put(
                         row.group(1), new Metric(row.group(2), new TreeSet<>(labelNames(row.group(3))))));
 
+        // This metric exists only during an error, which StatusPromiseTest causes.
+        documented.remove("incumbent_standby_store_error");
+
         assertThat(scrapedMetrics()).isEqualTo(documented);
     }
 

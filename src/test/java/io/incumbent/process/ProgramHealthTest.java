@@ -172,6 +172,39 @@ class ProgramHealthTest {
         }
     }
 
+    @Test
+    void programThatIsNotReadyInTimeDegradesTheGroupButKeepsRunning() throws Exception {
+        var ready = directory.resolve("ready");
+        var settings = InstanceCluster.withOverrides(
+                InstanceCluster.FREQUENT_RENEWALS, Map.of("INCUMBENT_APPLICATION_START_TIMEOUT", "8s"));
+        try (var group = new OperatedGroup(directory, "redis", settings)) {
+            var instance = group.cluster.run(
+                    Map.of(),
+                    "run",
+                    "--http",
+                    "--readiness-probe={\"exec\": {\"command\": [\"test\", \"-e\", \"%s\"]}}".formatted(ready),
+                    "sleep",
+                    "600");
+
+            awaitTitle(group, instance, ".* \\(work not ready for \\d+ s\\)");
+            assertThat(group.cluster.execute(Map.of(), 2, "groups", "--check"))
+                    .contains("degraded", "work_failing", "start timeout of 8 s");
+
+            Files.createFile(ready);
+            awaitTitle(group, instance, "[^(]* \\(no standby available\\)");
+            assertThat(group.rows("SELECT cause FROM work_failures")).isEmpty();
+        }
+    }
+
+    private static void awaitTitle(OperatedGroup group, InstanceProcess instance, String pattern) {
+        await(pattern).atMost(OperatedGroup.TIMEOUT).untilAsserted(() -> assertThat(group.cluster
+                        .client()
+                        .getJson(instance.httpPort(), "/status")
+                        .map(status -> status.path("title").asText())
+                        .orElse(""))
+                .matches(pattern));
+    }
+
     private static void awaitRunning(OperatedGroup group) {
         await("the program has passed its check")
                 .atMost(OperatedGroup.TIMEOUT)

@@ -42,7 +42,7 @@ class RedisTopologiesTest {
             var clientSettings = Map.of(
                     "INCUMBENT_REDIS_HOSTS", withCredentials(redis.url()), "QUARKUS_REDIS_CLIENT_TYPE", "cluster");
             try (var cluster = cluster(redis, clientSettings)) {
-                assertRenewsAndHandsOver(cluster);
+                assertRenewsAndHandsOver(cluster, redis);
             }
         }
     }
@@ -72,6 +72,7 @@ class RedisTopologiesTest {
             cluster.awaitLeadership(leader);
             cluster.awaitRows("SELECT redis_replicas FROM instance_metadata", "1");
             awaitStatus(cluster, leader, "/rideThrough/available", "true");
+            awaitRideThroughMetric(cluster, leader, "available");
 
             try (var blocker = PostgresServer.connect(cluster.setting("INCUMBENT_DATABASE_URL"))) {
                 blocker.setAutoCommit(false);
@@ -86,6 +87,7 @@ class RedisTopologiesTest {
             var setting = "incumbent.redis.replicas";
             awaitStatus(cluster, restarted, "/rideThrough/reason", setting);
             awaitStatus(cluster, restarted, "/state", "no_standby");
+            awaitRideThroughMetric(cluster, restarted, "unavailable");
             Awaitility.await()
                     .untilAsserted(() -> assertThat(cluster.log(restarted)).contains(setting));
             assertThat(cluster.execute(Map.of(), 0, "check"))
@@ -97,7 +99,19 @@ class RedisTopologiesTest {
             var configured = cluster.start(Map.of("INCUMBENT_REDIS_REPLICAS", "0"));
             restarted.stop();
             awaitStatus(cluster, configured, "/rideThrough/available", "true");
+
+            replica.startAgain();
+            awaitStatus(cluster, configured, "/title", "ride-through unsafe");
+            awaitRideThroughMetric(cluster, configured, "unsafe");
+            awaitRideThroughMetric(cluster, cluster.run(Map.of(), "observe"), "unsafe");
         }
+    }
+
+    private static void awaitRideThroughMetric(InstanceCluster cluster, InstanceProcess process, String state) {
+        Awaitility.await("the ride-through is " + state)
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> cluster.metric(process, "incumbent_ride_through_state", "state=\"" + state) == 1);
     }
 
     private static void awaitStatus(InstanceCluster cluster, InstanceProcess instance, String field, String text) {
@@ -157,6 +171,7 @@ class RedisTopologiesTest {
                 cluster.start();
                 var leader = cluster.awaitLeader();
                 long term = cluster.leaderTerm(leader);
+                awaitStoreCheck(primary);
 
                 primary.stop();
                 Awaitility.await("promoted").atMost(TIMEOUT).until(() -> sentinel.primaryPort() == replica.port());
@@ -176,12 +191,13 @@ class RedisTopologiesTest {
         }
     }
 
-    private static void assertRenewsAndHandsOver(InstanceCluster cluster) throws Exception {
+    private static void assertRenewsAndHandsOver(InstanceCluster cluster, RedisServer redis) throws Exception {
         cluster.start();
         cluster.start();
         var leader = cluster.awaitLeader();
         long term = cluster.leaderTerm(leader);
         cluster.awaitRenewals(leader, 2);
+        awaitStoreCheck(redis);
         assertThat(cluster.leaderTerm(leader)).isEqualTo(term);
 
         leader.stop();
@@ -189,6 +205,14 @@ class RedisTopologiesTest {
         cluster.awaitLeadership(standby);
         assertThat(leader.awaitExit()).isIn(0, 143);
         assertThat(cluster.log(leader)).doesNotContain("Exception");
+    }
+
+    /** While the leader stays the same, only a store check deletes a key. Its second DEL is its last write. */
+    private static void awaitStoreCheck(RedisServer redis) {
+        redis.withClient(Jedis::configResetStat);
+        Awaitility.await("a store check").atMost(TIMEOUT).untilAsserted(() -> assertThat(
+                        redis.<String>withClient(jedis -> jedis.info("commandstats")))
+                .containsPattern("cmdstat_del:calls=(?!1,)"));
     }
 
     private static Map<String, String> sentinelSettings(RedisSentinel sentinel) {

@@ -271,7 +271,7 @@ public final class LeadershipStoreFixture {
         }
 
         Poll poll(Set<Long> rejectedCommands, Optional<String> nominee) {
-            var query = new PollQuery(identity, true);
+            var query = new PollQuery(identity, true, Optional::empty);
             return withConnection(connection -> query.poll(connection, rejectedCommands, nominee));
         }
 

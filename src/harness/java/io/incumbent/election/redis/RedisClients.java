@@ -64,7 +64,7 @@ public final class RedisClients {
     public static RedisLease lease(
             RedisAPI redis, RedisKeys keys, Duration ttl, String databaseId, Optional<ReplicaCounter> counter) {
         return new RedisLease(
-                redis,
+                withCommands(redis),
                 keys,
                 ttl,
                 RESERVATION,
@@ -73,6 +73,20 @@ public final class RedisClients {
                 log(keys, databaseId),
                 new SyncMeters(new SimpleMeterRegistry(), System::nanoTime),
                 counter);
+    }
+
+    private static RedisClient withCommands(RedisAPI commands) {
+        return new RedisClient() {
+            @Override
+            public Redis connections() {
+                throw new AssertionError("the lease only sends commands");
+            }
+
+            @Override
+            public RedisAPI commands() {
+                return commands;
+            }
+        };
     }
 
     public static RedisRecordLog log(RedisKeys keys) {

@@ -5,10 +5,12 @@ import io.incumbent.api.status.DeliveryFindings;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.status.Evidence;
 import io.incumbent.election.status.GroupStatus;
+import io.incumbent.election.status.InstanceStatus;
 import io.incumbent.election.status.JobStatus;
 import io.incumbent.election.status.StatusEvaluator;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.election.status.WorkHealth;
+import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.EachGroup;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
@@ -21,6 +23,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +49,9 @@ public record GroupList(Instant asOf, List<Entry> groups) {
             @Nullable JobRun lastRun,
             @Nullable JobStatus job,
             @JsonIgnore Optional<Integer> lastExitCode,
-            @JsonIgnore long consecutiveFailures) {}
+            @JsonIgnore long consecutiveFailures,
+            @JsonIgnore Set<StoreError> storeErrors,
+            @JsonIgnore Optional<String> rideThroughState) {}
 
     /**
      * Reads and evaluates every group in the database.
@@ -91,6 +98,14 @@ public record GroupList(Instant asOf, List<Entry> groups) {
                 runs.isEmpty() ? null : runs.getFirst(),
                 status.job(),
                 JobRun.lastWithResult(runs).map(JobRun::exitCode),
-                status.state() == GroupStatus.State.IDLE ? 0 : new WorkHealth(evidence.work()).consecutiveFailures());
+                status.state() == GroupStatus.State.IDLE ? 0 : new WorkHealth(evidence.work()).consecutiveFailures(),
+                storeErrors(status),
+                Optional.ofNullable(status.rideThrough()).flatMap(GroupStatus.RideThrough::state));
+    }
+
+    private static Set<StoreError> storeErrors(GroupStatus status) {
+        return Objects.requireNonNullElse(status.instances(), List.<InstanceStatus>of()).stream()
+                .flatMap(instance -> Stream.ofNullable(instance.storeError()))
+                .collect(Collectors.toSet());
     }
 }

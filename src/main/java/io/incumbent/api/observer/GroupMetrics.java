@@ -1,6 +1,7 @@
 package io.incumbent.api.observer;
 
 import io.incumbent.api.observer.GroupList.Entry;
+import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.status.JobStatus;
 import io.incumbent.platform.config.RunMode;
 import io.prometheus.client.Collector;
@@ -93,7 +94,8 @@ final class GroupMetrics {
                 "incumbent_group_state", "Always 1. The label gives the state of the group", List.of("group", "state"));
         groups.forEach(
                 group -> states.addMetric(List.of(group.group(), group.state().code()), 1));
-        var families = new ArrayList<Collector.MetricFamilySamples>(List.of(up, states));
+        var families = new ArrayList<Collector.MetricFamilySamples>(
+                List.of(up, states, storeErrors(groups), rideThrough(groups)));
         for (var metric : PER_GROUP) {
             var family = new GaugeMetricFamily(metric.name(), metric.help(), List.of("group"));
             for (var group : groups) {
@@ -104,5 +106,32 @@ final class GroupMetrics {
             families.add(family);
         }
         return families;
+    }
+
+    private static GaugeMetricFamily storeErrors(List<Entry> groups) {
+        var family = new GaugeMetricFamily(
+                "incumbent_standby_store_error",
+                "Always 1. Present while a standby cannot use a store",
+                List.of("group", "store", "code"));
+        for (var group : groups) {
+            group.storeErrors().forEach(it -> family.addMetric(List.of(group.group(), it.store(), it.code()), 1));
+        }
+        return family;
+    }
+
+    private static GaugeMetricFamily rideThrough(List<Entry> groups) {
+        var family = new GaugeMetricFamily(
+                "incumbent_ride_through_state",
+                "1 for the current state of a configured ride-through, otherwise 0",
+                List.of("group", "state"));
+        for (var group : groups) {
+            group.rideThroughState().ifPresent(current -> {
+                for (var state : RideThroughReport.State.values()) {
+                    family.addMetric(
+                            List.of(group.group(), state.code()), state.code().equals(current) ? 1 : 0);
+                }
+            });
+        }
+        return family;
     }
 }

@@ -47,7 +47,7 @@ public final class RideThroughOutlook implements PollListener {
         this.replicas = replicas;
         this.calls = calls;
         this.advertisement = advertisement;
-        advertisement.setRideThrough(new RideThroughReport(true, initialObstacle(), 0), false);
+        advertisement.setRideThrough(new RideThroughReport(true, initialObstacle(), Optional.empty(), false, 0), false);
     }
 
     @Override
@@ -62,8 +62,10 @@ public final class RideThroughOutlook implements PollListener {
     void update(Role role, Event event, Term highestTerm, long now) {
         var previous = advertisement.rideThrough();
         var obstacle = role instanceof Role.Leader ? previous.obstacle() : initialObstacle();
+        var warning = role instanceof Role.Leader ? previous.warning() : Optional.<String>empty();
         if (event instanceof Event.MembersPolled && role instanceof Role.Leader leader) {
             obstacle = obstacle(leader);
+            warning = replicas.settingTooLow().map(Diagnosis::text);
             logReplicas();
         }
         if (event instanceof Event.TermResponded(var _, var _, TermResponse.Rejected rejected)) {
@@ -77,7 +79,8 @@ public final class RideThroughOutlook implements PollListener {
                 .filter(leader -> highestTerm.isGreaterThan(leader.term()))
                 .isPresent();
         boolean canConsent = reachesRedis() && !knowsHigherTerm && !usesOtherLease;
-        var report = new RideThroughReport(canConsent, obstacle, replicas.mostSeen());
+        boolean assessed = !obstacle.equals(initialObstacle());
+        var report = new RideThroughReport(canConsent, obstacle, warning, assessed, replicas.mostSeen());
         // An instance with another lease keeps sending claims, which include the report.
         boolean urgent = event instanceof Event.MembersPolled
                 || (canConsent != previous.canConsent() && !usesOtherLease)

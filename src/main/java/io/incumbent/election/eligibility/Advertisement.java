@@ -1,12 +1,16 @@
 package io.incumbent.election.eligibility;
 
 import io.incumbent.election.store.Rank;
+import io.incumbent.election.store.StoreCalls.Target;
+import io.incumbent.election.store.StoreError;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What this instance tells the others about itself through its row in PostgreSQL. Every write to the row includes all
- * of it. This class is thread-safe.
+ * What this instance tells the others about itself through its row in PostgreSQL. The poll writes the store error,
+ * and every other write to the row includes all of the rest. This class is thread-safe.
  */
 public final class Advertisement {
 
@@ -16,6 +20,8 @@ public final class Advertisement {
     private final AtomicLong changes = new AtomicLong();
     private volatile Optional<String> handoverMessage = Optional.empty();
     private volatile RideThroughReport rideThrough = RideThroughReport.WITHOUT_REDIS;
+
+    private final Map<Target, StoreError> storeErrors = new EnumMap<>(Target.class);
 
     public Advertisement(Eligibility eligibility, int priority, Optional<String> address) {
         this.eligibility = eligibility;
@@ -74,6 +80,15 @@ public final class Advertisement {
         if (changed && urgent) {
             changes.incrementAndGet();
         }
+    }
+
+    /** Returns why this instance may be unable to take over. It affects only the status and the metrics. */
+    public synchronized Optional<StoreError> storeError() {
+        return storeErrors.values().stream().findFirst();
+    }
+
+    public synchronized void setStoreError(Target checked, Optional<StoreError> error) {
+        storeErrors.compute(checked, (_, _) -> error.orElse(null));
     }
 
     /** Returns a number that increases whenever the row has to be written again. */

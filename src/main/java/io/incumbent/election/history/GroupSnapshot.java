@@ -1,6 +1,7 @@
 package io.incumbent.election.history;
 
 import io.incumbent.election.LeadershipState.Pause;
+import io.incumbent.election.store.StoreError;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,8 +48,8 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
      * @param inCooldown whether it is temporarily ineligible because an operator made it step down
      * @param termExpiredAt when its most recent term expired, or empty if it released that term, still holds it, or
      *     has never been the leader
-     * @param rideThroughObstacle why the latest leader could not ride through a PostgreSQL outage, or an empty string
-     *     if it could. It is absent for other instances, and for earlier releases.
+     * @param rideThrough what it reports about riding through a PostgreSQL outage, which matters only for the leader
+     * @param storeError why it may be unable to take over, which matters only for a standby
      */
     public record InstanceRow(
             String instance,
@@ -68,5 +69,15 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
             Optional<Duration> ttl,
             Optional<Duration> margin,
             Optional<Duration> renewInterval,
-            Optional<String> rideThroughObstacle) {}
+            Optional<RideThroughRow> rideThrough,
+            Optional<StoreError> storeError) {}
+
+    /**
+     * Whether an instance could ride through a PostgreSQL outage. Earlier releases report at most the obstacle.
+     *
+     * @param obstacle why it could not
+     * @param warning why that would be unsafe
+     * @param state the verdict for the metrics, or empty if no ride-through is expected of it
+     */
+    public record RideThroughRow(Optional<String> obstacle, Optional<String> warning, Optional<String> state) {}
 }

@@ -2,8 +2,10 @@ package io.incumbent.election.history;
 
 import io.incumbent.election.LeadershipState.Pause;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
+import io.incumbent.election.history.GroupSnapshot.RideThroughRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.postgres.InstanceTable;
+import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import java.sql.Connection;
@@ -93,7 +95,24 @@ public final class GroupSnapshotQuery {
                 duration(row, "ttl"),
                 duration(row, "margin"),
                 duration(row, "renew"),
-                Sql.optionalString(row, "ride_through_obstacle"));
+                readRideThrough(row),
+                readStoreError(row));
+    }
+
+    private static Optional<RideThroughRow> readRideThrough(ResultSet row) throws SQLException {
+        var obstacle = Sql.optionalString(row, "ride_through_obstacle");
+        if (obstacle.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new RideThroughRow(
+                obstacle.filter(text -> !text.isEmpty()),
+                Sql.optionalString(row, "ride_through_warning"),
+                Sql.optionalString(row, "ride_through_state")));
+    }
+
+    private static Optional<StoreError> readStoreError(ResultSet row) throws SQLException {
+        var store = Sql.optionalString(row, "failing_store");
+        return Sql.optionalString(row, "store_error").flatMap(code -> store.map(name -> new StoreError(name, code)));
     }
 
     private static Instant instant(ResultSet row, String column) throws SQLException {

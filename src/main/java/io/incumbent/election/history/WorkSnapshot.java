@@ -3,6 +3,7 @@ package io.incumbent.election.history;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.incumbent.election.WorkFailure;
+import io.incumbent.election.work.WorkStart;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,8 +31,9 @@ public record WorkSnapshot(Instant now, Optional<Holder> holder, Optional<Instan
      *
      * @param ledFor the time from its election to its last renewal
      * @param state the key of its work state, or empty if it has no work or runs an earlier release
+     * @param start the start that its work was in at its last heartbeat. Earlier releases do not report it.
      */
-    public record Holder(long term, Duration ledFor, Optional<String> state) {}
+    public record Holder(long term, Duration ledFor, Optional<String> state, Optional<WorkStart> start) {}
 
     /**
      * A recorded failure. It is serialized directly in HTTP responses, and documented in META-INF/openapi.yaml.

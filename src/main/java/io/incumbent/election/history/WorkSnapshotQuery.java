@@ -3,6 +3,7 @@ package io.incumbent.election.history;
 import io.incumbent.election.history.WorkSnapshot.Failure;
 import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.work.FailureBackoff;
+import io.incumbent.election.work.WorkStart;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import java.sql.Connection;
@@ -49,10 +50,12 @@ public final class WorkSnapshotQuery {
     }
 
     private static Holder readHolder(ResultSet row) throws SQLException {
+        var startTimeout = GroupSnapshotQuery.duration(row, "start_timeout_ms");
         return new Holder(
                 row.getLong("latest_term"),
                 Duration.between(instant(row, "elected_at"), instant(row, "renewed_at")),
-                Sql.optionalString(row, "work"));
+                Sql.optionalString(row, "work"),
+                GroupSnapshotQuery.duration(row, "starting_ms").map(elapsed -> new WorkStart(elapsed, startTimeout)));
     }
 
     private static Failure readFailure(ResultSet row) throws SQLException {

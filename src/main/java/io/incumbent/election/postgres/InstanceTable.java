@@ -5,8 +5,10 @@ import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Standbys;
+import io.incumbent.election.work.WorkStart;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
@@ -62,10 +64,24 @@ public record InstanceTable(
 
     private SqlStatement upsert(boolean isHeartbeat, long releasedBid) {
         var work = advertisement.eligibility().work();
+        var start = work.start();
+        var rideThrough = advertisement.rideThrough();
         return withRow(UPSERT)
                 .with("work", work.state().map(WorkState::key).orElse(""))
                 .with("work_is_stable", work.current().isStable())
-                .with("redis_replicas", advertisement.rideThrough().redisReplicas())
+                .with(
+                        "work_starting_ms",
+                        start.map(WorkStart::elapsed).map(Duration::toMillis).orElse(-1L))
+                .with(
+                        "work_start_timeout_ms",
+                        start.flatMap(WorkStart::timeout)
+                                .map(Duration::toMillis)
+                                .orElse(-1L))
+                .with(
+                        "ride_through_state",
+                        rideThrough.state().map(RideThroughReport.State::code).orElse(""))
+                .with("ride_through_warning", rideThrough.warning().orElse(""))
+                .with("redis_replicas", rideThrough.redisReplicas())
                 .with("is_heartbeat", isHeartbeat)
                 .with("released_bid", releasedBid)
                 .with("handover_message", advertisement.handoverMessage().orElse(""));

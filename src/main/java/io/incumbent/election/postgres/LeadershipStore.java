@@ -46,6 +46,7 @@ public final class LeadershipStore implements TermStore {
     private final ConnectionPool trafficPool;
     private final ReadBackConnection readBackConnection;
     private final SyncMeters syncMeters;
+    private final Duration callTimeout;
     private final LeadershipTable leadershipTable;
     private final InstanceTable instanceTable;
     private final FailureTable failureTable;
@@ -68,6 +69,7 @@ public final class LeadershipStore implements TermStore {
         this.connections = connections;
         this.trafficPool = trafficPool;
         this.syncMeters = syncMeters;
+        this.callTimeout = timing.callTimeout();
         this.instanceTable =
                 new InstanceTable(identity, timing, config.staleAfter(), connections::maxConnections, advertisement);
         var claimTimeout =
@@ -77,7 +79,7 @@ public final class LeadershipStore implements TermStore {
                 new FailureTable(identity, advertisement.eligibility().backoff());
         this.gapTable = new GapTable(identity);
         this.crashedInstances = new CrashedInstances(identity);
-        this.pollQuery = new PollQuery(identity, timing.ridesThroughDatabaseOutage());
+        this.pollQuery = new PollQuery(identity, timing.ridesThroughDatabaseOutage(), advertisement::storeError);
         this.readBackConnection = new ReadBackConnection(connections.fresh(), ticker);
     }
 
@@ -95,6 +97,17 @@ public final class LeadershipStore implements TermStore {
         return connections.run(leadershipTable::warmUp)
                 && connections.call(() -> readBackConnection.openInAdvance(
                         connection -> !(leadershipTable.readBack(connection) instanceof VerifyResponse.Failed)));
+    }
+
+    @Override
+    public void checkAccess() {
+        connections.run(leadershipTable::testClaim);
+        try {
+            readBackConnection.test(callTimeout, leadershipTable::readBack);
+        } catch (SQLException e) {
+            // Unlike other failures, this one leaves the pool alone, whose connections could not be replaced.
+            throw new ElectionConnections.LeadershipStoreException(e);
+        }
     }
 
     @Override

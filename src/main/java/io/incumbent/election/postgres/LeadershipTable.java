@@ -38,6 +38,8 @@ record LeadershipTable(
     private static final SqlStatement CAP_EXPIRY =
             SqlStatement.load(FILE, "cap_expiry").expendable();
     private static final SqlStatement CLAIM = SqlStatement.load(FILE, "claim");
+    private static final SqlStatement TEST_CLAIM =
+            SqlStatement.load(FILE, "test_claim").expendable();
     private static final SqlStatement TEST_ROW = SqlStatement.load(FILE, "test_row");
     private static final SqlStatement RENEW = SqlStatement.load(FILE, "renew");
     private static final SqlStatement READ_BACK = SqlStatement.load(FILE, "read_back");
@@ -110,6 +112,10 @@ record LeadershipTable(
         var response = claim(connection, "", unusedBid, Term.NONE);
         release(connection, unusedBid, EndReason.EXPIRED, Optional.empty());
         return !(response instanceof TermResponse.Cordoned);
+    }
+
+    int testClaim(Connection connection) throws SQLException {
+        return TEST_CLAIM.execute(connection);
     }
 
     boolean isRowLocked(Connection connection) throws SQLException {

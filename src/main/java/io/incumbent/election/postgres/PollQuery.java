@@ -10,6 +10,7 @@ import io.incumbent.election.store.Membership;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Rank;
+import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
@@ -23,11 +24,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Reads the operator commands and the state of the other instances, and records rejected commands. */
-record PollQuery(InstanceIdentity identity, boolean listsMembers) {
+record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optional<StoreError>> storeError) {
 
     private static final String FILE = "election/poll.sql";
     private static final SqlStatement POLL = SqlStatement.load(FILE, "poll").expendable();
@@ -47,6 +49,7 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers) {
                     row.getLong("last_saved_failure"),
                     listsMembers && row.getBoolean("holds_term") ? Optional.of(readMembership(row)) : Optional.empty());
         };
+        var error = storeError.get();
         return POLL.with("group_name", identity.group())
                 .with("instance", identity.instance())
                 .with(
@@ -54,6 +57,8 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers) {
                         rejectedCommands.stream().map(String::valueOf).collect(Collectors.joining(",")))
                 .with("nominee", nominee.orElse(""))
                 .with("lists_members", listsMembers)
+                .with("failing_store", error.map(StoreError::store).orElse(""))
+                .with("store_error", error.map(StoreError::code).orElse(""))
                 .query(connection, mapper)
                 .getLast();
     }

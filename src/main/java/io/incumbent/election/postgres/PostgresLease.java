@@ -61,6 +61,12 @@ public final class PostgresLease implements LeaseStore {
         return connections.run(table::read).responseToProbe().orElse(new LeaseResponse.Reserved(table.reservation()));
     }
 
+    /** A probe needs the same privileges as a bid. The term store tests a new connection. */
+    @Override
+    public void checkAccess(Duration timeout) {
+        var _ = probe(timeout);
+    }
+
     /** Reads the most recent notifications, for an instance that cannot listen on the {@link #channel}. */
     public RecentNotifications readNotifications() {
         return connections.run(table::readNotifications);

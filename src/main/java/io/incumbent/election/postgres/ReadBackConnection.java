@@ -1,9 +1,11 @@
 package io.incumbent.election.postgres;
 
 import io.incumbent.election.Bid;
+import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.ClaimPreparation;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.FreshConnections;
+import io.incumbent.platform.database.connection.SqlStates;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.sql.Connection;
@@ -67,6 +69,20 @@ final class ReadBackConnection {
             return passed;
         } finally {
             closeQuietly(kept ? null : opened);
+        }
+    }
+
+    /** Throws unless a new connection reaches the primary within the time that a bid allows for its login. */
+    void test(Duration loginTimeout, ConnectionPool.Work<VerifyResponse> readBack) throws SQLException {
+        var deadline = Deadline.after(loginTimeout, ticker.nanos());
+        try (var connection = freshConnections.open()) {
+            if (deadline.hasPassed(ticker.nanos())) {
+                throw new SQLException(
+                        "the login took longer than incumbent.election.call-timeout", SqlStates.QUERY_CANCELED);
+            }
+            if (readBack.run(connection) instanceof VerifyResponse.Failed) {
+                throw new SQLException("a new connection reached a replica", SqlStates.READ_ONLY_SQL_TRANSACTION);
+            }
         }
     }
 

@@ -195,6 +195,25 @@ final class LeaseScripts {
             return {keys.lease and publish(channel, message) or ''}
             """;
 
+    /**
+     * Fails like {@link #ACQUIRE} if a command is denied or Redis rejects writes. It borrows the key of the reservation
+     * unless that is in use, and leaves nothing behind. SET comes first, because Redis checks its memory limit only
+     * before the first write of a script, and DEL precedes the write that it must undo.
+     */
+    static final String CHECK_ACCESS = PRELUDE + """
+            local key = keys.reserved
+            if key and type_of(key) == 'none' then
+              redis.call('SET', key, '', 'XX')
+              redis.call('DEL', key)
+              redis.call('GET', key)
+              redis.call('HGET', key, 'check')
+              redis.call('HMGET', key, 'check')
+              redis.call('HSET', key, 'check', '')
+              redis.call('DEL', key)
+            end
+            return describe(0)
+            """;
+
     /** Returns the state of the lease without acquiring it, after capping its expiry if necessary. */
     static final String READ = PRELUDE + """
             local ttl = ARGV[2]

@@ -169,6 +169,11 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
     }
 
     @Override
+    public void checkAccess(Duration timeout) {
+        lease.checkAccess(timeout);
+    }
+
+    @Override
     public void publish(Notification notification, Duration timeout) {
         lease.publish(notification, timeout);
     }

@@ -4,6 +4,7 @@ import io.vertx.mutiny.redis.client.Redis;
 import io.vertx.mutiny.redis.client.RedisAPI;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The client through which the election uses Redis. */
 @FunctionalInterface
@@ -20,6 +21,11 @@ public interface RedisClient {
     /** Returns the addresses if they are known. {@code quarkus.redis.hosts} can override the configured ones. */
     default Optional<List<String>> addresses() {
         return Optional.empty();
+    }
+
+    /** Runs blocking work on a new connection. A client that cannot create one uses its pool. */
+    default void withNewConnection(Consumer<RedisAPI> work) {
+        work.accept(commands());
     }
 
     /** Returns the API for sending commands. */

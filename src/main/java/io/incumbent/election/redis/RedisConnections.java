@@ -8,11 +8,14 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.mutiny.core.Vertx;
 import io.vertx.mutiny.redis.client.Redis;
+import io.vertx.mutiny.redis.client.RedisAPI;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
@@ -25,6 +28,7 @@ class RedisConnections implements RedisClient {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Vertx vertx;
+    private final Supplier<Redis> clientFactory;
     private final Redis redis;
     private final boolean verifiesServer;
     private final List<String> addresses;
@@ -61,14 +65,27 @@ class RedisConnections implements RedisClient {
         this.addresses = List.copyOf(clientOptions.getEndpoints());
         this.verifiesServer = !network.isTrustAll() && "HTTPS".equals(network.getHostnameVerificationAlgorithm());
         var credentials = RedisCredentials.forRedis(redisConfig, Optional.ofNullable(clientOptions.getPassword()));
-        this.redis = Redis.newInstance(RedisCredentials.forSentinels(redisConfig)
+        var sentinelCredentials = RedisCredentials.forSentinels(redisConfig);
+        this.clientFactory = () -> Redis.newInstance(sentinelCredentials
                 .map(sentinel -> ClientOptions.createSentinelClient(core, clientOptions, credentials, sentinel))
                 .orElseGet(() -> ClientOptions.createClient(core, clientOptions, credentials)));
+        this.redis = clientFactory.get();
     }
 
     @Override
     public Redis connections() {
         return redis;
+    }
+
+    /** A new client also finds the primary again, through the Sentinels or the seed nodes. */
+    @Override
+    public void withNewConnection(Consumer<RedisAPI> work) {
+        var client = clientFactory.get();
+        try {
+            work.accept(RedisAPI.api(client));
+        } finally {
+            client.close();
+        }
     }
 
     @Override

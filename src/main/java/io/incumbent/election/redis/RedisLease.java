@@ -1,6 +1,7 @@
 package io.incumbent.election.redis;
 
 import static io.incumbent.election.redis.LeaseScripts.ACQUIRE;
+import static io.incumbent.election.redis.LeaseScripts.CHECK_ACCESS;
 import static io.incumbent.election.redis.LeaseScripts.NOTIFY;
 import static io.incumbent.election.redis.LeaseScripts.READ;
 import static io.incumbent.election.redis.LeaseScripts.RELEASE;
@@ -43,6 +44,7 @@ public final class RedisLease implements LeaseStore {
     /** The reply of {@link LeaseScripts#RELEASE} if it deleted the lease. */
     private static final String RELEASED = "1";
 
+    private final RedisClient client;
     private final RedisAPI redis;
     private final RedisKeys keys;
     private final Duration ttl;
@@ -63,7 +65,7 @@ public final class RedisLease implements LeaseStore {
      * @param replicaCounter receives the state of the replication with each bid and renewal
      */
     public RedisLease(
-            RedisAPI redis,
+            RedisClient client,
             RedisKeys keys,
             Duration ttl,
             Duration reservation,
@@ -72,7 +74,8 @@ public final class RedisLease implements LeaseStore {
             RedisRecordLog log,
             SyncMeters syncMeters,
             Optional<ReplicaCounter> replicaCounter) {
-        this.redis = redis;
+        this.client = client;
+        this.redis = client.commands();
         this.keys = keys;
         this.ttl = ttl;
         this.reservation = reservation;
@@ -90,6 +93,7 @@ public final class RedisLease implements LeaseStore {
                 Store.REDIS,
                 record.isPresent() ? Operation.RENEWAL : Operation.CLAIM,
                 () -> eval(
+                        redis,
                         ACQUIRE,
                         timeout,
                         bid.toString(),
@@ -123,6 +127,7 @@ public final class RedisLease implements LeaseStore {
                 Store.REDIS,
                 Operation.RELEASE,
                 () -> eval(
+                        redis,
                         RELEASE,
                         timeout,
                         bid.toString(),
@@ -134,18 +139,24 @@ public final class RedisLease implements LeaseStore {
 
     @Override
     public void publish(Notification notification, Duration timeout) {
-        log.logPublishError(
-                eval(NOTIFY, timeout, notification.text(), keys.channel()).getFirst());
+        log.logPublishError(eval(redis, NOTIFY, timeout, notification.text(), keys.channel())
+                .getFirst());
     }
 
     @Override
     public LeaseResponse probe(Duration timeout) {
-        var reply = new LeaseReply(eval(READ, timeout, Long.toString(ttl.toMillis())));
+        var reply = new LeaseReply(eval(redis, READ, timeout, Long.toString(ttl.toMillis())));
         var state = toLeaseState(reply);
         return state.holder()
                 .<LeaseResponse>map(holder ->
                         new LeaseResponse.Rejected(holder, state.highestTerm(), state.remaining(), reply.rawValue()))
                 .orElse(new LeaseResponse.Reserved(reservation));
+    }
+
+    /** A pooled connection outlives a rotated password or an expired certificate, so this uses a new one. */
+    @Override
+    public void checkAccess(Duration timeout) {
+        client.withNewConnection(fresh -> eval(fresh, CHECK_ACCESS, timeout, Long.toString(ttl.toMillis())));
     }
 
     /**
@@ -192,36 +203,37 @@ public final class RedisLease implements LeaseStore {
      * granted the lease sees every term stored under an earlier lease. Reservations are enforced only by PostgreSQL
      * during that time.
      */
-    private List<String> eval(String script, Duration timeout, String... arguments) {
-        return eval(script, List.of(keys.lease(), keys.term(), keys.reserved()), arguments)
+    private List<String> eval(RedisAPI api, String script, Duration timeout, String... arguments) {
+        return eval(api, script, List.of(keys.lease(), keys.term(), keys.reserved()), arguments)
                 .onFailure(error -> String.valueOf(error.getMessage()).contains("TRYAGAIN"))
-                .recoverWithUni(() -> eval(script, List.of(keys.lease()), arguments)
-                        .chain(leaseFields -> evalOnTermKey(leaseFields, script, arguments)))
+                .recoverWithUni(() -> eval(api, script, List.of(keys.lease()), arguments)
+                        .chain(leaseFields -> evalOnTermKey(api, leaseFields, script, arguments)))
                 .await()
                 .atMost(timeout);
     }
 
-    private Uni<List<String>> eval(String script, List<String> scriptKeys, String... arguments) {
+    private Uni<List<String>> eval(RedisAPI api, String script, List<String> scriptKeys, String... arguments) {
         var command = new ArrayList<>(List.of(script, Integer.toString(scriptKeys.size())));
         command.addAll(scriptKeys);
         command.add(databaseId.get());
         command.addAll(List.of(arguments));
-        return redis.eval(command)
+        return api.eval(command)
                 .map(response ->
                         response.getDelegate().stream().map(String::valueOf).toList());
     }
 
     /** Runs the script on the term key after it has run on the lease key, and merges the two results. */
-    private Uni<List<String>> evalOnTermKey(List<String> leaseFields, String script, String... arguments) {
+    private Uni<List<String>> evalOnTermKey(
+            RedisAPI api, List<String> leaseFields, String script, String... arguments) {
         var termKey = List.of(keys.term());
         if (!LeaseReply.isLeaseReply(leaseFields)) {
-            return eval(script, termKey, arguments).map(_ -> leaseFields);
+            return eval(api, script, termKey, arguments).map(_ -> leaseFields);
         }
 
         // If the lease was denied, only read the term key, so that the bid does not store its term. The request is
         // granted only if the script succeeds on both keys.
         var leaseReply = new LeaseReply(leaseFields);
-        return eval(leaseReply.isGranted() ? script : READ, termKey, arguments)
+        return eval(api, leaseReply.isGranted() ? script : READ, termKey, arguments)
                 .map(termFields ->
                         new LeaseReply(termFields).withLeaseFrom(leaseReply).fields());
     }

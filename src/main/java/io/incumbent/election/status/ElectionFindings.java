@@ -45,7 +45,7 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
     }
 
     /** A standby is not told when a ride-through ends, so a recent renewal takes precedence over what it has heard. */
-    private boolean isRidingThrough(Leader current) {
+    boolean isRidingThrough(Leader current) {
         return evidence.local()
                         .flatMap(Roles::ridingLeader)
                         .filter(riding -> riding.term() == current.term())
@@ -55,8 +55,9 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
 
     private static Finding ridingThrough(Leader current) {
         var reason = "%s cannot renew term %d in PostgreSQL.".formatted(current.name(), current.term())
-                + " Its work continues for as long as the other instances promise not to take over, up to"
-                + " incumbent.election.database-outage-limit.";
+                + " It remains the leader for as long as the other instances promise not to take over, up to"
+                + " incumbent.election.database-outage-limit. The state of its work is unknown during the outage,"
+                + " so check the log on host %s.".formatted(current.hostname());
         return Finding.degraded(Problem.DEGRADED, "riding through a PostgreSQL outage", reason)
                 .withAction("Restore access to PostgreSQL. Do not restart the instances.")
                 .withRunbook("IncumbentSyncsFailing");

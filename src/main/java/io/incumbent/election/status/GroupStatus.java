@@ -1,5 +1,6 @@
 package io.incumbent.election.status;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.history.WorkSnapshot;
@@ -7,6 +8,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code GET /status} says about the election. The fields are documented in META-INF/openapi.yaml. */
@@ -64,13 +66,14 @@ public record GroupStatus(
         JOB_FAILED,
         JOB_OVERDUE,
         DELIVERIES_FAILING,
+        STANDBY_STORE_ERROR,
         /** The state is degraded or unknown, and no other problem of the election or the work explains it. */
         DEGRADED;
 
         boolean replacesDegraded() {
             return switch (this) {
                 case NO_LEADER, WORK_FAILING, JOB_FAILED, JOB_OVERDUE -> true;
-                case DELIVERIES_FAILING, DEGRADED -> false;
+                case DELIVERIES_FAILING, STANDBY_STORE_ERROR, DEGRADED -> false;
             };
         }
 
@@ -84,9 +87,19 @@ public record GroupStatus(
     @RegisterForReflection
     public record Leader(String instance, String name, String hostname, long term, Instant since) {}
 
-    /** Whether the leader could ride through a PostgreSQL outage that began now, and if not, why. */
+    /**
+     * Whether the leader could ride through a PostgreSQL outage that began now.
+     *
+     * @param reason why it could not
+     * @param warning why that would be unsafe
+     * @param state the verdict for the metrics, or empty if no ride-through is expected of the leader
+     */
     @RegisterForReflection
-    public record RideThrough(boolean available, @Nullable String reason) {}
+    public record RideThrough(
+            boolean available,
+            @Nullable String reason,
+            @Nullable String warning,
+            @JsonIgnore Optional<String> state) {}
 
     /** The state of the leader's program or application session, and the group's recent failures. */
     @RegisterForReflection

@@ -1,6 +1,7 @@
 package io.incumbent.election.status;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.incumbent.election.store.StoreError;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Instant;
 import java.util.List;
@@ -28,6 +29,7 @@ public record InstanceStatus(
         @Nullable String address,
         Role role,
         String roleLabel,
+        @Nullable StoreError storeError,
         List<String> actions) {
 
     /** The role of an instance in its group. */
@@ -36,6 +38,8 @@ public record InstanceStatus(
         LEADER("Leader"),
         /** The instance is running and eligible, so it can take over. */
         STANDBY("Standby"),
+        /** The instance is eligible and still bids, but keeps failing the check of a store. */
+        STORE_ERROR("Store error"),
         /** The instance is running and holds the latest term, but must not act until it has renewed that term. */
         SUSPENDED("Leadership suspended"),
         CORDONED("Cordoned"),

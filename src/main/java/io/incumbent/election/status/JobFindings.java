@@ -67,7 +67,7 @@ record JobFindings(JobStatus job, Evidence evidence, boolean idle) {
         }
         return job.expectCron() != null
                 ? "The job should succeed on the schedule '%s', and is overdue.".formatted(job.expectCron())
-                : "The job is still running, and at least three later runs have been skipped.";
+                : "The job is still running without --timeout, and at least three later runs have been skipped.";
     }
 
     private String action() {
@@ -77,9 +77,16 @@ record JobFindings(JobStatus job, Evidence evidence, boolean idle) {
         var ifOverdue = idle
                 ? "Check that the scheduler still starts the job, and check the output of 'incumbent run'."
                 : "Check why the leader has not finished. No other run can start until it does.";
-        return failedRun()
+        var action = failedRun()
                 .map(run -> "Check the job's output on %s.".formatted(run.hostname()))
                 .orElse(ifOverdue);
+        return outlastsInvocations()
+                ? action + " If the job may run this long, set --timeout to its longest normal run."
+                : action;
+    }
+
+    private boolean outlastsInvocations() {
+        return job.overdue() && job.expectEveryMillis() == null && job.expectCron() == null;
     }
 
     private boolean missedLastRun() {

@@ -28,7 +28,8 @@ final class Jobs {
                 || snapshot.instances().stream().anyMatch(row -> switch (roles.roleOf(row)) {
                     case SUSPENDED -> true;
                     case LEADER, STOPPED, NO_HEARTBEAT, INELIGIBLE -> false;
-                    case STANDBY, CORDONED, COOLDOWN, DETACHED, UNHEALTHY, BACKOFF -> hasWaitedTooLong(row, term);
+                    case STANDBY, STORE_ERROR, CORDONED, COOLDOWN, DETACHED, UNHEALTHY, BACKOFF ->
+                        hasWaitedTooLong(row, term);
                 });
     }
 

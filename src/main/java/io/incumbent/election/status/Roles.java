@@ -8,6 +8,7 @@ import io.incumbent.election.history.GroupSnapshot.InstanceRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.InstanceStatus.Role;
+import io.incumbent.election.store.StoreError;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -114,6 +115,7 @@ public final class Roles {
         var role = roleOf(row);
         var age = heartbeatAge(row);
         boolean stale = age.compareTo(staleAfter) > 0;
+        var storeError = role == Role.STORE_ERROR ? row.storeError() : Optional.<StoreError>empty();
         return new InstanceStatus(
                 row.instance(),
                 row.hostname(),
@@ -132,7 +134,8 @@ public final class Roles {
                 row.renewInterval().map(Duration::toMillis).orElse(null),
                 row.address().orElse(null),
                 role,
-                role.label(),
+                storeError.map(it -> it.storeName() + " error: " + it.code()).orElse(role.label()),
+                storeError.orElse(null),
                 actions(row, role));
     }
 
@@ -150,7 +153,7 @@ public final class Roles {
             return Role.SUSPENDED;
         }
         return switch (row.candidacy()) {
-            case "standing" -> Role.STANDBY;
+            case "standing" -> row.storeError().isPresent() ? Role.STORE_ERROR : Role.STANDBY;
             case "cordoned" -> Role.CORDONED;
             case "detached" -> Role.DETACHED;
             case "unhealthy" -> Role.UNHEALTHY;
@@ -194,7 +197,7 @@ public final class Roles {
     /** Returns the operator commands that would have an effect on an instance. */
     private List<String> actions(InstanceRow row, Role role) {
         var actions = new ArrayList<OperatorAction>();
-        if (role == Role.STANDBY && leader.isPresent()) {
+        if ((role == Role.STANDBY || role == Role.STORE_ERROR) && leader.isPresent()) {
             actions.add(OperatorAction.TRANSFER);
         }
         if (row.supportsCommands() && role != Role.STOPPED && role != Role.NO_HEARTBEAT) {

@@ -5,17 +5,22 @@ import static java.util.Comparator.comparingDouble;
 import static java.util.stream.Collectors.joining;
 
 import io.incumbent.election.status.GroupStatus.Leader;
+import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
 import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** Reports which instances can take over, and why the others cannot. */
 record StandbyFindings(List<InstanceStatus> instances) {
     private static final int MAX_LISTED_INSTANCES = 4;
+    private static final String STORE_ERROR_ACTION =
+            "Read the standby's log for the error and its fix, or run 'incumbent check' on its host.";
 
     /** Returns what would happen if the leader failed. */
     Finding availability(Leader leader, Optional<Duration> worstCaseFailover) {
@@ -34,6 +39,28 @@ record StandbyFindings(List<InstanceStatus> instances) {
         return Finding.of(available + failover.orElse(""));
     }
 
+    /** Unlike a missing standby, one that cannot use a store is never intentional. */
+    Optional<Finding> storeErrors() {
+        var sentences = new ArrayList<String>();
+        var stores = new TreeSet<String>();
+        for (var instance : instances) {
+            var error = instance.storeError();
+            if (error != null && sentences.size() < MAX_LISTED_INSTANCES) {
+                stores.add(error.storeName());
+                sentences.add("%s cannot use %s (%s)."
+                        .formatted(InstanceNames.of(instance.instance()), error.storeName(), error.code()));
+            }
+        }
+        if (sentences.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Finding.of(String.join(" ", sentences))
+                .withLabel("standby cannot use " + String.join(" or ", stores))
+                .withProblem(Problem.STANDBY_STORE_ERROR)
+                .withAction(STORE_ERROR_ACTION)
+                .withRunbook("IncumbentNoTakeover"));
+    }
+
     String describeOtherInstances() {
         var others = instances.stream()
                 .filter(instance -> instance.role() != Role.LEADER && instance.role() != Role.STOPPED)
@@ -43,12 +70,15 @@ record StandbyFindings(List<InstanceStatus> instances) {
                 .map(instance -> "%s (%s)"
                         .formatted(
                                 InstanceNames.of(instance.instance()),
-                                instance.roleLabel().toLowerCase(Locale.ROOT)))
+                                instance.role().label().toLowerCase(Locale.ROOT)))
                 .collect(joining(", "));
         return others.isEmpty() ? "No other instance is running." : "No instance can take over: " + others + ".";
     }
 
     Optional<String> actionForMissingStandby() {
+        if (hasRole(Role.STORE_ERROR)) {
+            return Optional.of(STORE_ERROR_ACTION);
+        }
         if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN) || hasRole(Role.BACKOFF)) {
             return Optional.of("Uncordon an instance, or start another one.");
         }

@@ -81,7 +81,7 @@ public final class StatusEvaluator {
                 ongoingOutage().or(this::lastOutage).orElse(null),
                 roles.isPresent() ? listedInstances() : null,
                 roles.isPresent() ? evidence.runs() : null,
-                work.describe(leader).orElse(null),
+                work.describe(leaderWithKnownWork()).orElse(null),
                 jobActivity.status().orElse(null),
                 verdict.problems());
     }
@@ -89,8 +89,17 @@ public final class StatusEvaluator {
     private Optional<GroupStatus.RideThrough> rideThrough(Leader current) {
         return evidence.snapshot()
                 .flatMap(snapshot -> snapshot.instance(current.instance()))
-                .flatMap(GroupSnapshot.InstanceRow::rideThroughObstacle)
-                .map(obstacle -> new GroupStatus.RideThrough(obstacle.isEmpty(), obstacle.isEmpty() ? null : obstacle));
+                .flatMap(GroupSnapshot.InstanceRow::rideThrough)
+                .map(row -> new GroupStatus.RideThrough(
+                        row.obstacle().isEmpty(),
+                        row.obstacle().orElse(null),
+                        row.warning().orElse(null),
+                        row.state()));
+    }
+
+    /** A leader that is riding through cannot update the stored state of its work. */
+    private Optional<Leader> leaderWithKnownWork() {
+        return leader.filter(current -> !election.isRidingThrough(current));
     }
 
     private String subject() {
@@ -106,8 +115,9 @@ public final class StatusEvaluator {
     /** Lists the findings, the most urgent one first. */
     private List<Finding> findingsWithLeader(Leader current) {
         var findings = new ArrayList<Finding>();
-        election.withLeader(current).ifPresent(findings::add);
-        findings.addAll(work.findings(current));
+        var threat = election.withLeader(current);
+        threat.ifPresent(findings::add);
+        findings.addAll(work.findings(leaderWithKnownWork()));
         // The status says nothing about a failover while something more urgent is wrong, or while it is paused.
         boolean describesFailover = pause.isEmpty()
                 && findings.stream().allMatch(finding -> finding.state().isEmpty());
@@ -119,6 +129,11 @@ public final class StatusEvaluator {
                             ? Jobs.running(current)
                             : standbys.availability(current, worstCaseFailover()));
         }
+        // An outage affects the standbys too, and a job needs none.
+        if (threat.isEmpty() && !jobActivity.isRunning()) {
+            standbys.storeErrors().ifPresent(findings::add);
+        }
+        rideThrough(current).map(GroupStatus.RideThrough::warning).ifPresent(it -> findings.add(unsafeRideThrough(it)));
         return findings;
     }
 
@@ -132,11 +147,19 @@ public final class StatusEvaluator {
             findings.add(Jobs.idle(evidence.runs().getFirst(), pause.isPresent()));
         } else {
             findings.add(election.noLeader(ongoingOutage()));
-            work.findingWithoutLeader().ifPresent(findings::add);
+            standbys.storeErrors().ifPresent(it -> findings.add(Finding.of(it.reason())));
+            findings.addAll(work.findings(Optional.empty()));
             findings.addAll(jobActivity.findings());
             pause.ifPresent(it -> findings.add(Finding.of(pauseSentence(it))));
         }
         return findings;
+    }
+
+    private static Finding unsafeRideThrough(String warning) {
+        return Finding.of(warning)
+                .withLabel("ride-through unsafe")
+                .withAction("Correct the setting on every instance.")
+                .withRunbook("IncumbentRideThroughUnavailable");
     }
 
     private static Finding paused(LeadershipState.Pause pause) {

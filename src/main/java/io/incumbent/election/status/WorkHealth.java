@@ -8,6 +8,7 @@ import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.Work;
+import io.incumbent.election.work.WorkStart;
 import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,11 +35,19 @@ public final class WorkHealth {
     /** Returns the number of failures in a row, which is at least the limit whenever the work is failing. */
     public long consecutiveFailures() {
         int count = Math.max(inARow.size(), exitLoop.size());
-        return isUnhealthy() || awaitsHealthyRun() ? Math.max(count, WorkFailure.FAILURE_LIMIT) : count;
+        return keepsFailing() ? Math.max(count, WorkFailure.FAILURE_LIMIT) : count;
     }
 
     private boolean keepsFailing() {
-        return consecutiveFailures() >= WorkFailure.FAILURE_LIMIT;
+        return hasFailed() || start().filter(WorkStart::isLate).isPresent();
+    }
+
+    private boolean hasFailed() {
+        return inARow.size() >= WorkFailure.FAILURE_LIMIT || !exitLoop.isEmpty() || isUnhealthy() || awaitsHealthyRun();
+    }
+
+    private Optional<WorkStart> start() {
+        return snapshot.holder().flatMap(Holder::start);
     }
 
     private boolean isUnhealthy() {
@@ -73,23 +82,52 @@ public final class WorkHealth {
                 : Optional.of(new Work(state.orElse(null), keepsFailing(), listed));
     }
 
-    /** Returns what there is to report about the work of a leader. */
-    List<Finding> findings(Leader leader) {
+    /** @param leader empty if there is no leader, or if the stored state of its work is out of date */
+    List<Finding> findings(Optional<Leader> leader) {
+        if (leader.isPresent()) {
+            return findingsOf(leader.get());
+        }
+        if (!keepsFailing()) {
+            return List.of();
+        }
+        var reason = hasFailed() ? failureSentence() : "The work was not ready within the start timeout.";
+        return List.of(Finding.of(reason).withProblem(Problem.WORK_FAILING));
+    }
+
+    private List<Finding> findingsOf(Leader leader) {
         var findings = new ArrayList<Finding>();
         if (isInState(leader, WorkState.OVERDUE)) {
             findings.add(overdue(leader));
         }
-        if (keepsFailing()) {
+        if (hasFailed()) {
             findings.add(failing(leader));
+        }
+        if (isInState(leader, WorkState.STARTING)) {
+            findings.add(starting(leader));
         }
         return findings;
     }
 
-    /** Returns the failures that may explain why there is no leader. */
-    Optional<Finding> findingWithoutLeader() {
-        return keepsFailing()
-                ? Optional.of(Finding.of(failureSentence()).withProblem(Problem.WORK_FAILING))
-                : Optional.empty();
+    private Finding starting(Leader leader) {
+        var elapsed = start().map(it -> " for " + wholeSeconds(it.elapsed())).orElse("");
+        var timeout = start().flatMap(WorkStart::timeout).map(DurationText::of);
+        if (start().filter(WorkStart::isLate).isEmpty()) {
+            var limit = timeout.map(" The start timeout is %s."::formatted).orElse("");
+            return Finding.of("The work on %s is not ready yet.%s".formatted(leader.name(), limit))
+                    .withLabel("work starting" + elapsed);
+        }
+        var reason = "The work on %s has not become ready within the start timeout of %s."
+                .formatted(leader.name(), timeout.orElseThrow());
+        return Finding.degraded(Problem.WORK_FAILING, "work not ready" + elapsed, reason)
+                .withAction(("Check the log of the program on host %s. If it needs more time, increase"
+                                + " incumbent.application.start-timeout.")
+                        .formatted(leader.hostname()))
+                .withRunbook("IncumbentWorkFailing");
+    }
+
+    /** The time is negative if the database clock has been set back. */
+    private static String wholeSeconds(Duration time) {
+        return DurationText.of(Duration.ofSeconds(Math.max(1, time.toSeconds())));
     }
 
     private String failureSentence() {

@@ -40,6 +40,12 @@ public interface LeaseStore {
      */
     LeaseResponse probe(Duration timeout);
 
+    /**
+     * Throws if this instance could not acquire and renew a free lease, or could not after losing its connection. It
+     * neither acquires nor changes the lease.
+     */
+    void checkAccess(Duration timeout);
+
     /** Returns the lease holder, using {@link #probe}. */
     default Optional<LeaseHolder> holder(Duration timeout) {
         return probe(timeout) instanceof LeaseResponse.Rejected rejection

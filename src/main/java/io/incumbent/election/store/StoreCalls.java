@@ -4,6 +4,7 @@ import io.incumbent.platform.logging.OutageLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /** Runs this instance's calls to the stores. Calls run independently of each other, and each has a timeout. */
@@ -84,6 +85,20 @@ public interface StoreCalls {
      * @param callback is invoked once, on any thread, with the response, or with empty if there was none in time
      */
     <T> void submit(CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback);
+
+    /**
+     * Like {@link #submit}, for a call that only tests a store. Its result does not affect the {@link #status}, on which
+     * the health probes depend.
+     *
+     * @param callback receives the error code, or empty if the call succeeded
+     */
+    default void check(CallKind kind, Duration timeout, Runnable call, Consumer<Optional<String>> callback) {
+        submit(
+                kind,
+                timeout,
+                Executors.callable(call, true),
+                response -> callback.accept(response.isPresent() ? Optional.empty() : Optional.of("timeout")));
+    }
 
     /** Returns the latest status of a store, or empty if it is not known. */
     default Optional<OutageLog.Status> status(Store store) {

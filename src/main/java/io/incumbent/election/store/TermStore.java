@@ -37,6 +37,9 @@ public interface TermStore {
      */
     boolean prepareClaim();
 
+    /** Throws if this instance could not claim a free term and verify it on a new connection. It changes nothing. */
+    void checkAccess();
+
     /** Opens the connection for the next claim's read-back, unless one is open or being opened. */
     void logInEarly();
 

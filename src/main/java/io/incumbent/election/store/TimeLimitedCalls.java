@@ -14,9 +14,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -33,9 +35,15 @@ public final class TimeLimitedCalls implements StoreCalls {
      */
     private static final Duration MIN_REPORTED_TIMEOUT = Duration.ofMillis(100);
 
+    private static final String CHECK_FAILED = "this standby may be unable to take over: ";
+    private static final String CHECK_PASSED = "this standby has passed its store check again";
+
     private final Executor threads;
     private final LeaseStoreType leaseStore;
+    private final FailureMessage postgres;
+    private final FailureMessage redis;
     private final Map<Store, OutageLog> outageLogs = new EnumMap<>(Store.class);
+    private final Map<Store, OutageLog> checkLogs = new EnumMap<>(Store.class);
 
     /**
      * Creates the executor for store calls.
@@ -52,34 +60,78 @@ public final class TimeLimitedCalls implements StoreCalls {
             InstantSource clock) {
         this.threads = threads;
         this.leaseStore = leaseStore;
+        this.postgres = postgres;
+        this.redis = redis;
+        // A failed check is logged later, so that an outage of the whole store is detected first.
+        var minCheckOutage = minOutage.multipliedBy(3);
         for (var store : Store.values()) {
-            var message = store == Store.REDIS ? redis : postgres;
-            outageLogs.put(
-                    store,
-                    new OutageLog(
-                            LOG,
-                            message::kind,
-                            e -> LogMessage.of(store.failureMessage)
-                                    .append(message.explain(e).toLogMessage()),
-                            store.recoveryMessage,
-                            minOutage,
-                            clock));
+            outageLogs.put(store, newLog(store, store.failureMessage, store.recoveryMessage, minOutage, clock));
+            checkLogs.put(store, newLog(store, CHECK_FAILED, CHECK_PASSED, minCheckOutage, clock));
         }
+    }
+
+    private OutageLog newLog(Store store, String failed, String recovered, Duration minOutage, InstantSource clock) {
+        var message = messageFor(store);
+        return new OutageLog(
+                LOG,
+                message::kind,
+                e -> LogMessage.of(failed).append(message.explain(e).toLogMessage()),
+                recovered,
+                minOutage,
+                clock);
+    }
+
+    private FailureMessage messageFor(Store store) {
+        return store == Store.REDIS ? redis : postgres;
     }
 
     @Override
     public <T> void submit(CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
+        start(timeout, call, () -> recordSuccess(kind), cause -> recordFailure(kind, cause), callback);
+    }
+
+    @Override
+    public void check(CallKind kind, Duration timeout, Runnable call, Consumer<Optional<String>> callback) {
+        var store = kind.store(leaseStore);
+        var log = Objects.requireNonNull(checkLogs.get(store));
+        var code = new AtomicReference<>("timeout");
+        Consumer<Throwable> onFailure = cause -> {
+            code.set(messageFor(store).kind(cause).code());
+            if (!hasLoggedOutage(store)) {
+                log.recordFailure(cause);
+            }
+        };
+        start(
+                timeout,
+                Executors.callable(call, true),
+                log::recordSuccess,
+                onFailure,
+                response -> callback.accept(response.isPresent() ? Optional.empty() : Optional.of(code.get())));
+    }
+
+    private boolean hasLoggedOutage(Store store) {
+        return status(store == Store.REDIS ? Store.REDIS : Store.POSTGRES)
+                .filter(status -> !status.reachable())
+                .isPresent();
+    }
+
+    private <T> void start(
+            Duration timeout,
+            Callable<T> call,
+            Runnable onSuccess,
+            Consumer<Throwable> onFailure,
+            Consumer<Optional<T>> callback) {
         try {
             threads.execute(() -> {
                 Optional<T> response = Optional.empty();
                 try {
-                    response = callWithTimeout(kind, timeout, call);
+                    response = callWithTimeout(timeout, call, onSuccess, onFailure);
                 } finally { // Invoke the callback even after an Error. Otherwise, the caller would wait forever.
                     callback.accept(response);
                 }
             });
         } catch (RuntimeException | Error e) { // No thread was started, so the callback must be invoked here.
-            recordFailure(kind, e);
+            onFailure.accept(e);
             callback.accept(Optional.empty());
         }
     }
@@ -105,23 +157,24 @@ public final class TimeLimitedCalls implements StoreCalls {
         outageLog(kind.store(leaseStore)).recordFailure(kind.name(), cause);
     }
 
-    private <T> Optional<T> callWithTimeout(CallKind kind, Duration timeout, Callable<T> call) {
+    private <T> Optional<T> callWithTimeout(
+            Duration timeout, Callable<T> call, Runnable onSuccess, Consumer<Throwable> onFailure) {
         var pending = new FutureTask<>(call);
         try {
             threads.execute(pending);
             var response = pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            recordSuccess(kind);
+            onSuccess.run();
             return Optional.of(response);
         } catch (TimeoutException e) {
             pending.cancel(true);
             if (timeout.compareTo(MIN_REPORTED_TIMEOUT) >= 0) {
-                recordFailure(kind, new TimeoutException("no response within " + DurationText.of(timeout)));
+                onFailure.accept(new TimeoutException("no response within " + DurationText.of(timeout)));
             }
         } catch (InterruptedException e) {
             pending.cancel(true);
             Thread.currentThread().interrupt();
         } catch (ExecutionException | RuntimeException | Error e) {
-            recordFailure(kind, e.getCause() == null ? e : e.getCause());
+            onFailure.accept(e.getCause() == null ? e : e.getCause());
         }
         return Optional.empty();
     }

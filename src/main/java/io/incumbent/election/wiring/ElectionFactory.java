@@ -31,6 +31,7 @@ import io.incumbent.election.loop.Registrar;
 import io.incumbent.election.loop.Releases;
 import io.incumbent.election.loop.SplitBrainCheck;
 import io.incumbent.election.loop.SplitBrainLog;
+import io.incumbent.election.loop.StoreCheck;
 import io.incumbent.election.loop.TermConfirmation;
 import io.incumbent.election.loop.UnmanagedApplication;
 import io.incumbent.election.monitoring.LeaderChangeLog;
@@ -166,6 +167,7 @@ public final class ElectionFactory {
                 subscription,
                 new SplitBrainCheck(timing, ticker, stores, inbox, settings.consistencyCheckInterval(), splitBrains),
                 new BlockingTask(timing.renewInterval(), ticker, threads, gaps)));
+        tasks.addAll(StoreCheck.ofBothStores(stores, settings.leaseStore(), timing, advertisement, ticker.nanos()));
         application.ifPresent(it -> tasks.add(new HealthCheckTask(it, eligibility.work(), ticker, threads, inbox)));
 
         CommandExecutor.Drain drain = (timeout, done) -> backend.fencedWork()

@@ -136,7 +136,7 @@ final class StoreBeans {
             var logRateLimiter = new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos);
             var log = new RedisRecordLog(identity, keys, store::databaseId, logRateLimiter);
             lease = new RedisLease(
-                    redis.get().commands(),
+                    redis.get(),
                     keys,
                     timing.ttl(),
                     timing.reservation(),

@@ -45,6 +45,16 @@ public final class WorkTracker implements WorkMonitor {
         return hasWork ? Optional.of(machine.run().state()) : Optional.empty();
     }
 
+    /** Returns the start that the work is in, or empty if it is not starting. */
+    public Optional<WorkStart> start() {
+        var current = machine;
+        if (current.run().state() != WorkState.STARTING) {
+            return Optional.empty();
+        }
+        var elapsed = current.run().age().plusNanos(ticker.nanos() - current.asOf());
+        return Optional.of(new WorkStart(elapsed, current.health().flatMap(HealthPolicy::startTimeout)));
+    }
+
     /** An application that Incumbent knows nothing about is active for the whole term. */
     @Override
     public boolean acceptsRequests(Term term) {

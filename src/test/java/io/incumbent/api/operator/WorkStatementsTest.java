@@ -74,7 +74,8 @@ class WorkStatementsTest {
     void readsWorkOfGroupIncludingStoppedInstances() {
         var work = queries.work();
 
-        assertThat(work.holder()).contains(new WorkSnapshot.Holder(3, Duration.ofSeconds(5), Optional.of("stopping")));
+        assertThat(work.holder())
+                .contains(new WorkSnapshot.Holder(3, Duration.ofSeconds(5), Optional.of("stopping"), Optional.empty()));
         assertThat(work.stableAt()).contains(Instant.EPOCH);
         assertThat(work.failures())
                 .extracting(Failure::hostname, Failure::cause, Failure::exitCode, Failure::quick)

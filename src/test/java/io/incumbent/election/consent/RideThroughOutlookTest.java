@@ -9,6 +9,7 @@ import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.protocol.Election;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseResponse;
@@ -43,9 +44,10 @@ class RideThroughOutlookTest {
     private final Election election = new Election(timing, new SplittableRandom(1));
     private final Advertisement advertisement =
             new Advertisement(new Eligibility(() -> NOW, _ -> {}, true), 0, Optional.empty());
+    private final RedisReplicas replicas = new RedisReplicas(OptionalInt.of(0));
     private final RideThroughOutlook outlook = new RideThroughOutlook(
             timing,
-            new RedisReplicas(OptionalInt.of(0)),
+            replicas,
             new StoreCalls() {
                 @Override
                 public <T> void submit(
@@ -61,6 +63,27 @@ class RideThroughOutlookTest {
     void namesInstanceThatWouldNotConsent(Prospect prospect, String reason) {
         assertThat(poll(prospect).orElseThrow()).startsWith("standby ").contains(reason);
         assertThat(poll(Prospect.CONSENTS)).isEmpty();
+    }
+
+    @Test
+    void stateFollowsObstaclesAndTooLowSetting() {
+        assertThat(advertisement.rideThrough().state())
+                .as("before the first poll")
+                .isEmpty();
+
+        poll(Prospect.SILENT);
+        assertThat(advertisement.rideThrough().state()).contains(RideThroughReport.State.UNAVAILABLE);
+
+        replicas.onCount(1, 1);
+        assertThat(poll(Prospect.CONSENTS)).as("the setting still applies").isEmpty();
+        assertThat(advertisement.rideThrough().state()).contains(RideThroughReport.State.UNSAFE);
+
+        replicas.onCount(0, 0);
+        poll(Prospect.CONSENTS);
+        assertThat(advertisement.rideThrough().state()).contains(RideThroughReport.State.AVAILABLE);
+
+        outlook.update(SampleRoles.BIDDING, new Event.Tick(), Term.NONE, NOW);
+        assertThat(advertisement.rideThrough().state()).as("on a standby").isEmpty();
     }
 
     @Test

@@ -230,6 +230,8 @@ class JobRunsTest {
                 "INSERT INTO leadership_jobs (group_name) VALUES ('orders')",
                 "UPDATE leadership_jobs SET skipped_at = now() - interval '1 h', " + job);
 
+        assertThat(String.valueOf(status().action()).contains("set --timeout"))
+                .isEqualTo(job.startsWith("blocking_term") && !problems.equals("[]"));
         assertThat(status().problems()).hasToString(problems);
         assertThat(GroupList.read(runner).groups().getFirst().job()).isEqualTo(status().job());
     }

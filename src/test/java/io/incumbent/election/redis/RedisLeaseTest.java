@@ -153,6 +153,19 @@ class RedisLeaseTest implements LeaseContract, ConsentContract {
     }
 
     @Test
+    void accessCheckLeavesNothingBehindAndKeepsReservation() {
+        var keys = RedisKeys.of("checked");
+        var checked = RedisClients.lease(RedisAPI.api(client), keys, Duration.ofMinutes(1));
+
+        checked.checkAccess(TIMEOUT);
+        assertThat(server.withClient(Jedis::dbSize)).isZero();
+
+        server.withClient(jedis -> jedis.set(keys.reserved(), "successor 2000"));
+        checked.checkAccess(TIMEOUT);
+        assertThat(server.<String>withClient(jedis -> jedis.get(keys.reserved()))).isEqualTo("successor 2000");
+    }
+
+    @Test
     void allKeysOfGroupShareClusterHashTag() {
         lease.acquire(OUR_BID, LeaseContract.record(OUR_BID, 7), TIMEOUT);
 

@@ -1,5 +1,7 @@
 package io.incumbent.election.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
@@ -7,6 +9,7 @@ import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.work.FailedRun;
 import io.incumbent.election.work.FailureBackoff;
 import io.incumbent.election.work.Progress;
+import io.incumbent.election.work.WorkStart;
 import io.incumbent.election.work.WorkTracker;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Ticker;
@@ -33,12 +36,15 @@ final class FakeWorkTables {
     private final PlantedBug bug;
     private final Map<String, InstanceRow> instances = new HashMap<>();
     private final Map<String, WorkState> states = new HashMap<>();
+    private final Map<String, SavedStart> starts = new HashMap<>();
     private final List<FailureRow> failures = new ArrayList<>();
     private final Set<FailureRow> forgiven = new HashSet<>();
     private final Map<FailureRow, Duration> readyAfterward = new HashMap<>();
     private Optional<Long> stableAt = Optional.empty();
 
     private record InstanceRow(String name, long startedAt, long heartbeatAt) {}
+
+    private record SavedStart(WorkStart start, long savedAt) {}
 
     /** @param savedAt the real time of the commit */
     private record FailureRow(String instance, String name, FailedRun run, long failedAt, long savedAt) {
@@ -67,6 +73,9 @@ final class FakeWorkTables {
 
     void writeState(String instance, WorkTracker work) {
         work.state().ifPresent(state -> states.put(instance, state));
+        starts.compute(instance, (_, _) -> work.start()
+                .map(it -> new SavedStart(it, clock.nanos()))
+                .orElse(null));
         if (work.current().isStable()) {
             stableAt = Optional.of(clock.nanos());
         }
@@ -150,7 +159,8 @@ final class FakeWorkTables {
                 term.map(row -> new WorkSnapshot.Holder(
                         row.term(),
                         Duration.ZERO,
-                        Optional.ofNullable(states.get(row.instance())).map(WorkState::key))),
+                        Optional.ofNullable(states.get(row.instance())).map(WorkState::key),
+                        startOf(row.instance()))),
                 stableAt.map(toInstant::apply),
                 failures.stream()
                         .sorted(Comparator.comparing(this::age))
@@ -169,6 +179,14 @@ final class FakeWorkTables {
                                 row.run().storedReadyFor(),
                                 readyAfterward.getOrDefault(row, Duration.ZERO)))
                         .toList());
+    }
+
+    private Optional<WorkStart> startOf(String instance) {
+        return Optional.ofNullable(starts.get(instance)).map(saved -> {
+            long sinceSave = requireNonNull(instances.get(instance)).heartbeatAt() - saved.savedAt();
+            return new WorkStart(
+                    saved.start().elapsed().plusNanos(sinceSave), saved.start().timeout());
+        });
     }
 
     private Stream<FailureRow> savedBy(String instance) {

@@ -43,6 +43,7 @@ final class RecoveryCheck {
         simulation.statusChecker().setRecovered(true);
         checkStableLeader(3);
         simulation.statusChecker().setRecovered(false);
+        simulation.statusChecker().requireWorkRecovery();
         simulation.recordCoverage(CoverageScenario.RECOVERED_WITHOUT_REDIS, modes.mode() == LeaseModes.Mode.POSTGRESQL);
         simulation.recordCoverage(CoverageScenario.RECOVERED_IN_MIXED_GROUP, modes.isMixed());
         if (simulation.applicationFaults().isEnabled()) {

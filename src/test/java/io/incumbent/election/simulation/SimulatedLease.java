@@ -46,6 +46,11 @@ record SimulatedLease(Simulation simulation, SimulatedInstance self, SimulatedCo
                 .orElseGet(() -> simulation.stores().probe(self));
     }
 
+    @Override
+    public void checkAccess(Duration timeout) {
+        // A simulated lease store has no privileges, so the check fails only if the request does not arrive.
+    }
+
     private Optional<FakeLease> oldPrimary() {
         return simulation.outages().oldPrimaryOf(self);
     }

@@ -5,17 +5,21 @@ import static java.util.Objects.requireNonNull;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.LeadershipState.PublicRole;
+import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
+import io.incumbent.election.history.GroupSnapshot.RideThroughRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.status.Evidence;
+import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.logging.OutageLog;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,8 @@ final class SimulatedStatusEvidence {
     private final FakeLeadershipStore store;
     private final Ticker clock;
     private final Map<String, Heartbeat> heartbeats = new LinkedHashMap<>();
+
+    private final Map<String, StoreError> storeErrors = new HashMap<>();
 
     private record Heartbeat(SimulatedInstance instance, long databaseTime, long realTime) {}
 
@@ -59,6 +65,12 @@ final class SimulatedStatusEvidence {
         heartbeats.put(
                 instance.toString(),
                 new Heartbeat(instance, clock.nanos(), simulation.scheduler().now()));
+    }
+
+    void recordStoreError(SimulatedInstance instance) {
+        storeErrors.compute(
+                instance.toString(),
+                (_, _) -> instance.advertisement().storeError().orElse(null));
     }
 
     /** Returns the real time at which the last heartbeat of an instance arrived. */
@@ -118,6 +130,7 @@ final class SimulatedStatusEvidence {
         var id = heartbeat.instance().toString();
         var timing = heartbeat.instance().timing();
         var bug = simulation.parameters().bug();
+        var rideThrough = simulation.stores().peers().rideThroughOf(id);
         return new InstanceRow(
                 id,
                 Optional.empty(),
@@ -137,8 +150,11 @@ final class SimulatedStatusEvidence {
                 Optional.of(timing.ttl()),
                 Optional.of(timing.margin()),
                 Optional.of(timing.renewInterval()),
-                Optional.of(
-                        simulation.stores().peers().rideThroughOf(id).obstacle().orElse("")));
+                Optional.of(new RideThroughRow(
+                        rideThrough.obstacle(),
+                        rideThrough.warning(),
+                        rideThrough.state().map(RideThroughReport.State::code))),
+                Optional.ofNullable(storeErrors.get(id)));
     }
 
     private Instant toInstant(long databaseTime) {

@@ -38,6 +38,13 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     }
 
     @Override
+    public void checkAccess() {
+        if (self.login().isRejected()) {
+            throw new SimulatedStoreCalls.CallFailed();
+        }
+    }
+
+    @Override
     public void logInEarly() {
         self.login().openInAdvance();
     }
@@ -140,6 +147,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
             self.database().statusEvidence().recordHeartbeat(self);
         }
         self.database().workTables().heartbeat(self.identity());
+        self.database().statusEvidence().recordStoreError(self);
         var poll = self.database()
                 .peers()
                 .poll(self.toString(), rejectedCommands, nominee, self.timing().ridesThroughDatabaseOutage());

@@ -184,13 +184,43 @@ final class StatusChecker {
                 status);
     }
 
-    /** Work must run for up to ten minutes to recover from injected failures. {@link WorkMatrixTest} checks that. */
+    /** Only work that has really failed may be reported as failing, and {@link #requireWorkRecovery} limits the time. */
     private boolean isWorkRecovering(GroupStatus status) {
         var work = status.work();
-        return simulation.applicationFaults().isEnabled()
-                && status.problems().equals(List.of(GroupStatus.Problem.WORK_FAILING))
-                && work != null
-                && "running".equals(work.state());
+        return simulation.excuses(
+                Exemption.STATUS_WHILE_WORK_RECOVERS,
+                allInstances.stream().anyMatch(it -> it.eligibility().work().failureCount() > 0)
+                        && status.problems().equals(List.of(GroupStatus.Problem.WORK_FAILING))
+                        && work != null
+                        && "running".equals(work.state()));
+    }
+
+    /**
+     * Runs until the status no longer reports failing work. The work must run twice as long as its failed run, which
+     * cannot have been longer than the simulation so far, but at least one minute and at most ten.
+     */
+    void requireWorkRecovery() {
+        if (!enabled) {
+            return;
+        }
+        var recoveryTime = Duration.ofNanos(Math.clamp(
+                2 * now(),
+                Duration.ofMinutes(1).toNanos(),
+                Duration.ofMinutes(10).toNanos()));
+        long deadline = now()
+                + parameters
+                        .realDurationOnSlowestClock(recoveryTime.plus(parameters.longestTtl()))
+                        .toNanos();
+        var status = statusFromDatabase();
+        while (status.problems().contains(GroupStatus.Problem.WORK_FAILING)) {
+            require(now() < deadline, Invariant.STATUS_RECOVERS, "the work has run for " + recoveryTime, status);
+            simulation.runFor(parameters.longestTtl());
+            status = statusFromDatabase();
+        }
+    }
+
+    private GroupStatus statusFromDatabase() {
+        return StatusEvaluator.evaluate(simulation.stores().statusEvidence().collect(Optional.empty()));
     }
 
     private static boolean names(GroupStatus status, SimulatedInstance leader) {

@@ -12,6 +12,7 @@ import io.incumbent.election.LeadershipState.WaitingFor;
 import io.incumbent.election.Term;
 import io.incumbent.election.history.GroupSnapshot;
 import io.incumbent.election.history.GroupSnapshot.InstanceRow;
+import io.incumbent.election.history.GroupSnapshot.RideThroughRow;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Entry;
@@ -21,11 +22,15 @@ import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
+import io.incumbent.election.store.StoreError;
+import io.incumbent.election.work.WorkStart;
 import io.incumbent.platform.logging.OutageLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -45,6 +50,8 @@ class StatusEvaluatorTest {
     private List<Entry> history = List.of();
     private WorkSnapshot work = WorkSnapshot.NONE;
     private boolean ridingThrough;
+    private Optional<RideThroughRow> rideThrough = Optional.empty();
+    private final Map<String, StoreError> storeErrors = new HashMap<>();
 
     @ParameterizedTest
     @CsvSource({A + ", LEADER", B + ", FOLLOWER"})
@@ -238,7 +245,10 @@ class StatusEvaluatorTest {
         var failures = Collections.nCopies(
                 3, new Failure(7, A, "host", ago(25), "exited", 3, true, Optional.of(Duration.ZERO), Duration.ZERO));
         work = new WorkSnapshot(
-                NOW, Optional.of(new Holder(7, TTL, Optional.of("running"))), Optional.empty(), failures);
+                NOW,
+                Optional.of(new Holder(7, TTL, Optional.of("running"), Optional.empty())),
+                Optional.empty(),
+                failures);
 
         var withLeader = evaluate(term(A, 1), instance(A, 1));
         assertThat(withLeader.state()).isEqualTo(State.DEGRADED);
@@ -249,6 +259,92 @@ class StatusEvaluatorTest {
         assertThat(afterCrash.state()).isEqualTo(State.NO_LEADER);
         assertThat(afterCrash.reason()).contains("keeps failing");
         assertThat(afterCrash.work()).isEqualTo(new GroupStatus.Work(null, true, failures));
+    }
+
+    @Test
+    void standbyWithStoreErrorIsNotAvailable() {
+        storeErrors.put(B, new StoreError("postgres", "password-refused"));
+
+        var status = evaluate(term(A, 1), instance(A, 1), instance(B, 1));
+
+        assertThat(status.state()).isEqualTo(State.NO_STANDBY);
+        assertThat(status.title()).isEqualTo("Leader: web-0 (no standby available) (standby cannot use PostgreSQL)");
+        assertThat(status.reason())
+                .isEqualTo("web-0 holds term 7. No instance can take over: web-1 (store error)."
+                        + " web-1 cannot use PostgreSQL (password-refused).");
+        assertThat(status.action()).startsWith("Read the standby's log");
+        assertThat(status.problems()).containsExactly(Problem.STANDBY_STORE_ERROR);
+        assertThat(requireNonNull(status.instances()).getLast())
+                .extracting(InstanceStatus::mayTakeOver, InstanceStatus::roleLabel, InstanceStatus::actions)
+                .containsExactly(false, "PostgreSQL error: password-refused", List.of("transfer", "cordon"));
+        assertThat(evaluate(term(A, 20), instance(A, 20), instance(B, 1)).reason())
+                .endsWith("web-1 cannot use PostgreSQL (password-refused).");
+    }
+
+    @Test
+    void storeErrorNeedsAttentionAlthoughAnotherStandbyIsAvailable() {
+        storeErrors.put(A, new StoreError("redis", "left-from-before-the-election"));
+        storeErrors.put(B, new StoreError("redis", "unreachable"));
+
+        var status = evaluate(term(A, 1), instance(A, 1), instance(B, 1), instance("web-2-0a1b2c3d", 1));
+
+        assertThat(status.state()).isEqualTo(State.HEALTHY);
+        assertThat(status.standbys()).isOne();
+        assertThat(status.reason()).endsWith("after a crash. web-1 cannot use Redis (unreachable).");
+        assertThat(status.problems()).containsExactly(Problem.STANDBY_STORE_ERROR);
+        assertThat(status.runbook()).isEqualTo("IncumbentNoTakeover");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "42, 300, HEALTHY, work starting for 42 s",
+        "300, 300, HEALTHY, work starting for 5 min",
+        "301, 300, DEGRADED, work not ready for 5 min 1 s",
+        "301, , HEALTHY, work starting for 5 min 1 s",
+        ", , HEALTHY, work starting"
+    })
+    void saysHowLongWorkHasBeenStarting(@Nullable Long elapsed, @Nullable Long timeout, State state, String label) {
+        var start = Optional.ofNullable(elapsed)
+                .map(it -> new WorkStart(
+                        Duration.ofSeconds(it), Optional.ofNullable(timeout).map(Duration::ofSeconds)));
+        work = new WorkSnapshot(
+                NOW, Optional.of(new Holder(7, TTL, Optional.of("starting"), start)), Optional.empty(), List.of());
+
+        var status = evaluate(term(A, 1), instance(A, 1), instance(B, 1));
+
+        boolean late = state == State.DEGRADED;
+        assertThat(status.state()).isEqualTo(state);
+        assertThat(status.title()).isEqualTo("Leader: web-0 (" + label + ")");
+        assertThat(status.problems()).isEqualTo(late ? List.of(Problem.WORK_FAILING) : List.of());
+        assertThat(new WorkHealth(work).consecutiveFailures()).isEqualTo(late ? 3 : 0);
+    }
+
+    @Test
+    void doesNotClaimThatWorkRunsDuringRideThrough() {
+        ridingThrough = true;
+        local = localState(B, PublicRole.FOLLOWER, true);
+        var lastSaved = new Holder(7, TTL, Optional.of("running"), Optional.empty());
+        work = new WorkSnapshot(NOW, Optional.of(lastSaved), Optional.empty(), List.of());
+
+        var status = evaluate(term(A, 60), instance(A, 60), instance(B, 1));
+
+        assertThat(status.work()).isNull();
+        assertThat(status.reason())
+                .doesNotContain("continues")
+                .endsWith("The state of its work is unknown during the outage, so check the log on host host.");
+    }
+
+    @Test
+    void reportsUnsafeRideThrough() {
+        rideThrough = Optional.of(
+                new RideThroughRow(Optional.empty(), Optional.of("The setting is too low."), Optional.of("unsafe")));
+
+        var status = evaluate(term(A, 1), instance(A, 1), instance(B, 1));
+
+        assertThat(status.state()).isEqualTo(State.HEALTHY);
+        assertThat(status.title()).isEqualTo("Leader: web-0 (ride-through unsafe)");
+        assertThat(status.reason()).endsWith("The setting is too low.");
+        assertThat(status.runbook()).isEqualTo("IncumbentRideThroughUnavailable");
     }
 
     @Test
@@ -329,11 +425,11 @@ class StatusEvaluatorTest {
                 pause);
     }
 
-    private static InstanceRow instance(String id, double heartbeatAge) {
+    private InstanceRow instance(String id, double heartbeatAge) {
         return instance(id, heartbeatAge, "standing", false, Optional.empty());
     }
 
-    private static InstanceRow instance(
+    private InstanceRow instance(
             String id, double heartbeatAge, String candidacy, boolean inCooldown, Optional<Instant> termExpiredAt) {
         return new InstanceRow(
                 id,
@@ -353,7 +449,8 @@ class StatusEvaluatorTest {
                 Optional.of(TTL),
                 Optional.of(Duration.ofSeconds(1)),
                 Optional.of(Duration.ofSeconds(3)),
-                Optional.empty());
+                rideThrough,
+                Optional.ofNullable(storeErrors.get(id)));
     }
 
     /** Returns a gap of instance {@link #A}. The times are in seconds before now. */

@@ -49,7 +49,7 @@ class WorkHealthTest {
         var health = health(failures, stableAge, state, ledFor);
 
         assertThat(health.consecutiveFailures()).isEqualTo(count);
-        assertThat(health.findings(LEADER)).hasSize(degraded ? 1 : 0);
+        assertThat(health.findings(Optional.of(LEADER))).hasSize(degraded ? 1 : 0);
     }
 
     @ParameterizedTest
@@ -59,7 +59,8 @@ class WorkHealthTest {
             web-1 | running | ' It is now running on web-1. This state clears once the work has run for 1 min.'
             """)
     void saysWhereFailingWorkIsRunning(String leader, String state, String sentence) {
-        var finding = health("1 2 3", state).findings(leader(leader, 7)).getFirst();
+        var finding =
+                health("1 2 3", state).findings(Optional.of(leader(leader, 7))).getFirst();
 
         assertThat(finding.reason())
                 .isEqualTo(
@@ -86,14 +87,14 @@ class WorkHealthTest {
         var health = health(failures, state);
 
         assertThat(health.consecutiveFailures()).isEqualTo(count);
-        assertThat(health.findings(LEADER)).hasSize(count >= 3 ? 1 : 0);
+        assertThat(health.findings(Optional.of(LEADER))).hasSize(count >= 3 ? 1 : 0);
         assertThat(health.describe(Optional.of(LEADER)).orElseThrow().failures())
                 .hasSize(listed);
     }
 
     @Test
     void overdueStopIsDegradedAndNamesRemedy() {
-        var finding = health("", "overdue").findings(LEADER).getFirst();
+        var finding = health("", "overdue").findings(Optional.of(LEADER)).getFirst();
 
         assertThat(finding.state()).contains(State.DEGRADED);
         assertThat(finding.reason()).contains("failback");
@@ -124,7 +125,7 @@ class WorkHealthTest {
     private static WorkHealth health(String failures, @Nullable Long stableAge, @Nullable String state, long ledFor) {
         return new WorkHealth(new WorkSnapshot(
                 NOW,
-                Optional.of(new Holder(7, Duration.ofSeconds(ledFor), Optional.ofNullable(state))),
+                Optional.of(new Holder(7, Duration.ofSeconds(ledFor), Optional.ofNullable(state), Optional.empty())),
                 Optional.ofNullable(stableAge).map(NOW::minusSeconds),
                 Stream.of(failures.split(" "))
                         .filter(age -> !age.isEmpty())

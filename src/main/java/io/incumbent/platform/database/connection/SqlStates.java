@@ -30,7 +30,7 @@ public final class SqlStates {
     static final String CONNECTION_REJECTED = "08004";
     static final String PROTOCOL_VIOLATION = "08P01";
     static final String UNIQUE_VIOLATION = "23505";
-    static final String READ_ONLY_SQL_TRANSACTION = "25006";
+    public static final String READ_ONLY_SQL_TRANSACTION = "25006";
     static final String IDLE_IN_TRANSACTION_SESSION_TIMEOUT = "25P03";
     static final String TRANSACTION_TIMEOUT = "25P04";
     static final String INVALID_AUTHORIZATION_SPECIFICATION = "28000";
@@ -44,7 +44,7 @@ public final class SqlStates {
     static final String OUT_OF_MEMORY = "53200";
     static final String TOO_MANY_CONNECTIONS = "53300";
     static final String LOCK_NOT_AVAILABLE = "55P03";
-    static final String QUERY_CANCELED = "57014";
+    public static final String QUERY_CANCELED = "57014";
     static final String ADMIN_SHUTDOWN = "57P01";
     static final String CRASH_SHUTDOWN = "57P02";
     static final String CANNOT_CONNECT_NOW = "57P03";

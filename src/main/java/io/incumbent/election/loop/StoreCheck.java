@@ -1,0 +1,114 @@
+package io.incumbent.election.loop;
+
+import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.LeaseStoreType;
+import io.incumbent.election.store.StoreCalls;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.election.store.StoreCalls.Store;
+import io.incumbent.election.store.StoreError;
+import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Tests whether a standby could use a store to take over. Its regular requests do not show that, because they use open
+ * connections and are rejected before they write.
+ *
+ * <p>The result changes only what is reported. The instance keeps bidding, because the leader's crash may remove the
+ * obstacle, for example by freeing a connection.
+ */
+public final class StoreCheck implements PeriodicTask {
+    /** A single login can time out on a busy server. */
+    private static final int FAILURE_THRESHOLD = 3;
+
+    private static final int RENEWALS_PER_CHECK = 10;
+    private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
+
+    private final CallKind kind;
+    private final Store store;
+    private final Runnable check;
+    private final StoreCalls calls;
+    private final Timing timing;
+    private final Advertisement advertisement;
+    private final Duration interval;
+
+    private volatile Deadline dueAt;
+    private boolean inProgress;
+    private int failures;
+
+    StoreCheck(
+            CallKind kind,
+            Store store,
+            Runnable check,
+            StoreCalls calls,
+            Timing timing,
+            Advertisement advertisement,
+            long now) {
+        this.kind = kind;
+        this.store = store;
+        this.check = check;
+        this.calls = calls;
+        this.timing = timing;
+        this.advertisement = advertisement;
+        this.interval = Collections.min(List.of(timing.renewInterval().multipliedBy(RENEWALS_PER_CHECK), MAX_INTERVAL));
+        // The offset keeps the login apart from that of the split-brain check.
+        this.dueAt = Deadline.after(interval.dividedBy(2), now);
+    }
+
+    /** Creates the checks for the lease and for the term. */
+    public static List<StoreCheck> ofBothStores(
+            ElectionStores stores, LeaseStoreType leaseStore, Timing timing, Advertisement advertisement, long now) {
+        Runnable lease = () -> stores.lease().checkAccess(timeout(timing));
+        Runnable term = () -> stores.terms().checkAccess();
+        var leaseIn = CallKind.LEASE.store(leaseStore);
+        return List.of(
+                new StoreCheck(CallKind.LEASE, leaseIn, lease, stores.calls(), timing, advertisement, now),
+                new StoreCheck(CallKind.READ_BACK, Store.POSTGRES, term, stores.calls(), timing, advertisement, now));
+    }
+
+    /** A check is a login and a request, and an election allows one call timeout for each. */
+    private static Duration timeout(Timing timing) {
+        return timing.callTimeout().multipliedBy(2);
+    }
+
+    @Override
+    public Deadline dueAt() {
+        return dueAt;
+    }
+
+    @Override
+    public synchronized void run(Role role, long now) {
+        if (role instanceof Role.Leader) {
+            reset(now);
+            return;
+        }
+        dueAt = Deadline.after(timing.renewInterval(), now);
+        if (!inProgress) {
+            inProgress = true;
+            calls.check(kind, timeout(timing), check, error -> onResult(error, now));
+        }
+    }
+
+    private synchronized void onResult(Optional<String> error, long startedAt) {
+        inProgress = false;
+        if (error.isEmpty()) {
+            reset(startedAt);
+            return;
+        }
+        failures = Math.min(failures + 1, FAILURE_THRESHOLD);
+        if (failures == FAILURE_THRESHOLD) {
+            advertisement.setStoreError(kind.target(), Optional.of(StoreError.of(store, error.get())));
+        }
+    }
+
+    private void reset(long now) {
+        failures = 0;
+        advertisement.setStoreError(kind.target(), Optional.empty());
+        dueAt = Deadline.after(interval, now);
+    }
+}

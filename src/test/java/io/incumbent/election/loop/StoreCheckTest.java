@@ -1,0 +1,99 @@
+package io.incumbent.election.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.eligibility.Eligibility;
+import io.incumbent.election.protocol.SampleRoles;
+import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.election.store.StoreCalls.Store;
+import io.incumbent.election.store.StoreError;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class StoreCheckTest {
+    private static final Duration RENEW_INTERVAL = SampleRoles.TIMING.renewInterval();
+
+    private final Advertisement advertisement =
+            new Advertisement(new Eligibility(() -> 0, _ -> {}, true), 0, Optional.empty());
+    private final Deque<Runnable> pendingFailures = new ArrayDeque<>();
+    private final StoreCheck check = new StoreCheck(
+            CallKind.READ_BACK, Store.POSTGRES, () -> {}, this::call, SampleRoles.TIMING, advertisement, 0);
+
+    private boolean failing;
+    private boolean hanging;
+    private long now;
+
+    @Test
+    void reportsThirdFailureInARowUntilNextSuccess() {
+        failing = true;
+        runChecks(2);
+        failing = false;
+        runChecks(1);
+        failing = true;
+        runChecks(2);
+        assertThat(advertisement.storeError()).isEmpty();
+
+        runChecks(1);
+        assertThat(advertisement.storeError()).contains(new StoreError("postgres", "timeout"));
+        assertThat(advertisement.candidacy()).as("the instance still bids").isEqualTo(Eligibility.STANDING);
+
+        failing = false;
+        runChecks(1);
+        assertThat(advertisement.storeError()).isEmpty();
+    }
+
+    @Test
+    void retriesEveryRenewIntervalOnlyAfterFailure() {
+        runChecks(1);
+        assertThat(check.dueAt().remaining(now)).isEqualTo(RENEW_INTERVAL.multipliedBy(10));
+
+        failing = true;
+        runChecks(1);
+        assertThat(check.dueAt().remaining(now)).isEqualTo(RENEW_INTERVAL);
+    }
+
+    @Test
+    void runsOneCheckAtATime() {
+        hanging = true;
+        runChecks(3);
+        assertThat(pendingFailures).hasSize(1);
+
+        pendingFailures.remove().run();
+        runChecks(1);
+        assertThat(pendingFailures).hasSize(1);
+    }
+
+    @Test
+    void leaderIsNotCheckedAndForgetsItsError() {
+        failing = true;
+        runChecks(3);
+
+        check.run(SampleRoles.LEADER, now);
+
+        assertThat(advertisement.storeError()).isEmpty();
+    }
+
+    private void runChecks(int count) {
+        for (int i = 0; i < count; i++) {
+            now = check.dueAt().nanos();
+            check.run(SampleRoles.BIDDING, now);
+        }
+    }
+
+    private <T> void call(CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
+        assertThat(kind).isEqualTo(CallKind.READ_BACK);
+        assertThat(timeout).isEqualTo(SampleRoles.TIMING.callTimeout().multipliedBy(2));
+        if (hanging) {
+            pendingFailures.add(() -> callback.accept(Optional.empty()));
+        } else {
+            callback.accept(failing ? Optional.empty() : Optional.of(assertDoesNotThrow(call::call)));
+        }
+    }
+}
