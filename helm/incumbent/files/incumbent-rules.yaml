@@ -143,16 +143,25 @@ groups:
           runbook_url: docs/runbooks.md#incumbentinstancesstale
 
       # The second clause, whose value is 0, covers observed groups. It ignores jobs, and groups that have had no standby
-      # for a day, which presumably run a single instance on purpose.
+      # for a day, which presumably run a single instance on purpose. The third one covers a leader that cannot count the
+      # standbys, because it cannot open a new connection either.
       - alert: IncumbentNoTakeover
         expr: |
           max by (cluster, namespace, group) (incumbent_instances_may_take_over) < 1
           or on (cluster, group)
           0 * (
             max by (cluster, namespace, group) (last_over_time(incumbent_group_state{state="no_standby"}[2m]))
-            and on (cluster, namespace, group) max_over_time(incumbent_group_standbys[1d]) > 0
+            and on (cluster, namespace, group) (
+              max_over_time(incumbent_group_standbys[1d]) > 0 or last_over_time(incumbent_standby_store_error[2m])
+            )
             unless on (cluster, namespace, group) last_over_time(incumbent_group_state{state!="no_standby"}[2m])
             unless on (cluster, namespace, group) last_over_time(incumbent_job_failed[2m])
+          )
+          or on (cluster, group)
+          0 * (
+            max by (cluster, namespace, group) (incumbent_standby_store_error)
+            and on (cluster, namespace, group) incumbent_leader == 1
+            unless on (cluster, namespace, group) incumbent_instances_may_take_over >= 1
           )
         for: 2m
         labels:
@@ -160,8 +169,28 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} has no standby.
           description: >-
-            {{ $value }} standbys are eligible to take over. If the leader fails, the group will have no leader.
+            {{ $value }} standbys can take over. If the leader fails, the group will have no leader.
+            {{- range query (printf "max by (store, code) (incumbent_standby_store_error{cluster=%q,namespace=%q,group=%q})" $labels.cluster $labels.namespace $labels.group) }}
+            A standby cannot use {{ .Labels.store }} ({{ .Labels.code }}).{{ end }}
           runbook_url: docs/runbooks.md#incumbentnotakeover
+
+      # The leader and the observers report the state only if ride-through is configured. The subquery keeps the latest
+      # value during a change of leader, and ">= 0" drops NaN. The wait allows for rollouts and Redis maintenance.
+      - alert: IncumbentRideThroughUnavailable
+        expr: |
+          last_over_time((max by (cluster, namespace, group, state) (incumbent_ride_through_state{state!="available"} >= 0))[2m:15s]) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Ride-through is {{ $labels.state }} in group {{ $labels.group }}.
+          description: >-
+            {{ if eq $labels.state "unsafe" -}}
+            Redis has more replicas than incumbent.redis.replicas says, so a partition can cause two leaders
+            {{- else -}}
+            A PostgreSQL outage would stop the work
+            {{- end }} ({{ $labels.state }} = {{ $value }}). Run "incumbent status --group {{ $labels.group }}" to see why.
+          runbook_url: docs/runbooks.md#incumbentridethroughunavailable
 
       # Every instance and observer reports the group's value. The subquery keeps the latest one while all of them are
       # restarting, and ">= 0" drops NaN. The wait lets the work move to another instance and recover, which
