@@ -7,6 +7,8 @@ import io.incumbent.platform.config.ConfigFiles;
 import io.incumbent.platform.config.RenamedKeys;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.Causes;
+import io.incumbent.platform.logging.ConsoleOutput;
+import io.incumbent.platform.logging.ConsoleOutput.LogStream;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.NameService;
@@ -24,7 +26,6 @@ import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import io.quarkus.runtime.configuration.ConfigurationException;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,7 @@ public final class Main {
 
     private Main() {}
 
-    public static void main(String... args) throws IOException, InterruptedException {
+    public static void main(String... args) throws InterruptedException {
         if (args.length > 0 && args[0].equals(Supervisor.MODE_ARGUMENT)) {
             Supervisor.main(args);
         }
@@ -59,20 +60,26 @@ public final class Main {
             System.setProperty("io.netty.tmpdir", "/");
         }
         AcceptedConnections.enable();
+        if (args.length > 0 && args[0].equals("run")) {
+            queueOutput(LogStream.STDERR); // A usage error must not block a cron job either.
+        }
         // Run CLI commands before validating the environment, so that an unknown variable does not fail a container
         // health check.
         switch (Commands.run(readArguments(args), System.getenv(), System.out, System.err)) {
             case Action.Exit(int code) -> System.exit(code);
             case Action.Serve() -> {
+                queueOutput(LogStream.STDOUT);
                 prepareToStart();
                 checkInstanceSettings();
                 Quarkus.run(null, Main::exit);
             }
             case Action.Run(var options) -> {
+                queueOutput(LogStream.STDERR);
                 prepareToStart();
                 runProgram(options, args);
             }
             case Action.Observe() -> {
+                queueOutput(LogStream.STDOUT);
                 prepareToStart();
                 System.setProperty("quarkus.config.profile.parent", "observe");
                 checkInstanceSettings();
@@ -129,6 +136,14 @@ public final class Main {
     /** The driver takes a session with default_transaction_read_only for a standby. The queries detect a real one. */
     private static void allowReadOnlySessions() {
         System.setProperty("quarkus.datasource.jdbc.additional-jdbc-properties.targetServerType", "preferPrimary");
+    }
+
+    /** Commands that only print a result are not queued, because they must wait for a slow reader such as a pager. */
+    private static void queueOutput(LogStream logStream) {
+        // Tests and development mode replace the streams and the log handlers while they are in use.
+        if (LaunchMode.current() == LaunchMode.NORMAL) {
+            ConsoleOutput.install(logStream);
+        }
     }
 
     private static void discardOutput() {
@@ -249,6 +264,7 @@ public final class Main {
     }
 
     private static void exit(int code, Throwable cause) {
+        ConsoleOutput.beginExit();
         if (cause != null && !isCausedByShutdown(cause)) {
             var explanation = StartupErrorMessage.explain(cause);
             if (explanation.isEmpty()) {

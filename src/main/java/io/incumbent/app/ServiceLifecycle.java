@@ -13,6 +13,7 @@ import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.schema.DatabaseSetup;
+import io.incumbent.platform.logging.ConsoleOutput;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogQueue;
@@ -82,7 +83,6 @@ class ServiceLifecycle {
     private final boolean httpEnabled;
     private final boolean managementEnabled;
     private final boolean developmentMode = LaunchMode.current() == LaunchMode.DEVELOPMENT;
-    private Optional<LogQueue> logQueue = Optional.empty();
     private boolean started;
     private boolean stopping;
 
@@ -137,6 +137,7 @@ class ServiceLifecycle {
             @Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) StartupEvent event,
             ServerTls tls,
             ProxiedWork work) {
+        LogQueue.install();
         if (httpEnabled) {
             tls.loadForApi();
         }
@@ -155,10 +156,6 @@ class ServiceLifecycle {
             } catch (RuntimeException e) {
                 proxy.stop(); // No shutdown event follows, and development mode starts again in the same JVM.
                 throw e;
-            }
-            if (LaunchMode.current() == LaunchMode.NORMAL) {
-                // Not installed in tests or dev mode, which replace the log handlers while they are in use.
-                logQueue = Optional.of(LogQueue.install());
             }
             // Under "incumbent run", only warnings and errors are logged by default.
             LOG.log(
@@ -280,7 +277,7 @@ class ServiceLifecycle {
         proxy.stop();
         sessions.stop();
         database.stop();
-        logQueue.ifPresent(LogQueue::beginShutdown);
+        ConsoleOutput.beginExit();
     }
 
     private static void exitOnDatabaseTimeout() {

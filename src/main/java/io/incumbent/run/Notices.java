@@ -4,6 +4,6 @@ package io.incumbent.run;
 @FunctionalInterface
 public interface Notices {
 
-    /** Writes one line to standard error. */
+    /** Writes one line to standard error, in order with the log, and without blocking on it. */
     void print(String message);
 }

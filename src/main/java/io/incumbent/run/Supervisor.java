@@ -76,7 +76,19 @@ public final class Supervisor {
      * @param arguments the last four are the address of the pipes, the stop timeout in nanoseconds, whether
      *     {@code --once} is set, and the kill mode
      */
-    public static void main(String... arguments) throws IOException, InterruptedException {
+    public static void main(String... arguments) throws InterruptedException {
+        try {
+            Runtime.getRuntime().halt(connectAndRun(arguments));
+        } catch (IOException | RuntimeException e) {
+            // The report of an uncaught exception could block, and Incumbent would assume that the program is running.
+            var threads = new SupervisorThreads(() -> {});
+            threads.warn("the supervisor cannot start: " + e);
+            threads.flushWarnings();
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    private static int connectAndRun(String... arguments) throws IOException, InterruptedException {
         // Rename the process so that "killall java" does not kill it.
         try (var processName = new FileOutputStream("/proc/self/comm")) {
             processName.write("incumbent-guard".getBytes(StandardCharsets.US_ASCII));
@@ -93,7 +105,7 @@ public final class Supervisor {
                 Duration.ofNanos(Long.parseLong(values.get(1))),
                 Boolean.parseBoolean(values.get(2)),
                 KillMode.valueOf(values.get(3)));
-        Runtime.getRuntime().halt(pipes.isPresent() ? new Supervisor(supervision, pipes.get()).run() : 0);
+        return pipes.isPresent() ? new Supervisor(supervision, pipes.get()).run() : 0;
     }
 
     private int run() throws InterruptedException {

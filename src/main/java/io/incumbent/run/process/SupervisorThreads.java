@@ -9,8 +9,14 @@ import java.util.concurrent.TimeUnit;
 /** Runs the supervisor's blocking work, so that it cannot delay the deadline. */
 public final class SupervisorThreads {
 
-    /** How long to wait at exit for warnings to be written, because standard error may be blocked. */
-    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+    /**
+     * How long to wait at exit for warnings to be written, because standard error may be blocked. The release of
+     * leadership waits for this exit, so the time is part of the limit that {@code ConsoleOutput} describes.
+     */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(400);
+
+    /** Short waits are counted instead of measuring the time, so that a pause of the process does not use it up. */
+    private static final Duration FLUSH_STEP = Duration.ofMillis(50);
 
     private final ExecutorService spawner = startWorker("spawner");
     private final ExecutorService signaler = startWorker("signaler");
@@ -74,6 +80,9 @@ public final class SupervisorThreads {
 
     public void flushWarnings() throws InterruptedException {
         logger.shutdown();
-        var _ = logger.awaitTermination(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        long steps = FLUSH_TIMEOUT.dividedBy(FLUSH_STEP);
+        while (steps > 0 && !logger.awaitTermination(FLUSH_STEP.toMillis(), TimeUnit.MILLISECONDS)) {
+            steps--;
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.incumbent.platform.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -14,7 +15,8 @@ class LogQueueTest {
 
     private final List<String> written = new CopyOnWriteArrayList<>();
     private final CountDownLatch outputUnblocked = new CountDownLatch(1);
-    private final LogQueue queue = new LogQueue(new ExtHandler() {
+    private final OutputQueue output = new OutputQueue("log", Duration.ofMinutes(1));
+    private final LogQueue queue = new LogQueue(output, new ExtHandler() {
         @Override
         protected void doPublish(ExtLogRecord record) {
             try {
@@ -36,7 +38,7 @@ class LogQueueTest {
         assertThat(written).isEmpty();
         outputUnblocked.countDown();
 
-        queue.beginShutdown();
+        output.makeSynchronous();
         assertThat(written).containsExactly("leadership lost");
         log("stopped");
         assertThat(written).containsExactly("leadership lost", "stopped");
