@@ -10,6 +10,7 @@ import io.incumbent.run.process.Leftovers;
 import io.incumbent.run.process.ProcessTree;
 import io.incumbent.run.process.SupervisorPipes;
 import io.incumbent.run.process.SupervisorThreads;
+import io.incumbent.run.process.UndeliveredSignals;
 import io.incumbent.run.protocol.Command;
 import io.incumbent.run.protocol.Event;
 import io.incumbent.run.protocol.KillMode;
@@ -30,6 +31,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +63,11 @@ public final class Supervisor {
     private final SupervisorThreads threads = new SupervisorThreads(() -> post(new Message.Kill()));
     private final Alarm alarm = new Alarm();
     private final DeadManSwitch deadManSwitch = new DeadManSwitch(threads::warn);
-    private final Set<ProcessHandle> terminatedOrphans = new HashSet<>(); // Only the signaler thread uses it.
+
+    // Only the signaler thread uses these two.
+    private final Set<ProcessHandle> terminatedOrphans = new HashSet<>();
+    private final UndeliveredSignals undelivered = new UndeliveredSignals(threads::warn);
+
     private volatile @Nullable Launch launch;
     private volatile boolean reportedListingFailure;
 
@@ -163,16 +169,14 @@ public final class Supervisor {
             case Command.ArmDeadManSwitch _ ->
                 threads.submit("arm the kill switch", () -> deadManSwitch.arm(ProcessTree.groups()));
             case Command.SignalProcess(var pid, var number) ->
-                threads.submit("forward an OS signal", () -> ProcessTree.signalChild(pid, number));
-            case Command.SignalChildren(var number) ->
-                threads.submit("forward an OS signal", () -> ProcessTree.signalChildren(number));
+                signal(number, () -> ProcessTree.signalChild(pid, number));
+            case Command.SignalChildren(var number) -> signal(number, () -> ProcessTree.signalChildren(number));
             case Command.CheckForDaemon(var session) ->
                 threads.submitRequired(() -> post(new Event.DaemonChecked(ProcessTree.hasProcessOutside(session))));
-            case Command.TerminateAll _ -> threads.submit("send SIGTERM", ProcessTree::terminateAll);
-            case Command.TerminateMain(var pid) ->
-                threads.submit("send SIGTERM", () -> ProcessTree.terminateChild(pid));
+            case Command.TerminateAll _ -> signal(Kernel.SIGTERM, ProcessTree::terminateAll);
+            case Command.TerminateMain(var pid) -> signal(Kernel.SIGTERM, () -> ProcessTree.terminateChild(pid));
             case Command.TerminateOrphans _ ->
-                threads.submit("send SIGTERM", () -> ProcessTree.terminateNewChildren(terminatedOrphans));
+                signal(Kernel.SIGTERM, () -> ProcessTree.terminateNewChildren(terminatedOrphans));
             case Command.ReportJobExit(var exitCode) -> pipes.reportJobExit(exitCode);
             case Command.ReportLeftovers _ ->
                 threads.submit("list the remaining processes", () -> report(new Leftovers()));
@@ -182,6 +186,12 @@ public final class Supervisor {
                 threads.warn(
                         ProcessTree.describeSurvivors(ProcessHandle.current().descendants()));
         }
+    }
+
+    /** @param sender sends the signal, and returns the processes that did not receive it */
+    private void signal(int number, Supplier<List<ProcessHandle>> sender) {
+        var description = number == Kernel.SIGTERM ? "send SIGTERM" : "forward an OS signal";
+        threads.submit(description, () -> undelivered.report(number, sender.get()));
     }
 
     private void killLeftovers() {
@@ -204,7 +214,10 @@ public final class Supervisor {
 
     private void killAll() {
         try {
-            ProcessTree.killAll();
+            var failed = ProcessTree.killAll();
+            if (!failed.isEmpty()) {
+                threads.submit("report that SIGKILL failed", () -> undelivered.report(Kernel.SIGKILL, failed));
+            }
         } catch (RuntimeException e) {
             // The processes could not be listed, for example because too many files are open. The command is repeated.
             if (!reportedListingFailure) {

@@ -4,13 +4,15 @@ import static java.util.stream.Collectors.joining;
 
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.Processes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Operations on all descendants of the supervisor. A signal cannot be sent to a process that has just exited or belongs
- * to another user. Neither is an error here: the supervisor waits for every process, and reports those that remain.
+ * to another user. The methods that send one return those processes, for {@link UndeliveredSignals}.
  */
 public final class ProcessTree {
 
@@ -18,12 +20,12 @@ public final class ProcessTree {
 
     private ProcessTree() {}
 
-    public static void terminateAll() {
-        ProcessHandle.current().descendants().forEach(ProcessTree::terminate);
+    public static List<ProcessHandle> terminateAll() {
+        return send(ProcessHandle.current().descendants(), ProcessTree::terminate);
     }
 
-    public static void terminateChild(int pid) {
-        ProcessHandle.current().children().filter(child -> child.pid() == pid).forEach(ProcessTree::terminate);
+    public static List<ProcessHandle> terminateChild(int pid) {
+        return send(child(pid), ProcessTree::terminate);
     }
 
     /**
@@ -31,35 +33,45 @@ public final class ProcessTree {
      *
      * @param terminated the children that have received SIGTERM, which this method updates
      */
-    public static void terminateNewChildren(Set<ProcessHandle> terminated) {
+    public static List<ProcessHandle> terminateNewChildren(Set<ProcessHandle> terminated) {
         var children = Set.copyOf(ProcessHandle.current().children().toList());
         terminated.retainAll(children);
-        for (var child : children) {
-            if (terminated.add(child)) {
-                terminate(child);
-            }
-        }
+        return send(children.stream().filter(terminated::add), ProcessTree::terminate);
     }
 
-    private static void terminate(ProcessHandle process) {
-        process.destroy();
+    private static boolean terminate(ProcessHandle process) {
+        boolean sent = process.destroy();
         // A stopped process cannot handle SIGTERM until it is resumed.
         var _ = Processes.signal(process.pid(), Kernel.SIGCONT);
+        return sent;
     }
 
-    public static void killAll() {
-        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    public static List<ProcessHandle> killAll() {
+        return send(ProcessHandle.current().descendants(), ProcessHandle::destroyForcibly);
     }
 
-    public static void signalChildren(int signal) {
-        ProcessHandle.current().children().forEach(child -> Processes.signal(child.pid(), signal));
+    public static List<ProcessHandle> signalChildren(int signal) {
+        return send(ProcessHandle.current().children(), child -> Processes.signal(child.pid(), signal));
     }
 
     /** Signals a process only if it is still a child, because its ID may be reused after it has been reaped. */
-    public static void signalChild(int pid, int signal) {
-        if (ProcessHandle.current().children().anyMatch(child -> child.pid() == pid)) {
-            var _ = Processes.signal(pid, signal);
+    public static List<ProcessHandle> signalChild(int pid, int signal) {
+        return send(child(pid), child -> Processes.signal(child.pid(), signal));
+    }
+
+    private static Stream<ProcessHandle> child(int pid) {
+        return ProcessHandle.current().children().filter(child -> child.pid() == pid);
+    }
+
+    /** Returns the processes for which the sender returned false. */
+    private static List<ProcessHandle> send(Stream<ProcessHandle> processes, Predicate<ProcessHandle> sender) {
+        var failed = new ArrayList<ProcessHandle>();
+        for (var process : processes.toList()) {
+            if (!sender.test(process)) {
+                failed.add(process);
+            }
         }
+        return failed;
     }
 
     public static boolean hasProcessOutside(int session) {
@@ -83,12 +95,16 @@ public final class ProcessTree {
 
     /** Returns the error message for processes that SIGKILL did not stop. */
     public static String describeSurvivors(Stream<ProcessHandle> survivors) {
-        var pids = survivors
-                .limit(MAX_REPORTED_PROCESSES)
-                .map(process -> Long.toString(process.pid()))
-                .collect(joining(", "));
+        var pids = pidsOf(survivors);
         return "the program is still running after SIGKILL (PID " + (pids.isEmpty() ? "not visible in /proc" : pids)
                 + "). Its processes may belong to another user or be blocked in the kernel."
                 + " Stop them manually, because another instance can start the program when the lease expires";
+    }
+
+    static String pidsOf(Stream<ProcessHandle> processes) {
+        return processes
+                .limit(MAX_REPORTED_PROCESSES)
+                .map(process -> Long.toString(process.pid()))
+                .collect(joining(", "));
     }
 }
