@@ -73,8 +73,9 @@ public final class Main {
                 checkInstanceSettings();
                 Quarkus.run(null, Main::exit);
             }
-            case Action.Run(var options) -> {
+            case Action.Run(var options, boolean quiet) -> {
                 queueOutput(LogStream.STDERR);
+                setVerbosity(quiet);
                 prepareToStart();
                 runProgram(options, args);
             }
@@ -143,6 +144,14 @@ public final class Main {
         // Tests and development mode replace the streams and the log handlers while they are in use.
         if (LaunchMode.current() == LaunchMode.NORMAL) {
             ConsoleOutput.install(logStream);
+        }
+    }
+
+    private static void setVerbosity(boolean quiet) {
+        if (quiet) {
+            System.setProperty("quarkus.log.console.level", "WARN"); // An option takes precedence over the settings.
+        } else {
+            Log.logProgressAsWarnings();
         }
     }
 

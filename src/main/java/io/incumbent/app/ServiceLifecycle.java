@@ -43,7 +43,6 @@ import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.jboss.logging.Logger.Level;
 
 /**
  * Starts and stops the components of this process in the required order. No other class observes the Quarkus lifecycle
@@ -157,10 +156,7 @@ class ServiceLifecycle {
                 proxy.stop(); // No shutdown event follows, and development mode starts again in the same JVM.
                 throw e;
             }
-            // Under "incumbent run", only warnings and errors are logged by default.
-            LOG.log(
-                    runMode == RunMode.RUN ? Level.WARN : Level.INFO,
-                    LogMessage.of("instance starting").with("group", identity.group()));
+            LOG.progress(LogMessage.of("instance starting").with("group", identity.group()));
             database.start(ServiceLifecycle::exitOnDatabaseTimeout);
             // A live reload keeps the HTTP server, so no event reports that it is listening.
             if (!httpEnabled || developmentMode) {

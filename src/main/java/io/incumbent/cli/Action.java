@@ -12,8 +12,12 @@ public sealed interface Action {
     /** Starts an instance. */
     record Serve() implements Action {}
 
-    /** Starts an instance that runs a program while it is the leader. */
-    record Run(ProgramOptions options) implements Action {}
+    /**
+     * Starts an instance that runs a program while it is the leader.
+     *
+     * @param quiet whether to print only warnings and errors
+     */
+    record Run(ProgramOptions options, boolean quiet) implements Action {}
 
     /** Starts an observer. */
     record Observe() implements Action {}

@@ -24,10 +24,10 @@ public final class Commands {
         if (arguments.size() > 1 && arguments.getFirst().equals("run")) {
             var rest = arguments.subList(1, arguments.size());
             if (!rest.getFirst().startsWith("-")) {
-                return new Action.Run(ProgramOptions.of(rest));
+                return new Action.Run(ProgramOptions.of(rest), false);
             }
             if (rest.size() > 1 && rest.getFirst().equals("--")) {
-                return new Action.Run(ProgramOptions.of(rest.subList(1, rest.size())));
+                return new Action.Run(ProgramOptions.of(rest.subList(1, rest.size())), false);
             }
         }
         return new Dispatcher(arguments, environment, out, err).dispatch();

@@ -132,7 +132,7 @@ final class Dispatcher {
 
     private Action execute(Invocation invocation) {
         return switch (invocation.command()) {
-            case RUN -> new Action.Run(RunOptions.read(invocation));
+            case RUN -> new Action.Run(RunOptions.read(invocation), invocation.has(Options.QUIET));
             case CHECK -> new Action.Check(invocation.wantsJson(), invocation.has(Options.ALL));
             case MIGRATE -> new Action.Migrate();
             case RETIRE -> retire(invocation);

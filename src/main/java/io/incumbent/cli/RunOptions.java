@@ -94,6 +94,9 @@ final class RunOptions {
                                 value is kept until you change it, or remove it with 0.""")
                         .build(),
                 flag(STDIN, "With --once, pass standard input to the job. By default, its input is empty."),
+                flag(Options.QUIET, """
+                        Print only warnings and errors, so that cron sends no mail for a normal run. The program's \
+                        own output is not affected."""),
                 flag(PASS_SETTINGS, "Keep Incumbent's settings, including passwords, in the program's environment."));
     }
 

@@ -46,10 +46,12 @@ record ApplicationExit(
     @Override
     public void jobEnded(JobEnding ending) {
         var report = JobReport.of(ending, leadership.state());
-        if (report.routine()) {
-            LOG.info(report.message());
-        } else {
+        if (!report.routine()) {
             notices.print(report.message());
+        } else if (ending instanceof JobEnding.Skipped) {
+            LOG.progress(report.message());
+        } else {
+            LOG.info(report.message());
         }
         switch (ending) {
             // Earlier releases count a term that ends as "exited" as a run, so only these two cases end it that way.

@@ -20,7 +20,7 @@ final class ProgramLog {
         switch (command) {
             case ProgramCommand.Start(var trust) -> {
                 if (hasStarted || wasDelayed) {
-                    LOG.warn(LogMessage.of("starting the program again").with("term", trust.term()));
+                    LOG.progress(LogMessage.of("starting the program again").with("term", trust.term()));
                 }
                 hasStarted = true;
             }

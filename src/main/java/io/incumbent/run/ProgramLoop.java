@@ -134,7 +134,7 @@ public final class ProgramLoop {
     /** Stops the program permanently, and otherwise behaves like {@link #drain}. */
     public void stop() throws InterruptedException {
         requestAndAwaitExit(Goal.STOP);
-        LOG.warn("stopped");
+        LOG.progress("stopped");
     }
 
     /** Kills the program without waiting for the stop timeout. */

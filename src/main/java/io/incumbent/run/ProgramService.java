@@ -105,7 +105,7 @@ public class ProgramService {
                 .filter(message -> !message.equals(lastMessage))
                 .ifPresent(message -> {
                     lastMessage = message;
-                    LOG.warn(message); // Under "incumbent run", only warnings and errors are logged by default.
+                    LOG.progress(message);
                 }));
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Tests {@code incumbent run --once} with real processes, at the log level of the manual's crontab. */
+/** Tests {@code incumbent run --once} with real processes, at a log level that shows only notices and errors. */
 @NeedsProcesses
 @Extended
 @EnabledOnOs(OS.LINUX)

@@ -22,6 +22,8 @@ public final class Log {
     /** Logs changes of leadership under the documented category {@code io.incumbent.coordinator}. */
     private static final String LEADERSHIP_LOG_PACKAGE = ROOT_PACKAGE + "election.monitoring";
 
+    private static volatile Level progressLevel = Level.INFO;
+
     private final Logger logger;
 
     private Log(String name) {
@@ -55,6 +57,11 @@ public final class Log {
         return name;
     }
 
+    /** Raises {@link #progress} to WARN, for {@code incumbent run}, which hides INFO by default. */
+    public static void logProgressAsWarnings() {
+        progressLevel = Level.WARN;
+    }
+
     public boolean isDebugEnabled() {
         return logger.isDebugEnabled();
     }
@@ -85,6 +92,15 @@ public final class Log {
 
     public void info(LogMessage message) {
         log(Level.INFO, message);
+    }
+
+    /** Logs a normal event that {@code incumbent run} shows unless {@code --quiet} is set. */
+    public void progress(String text) {
+        log(progressLevel, text, null);
+    }
+
+    public void progress(LogMessage message) {
+        log(progressLevel, message);
     }
 
     public void warn(String text) {
