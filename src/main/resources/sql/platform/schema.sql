@@ -164,10 +164,19 @@ SELECT r.rolname FROM pg_class c, aclexplode(c.relacl) a JOIN pg_roles r ON r.oi
 -- name: select_unrelated_access
 -- Lists the table and column privileges of other roles that can use the schema. The owner and the current user are not
 -- reported, and neither is a role from which the current user inherits its own access. Grantee 0 is PUBLIC.
-SELECT string_agg(DISTINCT coalesce(quote_ident(r.rolname), 'PUBLIC'), ', ') AS roles,
-       string_agg(DISTINCT c.relnamespace::regnamespace || '.' || c.relname, ', ') AS tables
+-- A role that has only the observer's documented privileges is not reported either, because it cannot write or read
+-- webhook bodies. If a role is reported, all of its tables are listed, so that the suggested REVOKE is complete.
+WITH privileges AS (
+SELECT coalesce(quote_ident(r.rolname), 'PUBLIC') AS role_name,
+       c.relnamespace::regnamespace || '.' || c.relname AS table_name,
+       bool_and(a.grantee <> 0 AND a.privilege_type = 'SELECT'
+                AND (c.relname IN ('deliveries', 'delivery_pauses', 'instance_metadata', 'leadership', 'leadership_gap',
+                                   'leadership_history', 'leadership_jobs', 'leadership_orders', 'work_failures')
+                     OR (c.relname = 'signals' AND l.column_name IN ('id', 'received_at'))))
+           OVER (PARTITION BY a.grantee) AS is_observer
   FROM pg_class c,
-       LATERAL (SELECT c.relacl UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = c.oid) l (acl),
+       LATERAL (SELECT c.relacl, ''::name
+                 UNION ALL SELECT attacl, attname FROM pg_attribute WHERE attrelid = c.oid) l (acl, column_name),
        aclexplode(l.acl) a LEFT JOIN pg_roles r ON r.oid = a.grantee
  WHERE c.oid IN (SELECT to_regclass(unnest(ARRAY[
        'database_identity', 'deliveries', 'delivery_pauses', 'incumbent_schema_history', 'instance_failures',
@@ -178,7 +187,10 @@ SELECT string_agg(DISTINCT coalesce(quote_ident(r.rolname), 'PUBLIC'), ', ') AS 
    AND CASE WHEN a.grantee = 0 THEN true
             WHEN r.oid = c.relowner OR r.rolname = current_user OR r.rolname = ANY (:expected_roles::text[]) THEN false
             WHEN pg_has_role(r.oid, 'USAGE') AND NOT pg_has_role(c.relowner, 'USAGE') THEN false
-            ELSE has_schema_privilege(r.oid, c.relnamespace, 'USAGE') END
+            ELSE has_schema_privilege(r.oid, c.relnamespace, 'USAGE') END)
+SELECT string_agg(DISTINCT role_name, ', ') AS roles, string_agg(DISTINCT table_name, ', ') AS tables
+  FROM privileges
+ WHERE NOT is_observer
 HAVING count(*) > 0;
 
 -- name: select_tightest_connection_limit

@@ -53,7 +53,7 @@ final class Grants {
         findUnrelatedAccess(connection, isInstance).ifPresent(warning -> LOG.warn(warning.toLogMessage()));
     }
 
-    /** Returns a message if unrelated roles can read or write the tables. */
+    /** Returns a message if unrelated roles can write the tables, or read more than the observer's role needs. */
     static Optional<Diagnosis> findUnrelatedAccess(Connection connection, boolean isInstance) throws SQLException {
         var expectedRoles = isInstance ? List.<String>of() : instanceRoles(connection);
         var query = SELECT_UNRELATED_ACCESS.with("expected_roles", expectedRoles.toArray(String[]::new));

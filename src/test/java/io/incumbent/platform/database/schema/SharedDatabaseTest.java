@@ -5,16 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
+import io.incumbent.documentation.Document;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SharedDatabaseTest {
 
     private static final String NAME = "incumbent.schema.name";
+    private static final String OBSERVER = "incumbent_observer";
     private static final String READY = "schema version " + SchemaVersion.REQUIRED_VERSION;
     private static final String INSERT_TERM = "INSERT INTO leadership (group_name, term, bid, instance, hostname,"
             + " elected_at, renewed_at, expires_at) VALUES ('orders', 7, 'a/1', 'a', 'h', now(), now(), 'infinity')";
@@ -42,6 +48,7 @@ class SharedDatabaseTest {
     @BeforeAll
     static void startServer() {
         server = PostgresServer.start();
+        PostgresServer.execute(server.newDatabase(), "CREATE ROLE " + OBSERVER + " LOGIN");
     }
 
     @BeforeEach
@@ -174,6 +181,64 @@ class SharedDatabaseTest {
             assertThat(log.lines())
                     .filteredOn(line -> line.matches(".*(analyst|anon|runtime).*"))
                     .hasSize(1);
+        }
+    }
+
+    @Test
+    void acceptsDocumentedGrantsForObserver() throws SQLException {
+        assertThat(setUp(Map.of())).isEqualTo(READY);
+        grantObserverPrivileges();
+
+        try (var log = new LogCapture(Grants.class)) {
+            assertThat(setUp(Map.of())).isEqualTo(READY);
+            assertThat(log.lines()).noneMatch(line -> line.contains(OBSERVER));
+        }
+        assertThat(unrelatedAccess()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT ON signals",
+                "SELECT (body) ON signals",
+                "SELECT ON signal_requests",
+                "UPDATE (received_at) ON signals",
+                "UPDATE (term) ON leadership",
+                "INSERT ON leadership_orders",
+                "DELETE ON deliveries"
+            })
+    void warnsAboutObserverThatCanReadBodiesOrWrite(String privilege) throws SQLException {
+        assertThat(setUp(Map.of())).isEqualTo(READY);
+        grantObserverPrivileges();
+        PostgresServer.execute(url, "GRANT " + privilege + " TO " + OBSERVER);
+
+        var warning = unrelatedAccess().orElseThrow();
+        assertThat(warning).contains(OBSERVER);
+
+        PostgresServer.execute(url, warning.split("`", -1)[1]);
+        assertThat(unrelatedAccess()).isEmpty();
+    }
+
+    @Test
+    void warnsIfEveryRoleHasTheGrantsForObserver() throws SQLException {
+        assertThat(setUp(Map.of())).isEqualTo(READY);
+        PostgresServer.execute(url, observerGrants().replace(OBSERVER, "PUBLIC"));
+
+        assertThat(unrelatedAccess().orElseThrow()).contains("PUBLIC");
+    }
+
+    private void grantObserverPrivileges() {
+        PostgresServer.execute(url, "GRANT USAGE ON SCHEMA public TO " + OBSERVER, observerGrants());
+    }
+
+    private static String observerGrants() {
+        return Document.read(Path.of("docs/monitoring.md")).blockStartingWith("GRANT SELECT");
+    }
+
+    /** Returns the warning of {@code incumbent check}. */
+    private Optional<String> unrelatedAccess() throws SQLException {
+        try (var connection = DriverManager.getConnection(url, PostgresServer.USER, "")) {
+            return Grants.findUnrelatedAccess(connection, true).map(Diagnosis::text);
         }
     }
 
