@@ -77,8 +77,10 @@ enum Command {
             "Serve a web page and metrics for every group and job.",
             """
             The page is on port 8080, and the metrics are at /q/metrics on port 9000. The observer only reads from \
-            PostgreSQL. It never joins an election and needs no Redis.""",
-            "incumbent observe --port 8090"),
+            PostgreSQL. It never joins an election and needs no Redis.
+
+            An instance uses the same two ports. On a host that runs one, change both, as in the example.""",
+            "QUARKUS_MANAGEMENT_PORT=9010 incumbent observe --port 8090"),
 
     STEP_DOWN(
             Group.MANAGE,
