@@ -35,7 +35,8 @@ public final class HealthUrlProbe implements Probe {
     @Override
     public Result run() throws InterruptedException {
         var headers = MultiMap.caseInsensitiveMultiMap().set("User-Agent", "incumbent");
-        return client.await(client.get(url, headers).map(response -> resultOf(response.statusCode())));
+        return client.checkHttp(
+                requests -> requests.get(url, headers).map(response -> resultOf(response.statusCode())));
     }
 
     private static Result resultOf(int status) {

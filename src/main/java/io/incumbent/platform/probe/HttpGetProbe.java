@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
  */
 final class HttpGetProbe implements Probe {
 
-    private static final int MAX_REQUESTS = 10;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
     /** The kubelet accepts these in a URL, but {@link URI} does not. */
@@ -46,15 +45,15 @@ final class HttpGetProbe implements Probe {
 
     @Override
     public Result run() throws InterruptedException {
-        return client.await(request(url, 1));
+        return client.checkHttp(requests -> request(requests, url, 1));
     }
 
-    private Future<Result> request(URI target, int number) {
-        return client.get(target, headers).compose(response -> {
+    private Future<Result> request(ProbeClient.Requests requests, URI target, int number) {
+        return requests.get(target, headers).compose(response -> {
             var next = redirectOnSameHost(target, response);
             if (next.isPresent()) {
-                return number < MAX_REQUESTS
-                        ? request(next.get(), number + 1)
+                return number < ProbeClient.MAX_REQUESTS
+                        ? request(requests, next.get(), number + 1)
                         : Future.succeededFuture(new Failed("too many redirects"));
             }
             int status = response.statusCode();

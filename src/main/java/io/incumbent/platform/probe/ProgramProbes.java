@@ -54,7 +54,7 @@ public record ProgramProbes(
             case ContainerProbe.HttpGet get -> new HttpGetProbe(new ProbeClient(vertx, timeout), get);
             case ContainerProbe.TcpSocket(var address) -> {
                 var client = new ProbeClient(vertx, timeout);
-                yield () -> client.await(client.connect(address).map(Probe.PASSED));
+                yield () -> client.checkTcp(address);
             }
         };
     }

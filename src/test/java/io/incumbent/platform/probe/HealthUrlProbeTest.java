@@ -66,7 +66,7 @@ class HealthUrlProbeTest {
     }
 
     @Test
-    void doesNotReadEndlessBody() throws Exception {
+    void stopsReadingEndlessBody() throws Exception {
         application.respondWith(_ -> new Reply.EndlessBody(200));
 
         assertThat(probe(LONG_TIMEOUT).run()).isEqualTo(Probe.PASSED);
