@@ -12,13 +12,18 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Starts the health checks, one at a time. A check that outlasts the interval is followed by the next one. */
+/** Starts the health checks, one at a time. The longer a check takes, the longer the pause after it. */
 public final class HealthCheckTask implements PeriodicTask {
 
     /** Requests wait for a starting program, so it is checked this often at first, and less often as time passes. */
     private static final Duration MIN_START_INTERVAL = Duration.ofMillis(50);
 
     private static final Duration MAX_START_INTERVAL = Duration.ofSeconds(1);
+
+    /** A start competes with its checks for CPU time, so they are this many of their durations apart. */
+    private static final int DURATIONS_BETWEEN_STARTS = 5;
+
+    private record LastCheck(long run, Duration duration) {}
 
     private final ApplicationHealth health;
     private final WorkTracker work;
@@ -27,6 +32,7 @@ public final class HealthCheckTask implements PeriodicTask {
     private final Consumer<Event> inbox;
 
     private volatile boolean inProgress;
+    private volatile LastCheck last = new LastCheck(0, Duration.ZERO);
     private long startedAt;
 
     public HealthCheckTask(
@@ -46,7 +52,25 @@ public final class HealthCheckTask implements PeriodicTask {
             // The end of the check, or the start of the program, wakes the election loop.
             return Deadline.after(Deadline.MAX_DELAY, ticker.nanos());
         }
-        return Deadline.after(interval(current), startedAt);
+        return Deadline.after(interval(current), startedAt).later(Deadline.after(minSpacing(current), startedAt));
+    }
+
+    /**
+     * Returns the least time from the start of the last check to the start of the next one. It includes a pause as long
+     * as the check, up to the interval, and otherwise never exceeds the interval.
+     */
+    private Duration minSpacing(WorkMachine current) {
+        // Pauses between the few checks that confirm a failure would delay the failover after a hang.
+        boolean confirmsFailure = current.failedChecks() > 0 && current.isHealthy();
+        boolean restarted =
+                current.checksProgram() && last.run() != current.run().number();
+        if (confirmsFailure || restarted) {
+            return Duration.ZERO;
+        }
+        long interval = current.health().orElseThrow().interval().toNanos();
+        long duration = last.duration().toNanos();
+        long withPause = duration + Math.min(duration, interval);
+        return Duration.ofNanos(Math.max(withPause, Math.min(DURATIONS_BETWEEN_STARTS * duration, interval)));
     }
 
     private static Duration interval(WorkMachine current) {
@@ -66,19 +90,20 @@ public final class HealthCheckTask implements PeriodicTask {
         startedAt = now;
         inProgress = true;
         try {
-            threads.execute(() -> check(run));
+            threads.execute(() -> check(run, now));
         } catch (RuntimeException | Error e) {
             inProgress = false; // No thread could be created.
             throw e;
         }
     }
 
-    private void check(long run) {
+    private void check(long run, long start) {
         try {
             health.check(run);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
+            last = new LastCheck(run, Duration.ofNanos(ticker.nanos() - start));
             inProgress = false;
         }
         inbox.accept(new Event.Tick());
