@@ -3,8 +3,10 @@ package io.incumbent.run;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.os.Processes;
+import io.incumbent.platform.probe.CommandOutput;
 import io.incumbent.platform.probe.Probe;
 import io.incumbent.platform.probe.ProgramProbes;
+import io.incumbent.platform.time.Ticker;
 import io.incumbent.run.process.ProgramEnvironment;
 import io.quarkus.runtime.annotations.CommandLineArguments;
 import io.vertx.core.Vertx;
@@ -22,9 +24,14 @@ import java.util.Optional;
 @Singleton
 final class HealthCommandRunner {
 
+    private final Ticker ticker;
     private volatile Optional<Target> target = Optional.empty();
 
     private record Target(ProgramProcess program, Map<String, String> variables) {}
+
+    HealthCommandRunner(Ticker ticker) {
+        this.ticker = ticker;
+    }
 
     @Produces
     @Singleton
@@ -51,8 +58,8 @@ final class HealthCommandRunner {
     private Probe.Result run(Command command) throws InterruptedException {
         var checked = target;
         if (checked.isPresent() && checked.get().program().isAlive()) {
-            try {
-                var result = execute(command, checked.get());
+            try (var output = new CommandOutput()) {
+                var result = execute(command, checked.get(), output);
                 // The cleanup after the program kills and reaps the command too, which Java reports as exit code 0.
                 if (checked.get().program().isAlive()) {
                     return result;
@@ -64,33 +71,34 @@ final class HealthCommandRunner {
         return new Probe.Failed("the program is not running");
     }
 
-    private static Probe.Result execute(Command command, Target target) throws IOException, InterruptedException {
-        var builder = new ProcessBuilder(command.arguments())
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectErrorStream(true);
+    private Probe.Result execute(Command command, Target target, CommandOutput output)
+            throws IOException, InterruptedException {
+        var builder = new ProcessBuilder(command.arguments());
         command.environment().applyTo(builder.environment());
         builder.environment().putAll(target.variables());
-        var process = builder.start();
+        var process = output.start(builder);
         var startedAt = process.info().startInstant().orElse(Instant.MAX);
         try {
             try (var input = process.outputWriter(StandardCharsets.UTF_8)) {
                 input.write(command.input());
             }
-            return process.waitFor(command.timeout())
-                    ? describe(process.exitValue())
-                    : new Probe.Failed("no result within " + DurationText.of(command.timeout()));
+            if (!output.readUntilExit(process, command.timeout(), ticker)) {
+                return new Probe.Failed("no result within " + DurationText.of(command.timeout()), output.lastLine());
+            }
+            return process.exitValue() == 0
+                    ? Probe.PASSED
+                    : new Probe.Failed(describe(process.exitValue()), output.lastLine());
         } finally {
             removeLeftovers(target.program(), startedAt);
             process.destroyForcibly();
         }
     }
 
-    private static Probe.Result describe(int exitCode) {
+    private static String describe(int exitCode) {
         return switch (exitCode) {
-            case 0 -> Probe.PASSED;
-            case CommandLineException.NOT_EXECUTABLE -> new Probe.Failed("exit code 126 (command not executable)");
-            case CommandLineException.NOT_FOUND -> new Probe.Failed("exit code 127 (command not found)");
-            default -> new Probe.Failed("exit code " + exitCode);
+            case CommandLineException.NOT_EXECUTABLE -> "exit code 126 (command not executable)";
+            case CommandLineException.NOT_FOUND -> "exit code 127 (command not found)";
+            default -> "exit code " + exitCode;
         };
     }
 

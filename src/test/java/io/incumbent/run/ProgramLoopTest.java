@@ -86,7 +86,8 @@ class ProgramLoopTest {
                 policy,
                 leadership,
                 notifier,
-                new ProgramRecords(eligibility.work(), Optional.empty(), Duration.ZERO, new HealthCommandRunner()),
+                new ProgramRecords(
+                        eligibility.work(), Optional.empty(), Duration.ZERO, new HealthCommandRunner(ticker)),
                 ticker,
                 new Loops(ticker, new SimpleMeterRegistry()).create("program", Work.CALLS_STORES),
                 exit,

@@ -107,7 +107,7 @@ public final class ApplicationHealth {
                 };
         status = new LeadershipState.Application(healthy, detail, healthy ? healthySince : failingSince);
         if (settings.policy().checksProgram()) {
-            logProgram(kind, before.run(), after.run());
+            logProgram(kind, result, before.run(), after.run());
         } else {
             updateEligibility(passed, healthy != before.isHealthy() || !firstCheckDone);
         }
@@ -115,8 +115,11 @@ public final class ApplicationHealth {
     }
 
     /** Under {@code incumbent run}, only warnings and errors are logged by default. */
-    private void logProgram(Kind kind, WorkRun before, WorkRun run) {
+    private void logProgram(Kind kind, Probe.Result checked, WorkRun before, WorkRun run) {
         var result = " (" + settings.probe(kind) + "): " + status.detail();
+        if (checked instanceof Probe.Failed failed && failed.lastLine().isPresent()) {
+            result += "; last line of output: " + failed.lastLine().get();
+        }
         if (run.state() == WorkState.FAILED && before.state() != WorkState.FAILED) {
             LOG.warn(
                     run.awaitsCheck()

@@ -2,6 +2,7 @@ package io.incumbent.platform.probe;
 
 import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
+import java.util.Optional;
 
 /** A health check. Its {@code toString()} says what it checks, and contains no secret. */
 public interface Probe {
@@ -21,7 +22,15 @@ public interface Probe {
 
     record Passed() implements Result {}
 
-    record Failed(String problem) implements Result {
+    /**
+     * @param problem what went wrong, which the status endpoints show without authentication
+     * @param lastLine the last line of a command's output. It may contain anything, so it is only for the log.
+     */
+    record Failed(String problem, Optional<String> lastLine) implements Result {
+
+        public Failed(String problem) {
+            this(problem, Optional.empty());
+        }
 
         public static Failed toRun(Exception cause) {
             return new Failed("the check could not run (" + LogText.excerpt(String.valueOf(cause.getMessage())) + ")");

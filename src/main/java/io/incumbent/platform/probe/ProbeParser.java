@@ -100,7 +100,7 @@ final class ProbeParser {
                 command.isArray()
                         && !command.path(0).asText().isBlank()
                         && command.valueStream().allMatch(JsonNode::isTextual),
-                "command must be a list of strings, such as [\"redis-cli\", \"ping\"].");
+                "command must be a list of strings, such as [\"redis-cli\", \"-e\", \"ping\"].");
         return new ContainerProbe.Exec(
                 command.valueStream().map(JsonNode::asText).toList());
     }
