@@ -8,7 +8,6 @@ import io.incumbent.chart.ApplicationChart;
 import io.incumbent.kubernetes.TickRecorder.Run;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +17,9 @@ class AdoptionTest {
 
     private static final String MISSING_IMAGE =
             "--timeout=15s --set=incumbent.image.tag=missing,incumbent.image.pullPolicy=Never";
+
+    /** Makes a leader wait for a new pod, which the Recreate strategy starts only after the leader has exited. */
+    private static final String SUCCESSOR_WAIT = "INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR";
 
     private final Path directory;
 
@@ -64,10 +66,11 @@ class AdoptionTest {
             long term = awaitTermAfter(0, orders, client);
             client.takeTraffic("adoption with Recreate");
 
-            long start = System.nanoTime();
+            assertThat(podVariables(namespace))
+                    .contains("INCUMBENT_ELECTION_GROUP")
+                    .doesNotContain(SUCCESSOR_WAIT);
             namespace.kubectl("rollout", "restart", "deployment", NAME);
             term = awaitTermAfter(term, orders, client);
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMinutes(1));
             client.takeTraffic("rollout with Recreate");
 
             // After an outage, conntrack sends some of the client's source ports to deleted pods for two minutes.
@@ -77,6 +80,7 @@ class AdoptionTest {
                 awaitTermAfter(term, orders, fresh);
                 assertThat(fresh.takeTraffic("next rolling upgrade").failures()).isEmpty();
             }
+            assertThat(podVariables(namespace)).contains(SUCCESSOR_WAIT);
             var runs = new TickRecorder(namespace).runs();
             assertThat(runs.stream().map(Run::term).dropWhile(number -> number == 0))
                     .isNotEmpty()
@@ -105,6 +109,11 @@ class AdoptionTest {
     private static CommandOutput upgrade(Orders orders, String options) {
         var values = "--set=incumbent.run.command={/application},incumbent.upgradeCheck.stableSeconds=5";
         return orders.deploy(TIMER_IMAGE, (values + " " + options).split(" "));
+    }
+
+    private static String podVariables(Namespace namespace) {
+        return namespace.kubectl(
+                "get", "deployment", NAME, "-o", "jsonpath={.spec.template.spec.containers[*].env[*].name}");
     }
 
     private static long awaitTermAfter(long term, Orders orders, ApplicationClient client) throws IOException {

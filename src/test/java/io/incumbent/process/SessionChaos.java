@@ -46,6 +46,8 @@ final class SessionChaos implements AutoCloseable {
     /** Riding through needs time for the consent after a failed renewal. */
     private static final Duration TTL = Duration.ofSeconds(OUTAGE.ridesThroughPostgres() ? 3 : 2);
 
+    private static final int STEP_DOWN_ATTEMPTS = 10;
+
     /** The trigger runs during the commit and locks one row, so it sees the writes in the order of their commits. */
     private static final String SCHEMA = """
             CREATE TABLE writes (term bigint NOT NULL);
@@ -143,18 +145,32 @@ final class SessionChaos implements AutoCloseable {
                 Thread.sleep(random.nextInt(200));
                 instance.resume();
             }
-            case STEP_DOWN ->
-                cluster.run(
-                                Map.of(),
-                                "step-down",
-                                "--url=http://127.0.0.1:" + instance.httpPort(),
-                                "--token-file=" + tokens)
-                        .awaitExit();
+            case STEP_DOWN -> stepDown(instance);
             case POSTGRES_CRASH -> outage(postgres::crash, duration, postgres::startAgain);
             case POSTGRES_FREEZE -> outage(postgres::pause, duration, postgres::resume);
             case REDIS_CRASH -> outage(redis::stop, duration, redis::startAgain);
         }
         return fault;
+    }
+
+    /** The previous fault may have left no standby, or may end the term first, so the command is retried. */
+    private void stepDown(InstanceProcess leader) throws IOException {
+        long before = countStepDowns();
+        for (int attempt = 0; attempt < STEP_DOWN_ATTEMPTS && countStepDowns() == before; attempt++) {
+            var instance = attempt == 0
+                    ? leader
+                    : requireNonNull(instances.get(awaitWork().replica()));
+            cluster.run(
+                            Map.of(),
+                            "step-down",
+                            "--url=http://127.0.0.1:" + instance.httpPort(),
+                            "--token-file=" + tokens)
+                    .awaitExit();
+        }
+    }
+
+    long countStepDowns() {
+        return count("SELECT count(*) FROM leadership_history WHERE lost_reason = 'stepped_down'");
     }
 
     private static void outage(Runnable begin, Duration duration, Runnable end) throws InterruptedException {

@@ -44,7 +44,7 @@ class SessionChaosTest {
             var spans = chaos.spans();
             long commits = chaos.count("SELECT total FROM commits");
             long outOfOrder = chaos.count("SELECT out_of_order FROM commits");
-            long stepDowns = chaos.count("SELECT count(*) FROM leadership_history WHERE lost_reason = 'stepped_down'");
+            long stepDowns = chaos.countStepDowns();
             var violations = WorkAudit.violations(spans);
             System.out.println("chaos seed=" + seed + " faults=" + faults + " terms=" + spans.size() + " switchovers="
                     + stepDowns + " violations=" + violations.size() + " commits=" + commits + " rejected="
@@ -55,7 +55,7 @@ class SessionChaosTest {
             assertThat(spans).hasSizeGreaterThan(faults / 3);
 
             assertThat(commits).isGreaterThan(faults);
-            assertThat(stepDowns).isGreaterThanOrEqualTo(faults / 50);
+            assertThat(stepDowns).isGreaterThanOrEqualTo(counts.getOrDefault(SessionChaos.Fault.STEP_DOWN, 0));
         }
     }
 }

@@ -2,20 +2,23 @@ package io.incumbent.election.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.Slice;
 import io.incumbent.cli.smoke.SimulatedUpgradeHook;
 import io.incumbent.cli.smoke.SimulatedUpgradeHook.Result;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.StatusEvaluator;
-import io.incumbent.election.status.WorkHealth;
+import io.incumbent.metrics.SimulatedWorkMeter;
 import io.incumbent.run.lifecycle.ExitZero;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,6 +34,14 @@ class WorkMatrixTest {
 
     /** Longer than any cycle of a start, a failure and a backoff. */
     private static final int OBSERVED_SECONDS = 100;
+
+    /** Each case has a seed of its own in each slice. */
+    private long seed;
+
+    @BeforeEach
+    void chooseSeed(TestInfo test) {
+        seed = 31L * test.getDisplayName().hashCode() + Slice.of(Integer.MAX_VALUE);
+    }
 
     enum Outcome {
         /** The work runs on a replica that is not broken, and nothing needs attention. */
@@ -132,15 +143,18 @@ class WorkMatrixTest {
 
     private static void observe(Outcome outcome, Simulation group) {
         var hook = new SimulatedUpgradeHook(group.scheduler()::now);
+        var meter = new SimulatedWorkMeter(group.scheduler()::now);
         for (int second = 0; second < OBSERVED_SECONDS; second++) {
             group.runFor(Duration.ofSeconds(1));
             var evidence = group.stores().statusEvidence().collect(Optional.empty());
             var status = StatusEvaluator.evaluate(evidence);
-            boolean alerting = new WorkHealth(evidence.work()).consecutiveFailures() >= 3;
-            hook.poll(pods(group), alerting);
+            meter.sample(evidence.work());
+            boolean alerting = meter.gauge() >= 3;
+            hook.poll(pods(group), meter.isFailing());
 
             assertThat(alerting).as(status::toString).isEqualTo(outcome == Outcome.FAILING);
             assertThat(status.problems().contains(Problem.WORK_FAILING)).isEqualTo(alerting);
+            assertThat(meter.isFailing()).isEqualTo(alerting);
             switch (outcome) {
                 case MOVES -> {
                     assertThat(status.state()).isEqualTo(State.HEALTHY);
@@ -181,10 +195,11 @@ class WorkMatrixTest {
                 .toList();
     }
 
-    private static void simulate(Workload work, int replicas, Consumer<Simulation> script) {
+    private void simulate(Workload work, int replicas, Consumer<Simulation> script) {
         var setup = replicas == 1 ? Setup.of(LeaseModes.Mode.POSTGRESQL, 0) : Setup.of(LeaseModes.Mode.REDIS, 2, 1, 0);
         var _ = SimulatedThreads.onVirtualThread(() -> {
-            try (var group = Simulation.settled(setup, work, new SplittableRandom(1), PlantedBug.NONE, Trace.SILENT)) {
+            try (var group =
+                    Simulation.settled(setup, work, new SplittableRandom(seed), PlantedBug.NONE, Trace.SILENT)) {
                 script.accept(group);
                 return true;
             }
