@@ -37,7 +37,7 @@ enum Exemption {
     /** An earlier release sends few heartbeats, so its crashed instances are listed until they are stale. */
     STATUS_OF_EARLIER_RELEASE(1),
     /** After its last failure, the work must run for a while before the status clears. That time is checked instead. */
-    STATUS_WHILE_WORK_RECOVERS(5),
+    STATUS_WHILE_WORK_RECOVERS(1),
     /** Priorities and the preference for the previous leader only delay bids, which settings or drift can outweigh. */
     HEAD_START_OUTWEIGHED(1),
     /** Without notifications, the chosen standby can miss a handover. P7 then promises only that there is a leader. */
