@@ -132,7 +132,7 @@ final class RunOptions {
         }
         var healthCommand = invocation.option(HEALTH_CMD, String.class);
         if (healthCommand.filter(String::isBlank).isPresent()) {
-            throw invocation.usageError("--health-cmd is empty. Example: --health-cmd 'redis-cli ping'");
+            throw invocation.usageError("--health-cmd is empty. Example: --health-cmd 'redis-cli -e ping'");
         }
         var exitZero = invocation
                 .option(EXIT_ZERO, String.class)

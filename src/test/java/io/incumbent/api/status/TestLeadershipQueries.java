@@ -68,7 +68,8 @@ public class TestLeadershipQueries implements LeadershipQueries {
             Optional.of(Duration.ofSeconds(9)),
             Optional.of(Duration.ofSeconds(1)),
             Optional.of(Duration.ofSeconds(3)),
-            Optional.empty(), Optional.empty());
+            Optional.empty(),
+            Optional.empty());
     private static final TermRow TERM = new TermRow(
             8,
             "web-1-77aa01fe",

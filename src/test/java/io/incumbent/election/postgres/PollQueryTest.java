@@ -81,7 +81,8 @@ class PollQueryTest {
     @Test
     void numberOfRedisReplicasOutlivesInstanceThatSawThem() {
         var first = register("first", 0);
-        first.advertisement.setRideThrough(new RideThroughReport(true, Optional.empty(), Optional.empty(), false, 2), false);
+        first.advertisement.setRideThrough(
+                new RideThroughReport(true, Optional.empty(), Optional.empty(), false, 2), false);
         first.writeHeartbeat();
         var leader = register("leader", 0);
         store.execute("DELETE FROM instance_metadata WHERE instance = 'first'");
@@ -101,7 +102,13 @@ class PollQueryTest {
         for (var prospect : Membership.Prospect.values()) {
             var member = register(prospect.name(), 0);
             member.advertisement.setRideThrough(
-                    new RideThroughReport(prospect != Membership.Prospect.CANNOT_CONSENT, Optional.empty(), Optional.empty(), false, 0), false);
+                    new RideThroughReport(
+                            prospect != Membership.Prospect.CANNOT_CONSENT,
+                            Optional.empty(),
+                            Optional.empty(),
+                            false,
+                            0),
+                    false);
             member.writeHeartbeat();
         }
         store.execute(

@@ -162,7 +162,8 @@ class RedisLeaseTest implements LeaseContract, ConsentContract {
 
         server.withClient(jedis -> jedis.set(keys.reserved(), "successor 2000"));
         checked.checkAccess(TIMEOUT);
-        assertThat(server.<String>withClient(jedis -> jedis.get(keys.reserved()))).isEqualTo("successor 2000");
+        assertThat(server.<String>withClient(jedis -> jedis.get(keys.reserved())))
+                .isEqualTo("successor 2000");
     }
 
     @Test
