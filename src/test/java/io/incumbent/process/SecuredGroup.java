@@ -99,9 +99,10 @@ final class SecuredGroup implements AutoCloseable {
         this.directory = directory;
         this.ca = TestCa.create(directory, "trusted");
         this.server = ca.issue("server");
-        var hba = Files.writeString(
-                directory.resolve("pg_hba.conf"),
-                "hostssl all first,second 127.0.0.1/32 scram-sha-256\nhost all all 127.0.0.1/32 trust\n");
+        var hba = Files.writeString(directory.resolve("pg_hba.conf"), """
+                hostssl all first,second 127.0.0.1/32 scram-sha-256
+                host all,replication all 127.0.0.1/32 trust
+                """);
         this.postgres = closing(PostgresServer.start(Map.of(
                 "hba_file", hba.toString(),
                 "ssl", "on",

@@ -177,7 +177,7 @@ class StatusPromiseTest {
                 .until(() -> cluster.metric(process, "incumbent_standby_store_error", code) == value);
     }
 
-    /** A standby that should fail is watched until the outage has lasted two renew intervals longer than promised. */
+    /** A standby that should fail is watched until the outage is clearly longer than promised. */
     private static boolean takesOver(
             InstanceCluster cluster, InstanceProcess observer, InstanceProcess standby, boolean expected) {
         Awaitility.await("a new leader, or an outage that is too long")
@@ -187,11 +187,11 @@ class StatusPromiseTest {
         return cluster.isLeader(standby);
     }
 
+    /** The reported outage is no measure, because it begins again with each term that the standby cannot verify. */
     private static boolean isOverdue(JsonNode status) {
-        var outage = status.path("outage");
-        return outage.path("ongoing").asBoolean()
-                && outage.path("millis").asLong()
-                        > status.path("worstCaseFailoverMillis").asLong() + 6_000;
+        double secondsSinceCrash =
+                instanceIn(status, "first").path("secondsSinceHeartbeat").asDouble();
+        return secondsSinceCrash > status.path("worstCaseFailoverMillis").asDouble() / 1000 + 9;
     }
 
     private static JsonNode awaitRole(InstanceCluster cluster, InstanceProcess observer, String label) {
@@ -210,9 +210,13 @@ class StatusPromiseTest {
     }
 
     private static JsonNode standbyIn(JsonNode status) {
+        return instanceIn(status, "second");
+    }
+
+    private static JsonNode instanceIn(JsonNode status, String name) {
         return status.path("instances")
                 .valueStream()
-                .filter(instance -> instance.path("name").asText().equals("second"))
+                .filter(instance -> instance.path("name").asText().equals(name))
                 .findFirst()
                 .orElse(MissingNode.getInstance());
     }
