@@ -46,7 +46,7 @@ public final class Sampler {
     private final InstanceIdentity identity;
     private final SampleMeters meters;
     private final WorkMeter workMeter;
-    private final StoreErrorMeter storeErrorMeter;
+    private final FailoverMeters failoverMeters;
     private final Loop loop;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private Duration interval = INITIAL_INTERVAL;
@@ -59,14 +59,14 @@ public final class Sampler {
             InstanceIdentity identity,
             SampleMeters meters,
             WorkMeter workMeter,
-            StoreErrorMeter storeErrorMeter,
+            FailoverMeters failoverMeters,
             Loops loops) {
         this.leadership = leadership;
         this.queries = queries;
         this.identity = identity;
         this.meters = meters;
         this.workMeter = workMeter;
-        this.storeErrorMeter = storeErrorMeter;
+        this.failoverMeters = failoverMeters;
         this.loop = loops.create("maintenance-Sampler", Loop.Work.CALLS_STORES);
     }
 
@@ -91,7 +91,7 @@ public final class Sampler {
         }
         interval = INTERVAL;
         boolean isLeader = leadership.term().isPresent();
-        storeErrorMeter.update(isLeader);
+        failoverMeters.update();
         if (!isLeader) {
             meters.clear();
         }

@@ -5,8 +5,6 @@ import io.incumbent.election.LeadershipState;
 import io.incumbent.election.LeadershipState.Application;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.Term;
-import io.incumbent.election.eligibility.Advertisement;
-import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;
@@ -37,7 +35,6 @@ class StateMeters {
     StateMeters(
             MeterRegistry registry,
             Leadership leadership,
-            Advertisement advertisement,
             DatabaseReadiness database,
             PoolStates pools,
             ElectionConfig election,
@@ -70,15 +67,6 @@ class StateMeters {
                     _ -> Optional.of(database.status().state() == databaseState),
                     "state",
                     label(databaseState));
-        }
-        for (var expected : RideThroughReport.State.values()) {
-            booleanGauge(
-                    "incumbent.ride.through.state",
-                    state -> state.term()
-                            .flatMap(_ -> advertisement.rideThrough().state())
-                            .map(expected::equals),
-                    "state",
-                    expected.code());
         }
         gauge("incumbent.term", state -> state.term().map(Term::number).orElse(0L));
         gauge("incumbent.trust", state -> state.trustedFor().toNanos() / NANOS_PER_SECOND);

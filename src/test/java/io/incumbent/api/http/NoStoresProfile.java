@@ -81,6 +81,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
                         "io.incumbent.election.wiring.**",
                         "io.incumbent.election.monitoring.LeadershipLogConfig",
                         "io.incumbent.election.history.HistoryRetentionJob",
+                        "io.incumbent.metrics.FailoverMeters",
                         "io.incumbent.metrics.Sampler",
                         "io.incumbent.run.ProgramService",
                         "io.incumbent.election.eligibility.**",

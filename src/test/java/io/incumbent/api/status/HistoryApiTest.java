@@ -194,7 +194,7 @@ class HistoryApiTest {
                           "name": "web-1", "candidacy": "standing", "priority": 0, "mayTakeOver": false,
                           "ttlMillis": 9000,
                           "marginMillis": 1000, "heartbeatMillis": 3000, "address": null,
-                          "role": "leader", "roleLabel": "Leader", "actions": ["cordon"]}]
+                          "role": "leader", "roleLabel": "Leader", "storeError": null, "actions": ["cordon"]}]
                         """));
     }
 
