@@ -13,16 +13,20 @@ import io.incumbent.stores.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import redis.clients.jedis.Jedis;
 
 /**
- * A leader, a standby and an observer on stores that require TLS and passwords. Each instance has its own users, its own
- * CA file and its own addresses, so that an incident can affect one instance alone.
+ * A leader, a standby and an observer on stores that require TLS and passwords. Each instance has its own users, CA
+ * file and addresses, so that an incident can affect one instance alone.
  */
 final class SecuredGroup implements AutoCloseable {
     static final String GROUP = "secured";
@@ -39,6 +43,7 @@ final class SecuredGroup implements AutoCloseable {
     private final TestCa.Identity server;
     private final int redisTlsPort = Ports.free();
     private final AdministratorSetup database;
+    private final List<Connection> lockHolders = new ArrayList<>();
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     /** What one instance uses to reach the stores. Its name is also its user in both of them. */
@@ -150,6 +155,16 @@ final class SecuredGroup implements AutoCloseable {
                 jedis -> jedis.configSet("tls-cert-file", server.certificate().toString()));
     }
 
+    void holdFenceLock() throws SQLException {
+        var session = closing(PostgresServer.connect(database.url() + "?currentSchema=incumbent"));
+        try (var statement = session.prepareStatement(
+                "SELECT pg_advisory_lock_shared(hashtextextended(?, 'leadership'::regclass::oid::bigint))")) {
+            statement.setString(1, GROUP);
+            statement.execute();
+        }
+        lockHolders.add(session);
+    }
+
     int startPostgresReplica() {
         return postgres.standby().port();
     }
@@ -168,6 +183,9 @@ final class SecuredGroup implements AutoCloseable {
     void repair() throws Exception {
         redis.withClient(Jedis::slaveofNoOne);
         redis.withClient(jedis -> jedis.configSet("maxmemory", "0"));
+        for (var session : lockHolders) {
+            session.close();
+        }
         installCertificate(ca);
         leader.restoreAccess();
         standby.restoreAccess();

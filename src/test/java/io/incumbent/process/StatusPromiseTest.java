@@ -73,6 +73,7 @@ class StatusPromiseTest {
             CA_FILE_REPLACED                               | standby | \\w+ error: certificate-untrusted      | no
             CERTIFICATE_REPLACED                           | server  | \\w+ error: certificate-untrusted      | no
             CONNECTIONS_LOST                               | all     | Standby                                | yes
+            POSTGRES_FENCE_LOCK_HELD                       | server  | PostgreSQL error: locked               | no
             """;
 
     record Row(StoreIncident incident, String affected, String roleLabel, boolean takesOver) {

@@ -20,6 +20,8 @@ enum StoreIncident {
     POSTGRES_ADDRESS_CHANGED,
     POSTGRES_ADDRESS_LEADS_TO_REPLICA,
     POSTGRES_READ_ONLY,
+    /** Another role holds the lock, so the instances cannot end its session. */
+    POSTGRES_FENCE_LOCK_HELD,
     POSTGRES_RESTARTED,
     REDIS_PASSWORD_ROTATED,
     REDIS_PASSWORD_ROTATED_AND_CONNECTIONS_LOST,
@@ -51,6 +53,7 @@ enum StoreIncident {
             case POSTGRES_ADDRESS_CHANGED -> member.postgresPort.set(0);
             case POSTGRES_ADDRESS_LEADS_TO_REPLICA -> member.postgresPort.set(group.startPostgresReplica());
             case POSTGRES_READ_ONLY -> group.sql("ALTER ROLE " + role + " SET default_transaction_read_only = on");
+            case POSTGRES_FENCE_LOCK_HELD -> group.holdFenceLock();
             case POSTGRES_RESTARTED -> group.postgres.restart();
             case REDIS_PASSWORD_ROTATED -> member.acl("resetpass >rotated");
             case REDIS_PASSWORD_ROTATED_AND_CONNECTIONS_LOST -> {

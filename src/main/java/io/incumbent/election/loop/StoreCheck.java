@@ -5,15 +5,17 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.LeaseStoreType;
-import io.incumbent.election.store.StoreCalls;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.election.store.StoreCalls.Store;
+import io.incumbent.election.store.StoreCalls.Target;
 import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Tests whether a standby could use a store to take over. Its regular requests do not show that, because they use open
@@ -29,10 +31,15 @@ public final class StoreCheck implements PeriodicTask {
     private static final int RENEWALS_PER_CHECK = 10;
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
-    private final CallKind kind;
+    interface Attempt {
+
+        /** Returns immediately. The callback receives the error code, or empty if the check has passed. */
+        void start(Consumer<Optional<String>> callback);
+    }
+
+    private final Target target;
     private final Store store;
-    private final Runnable check;
-    private final StoreCalls calls;
+    private final Attempt attempt;
     private final Timing timing;
     private final Advertisement advertisement;
     private final Duration interval;
@@ -41,18 +48,10 @@ public final class StoreCheck implements PeriodicTask {
     private boolean inProgress;
     private int failures;
 
-    StoreCheck(
-            CallKind kind,
-            Store store,
-            Runnable check,
-            StoreCalls calls,
-            Timing timing,
-            Advertisement advertisement,
-            long now) {
-        this.kind = kind;
+    StoreCheck(Target target, Store store, Attempt attempt, Timing timing, Advertisement advertisement, long now) {
+        this.target = target;
         this.store = store;
-        this.check = check;
-        this.calls = calls;
+        this.attempt = attempt;
         this.timing = timing;
         this.advertisement = advertisement;
         this.interval = Collections.min(List.of(timing.renewInterval().multipliedBy(RENEWALS_PER_CHECK), MAX_INTERVAL));
@@ -60,20 +59,33 @@ public final class StoreCheck implements PeriodicTask {
         this.dueAt = Deadline.after(interval.dividedBy(2), now);
     }
 
-    /** Creates the checks for the lease and for the term. */
+    /**
+     * Creates the checks for the lease and for the term.
+     *
+     * @param locked whether a transaction that this instance cannot end holds a lock that it needs
+     */
     public static List<StoreCheck> ofBothStores(
-            ElectionStores stores, LeaseStoreType leaseStore, Timing timing, Advertisement advertisement, long now) {
-        Runnable lease = () -> stores.lease().checkAccess(timeout(timing));
-        Runnable term = () -> stores.terms().checkAccess();
-        var leaseIn = CallKind.LEASE.store(leaseStore);
+            ElectionStores stores,
+            LeaseStoreType leaseStore,
+            BooleanSupplier locked,
+            Timing timing,
+            Advertisement advertisement,
+            long now) {
+        // A check is a login and a request, and an election allows one call timeout for each.
+        var timeout = timing.callTimeout().multipliedBy(2);
+        var calls = stores.calls();
+        Attempt lease = result ->
+                calls.check(CallKind.LEASE, timeout, () -> stores.lease().checkAccess(timeout), result);
+        Attempt term = result -> {
+            if (locked.getAsBoolean()) {
+                result.accept(Optional.of("locked"));
+            } else {
+                calls.check(CallKind.READ_BACK, timeout, stores.terms()::checkAccess, result);
+            }
+        };
         return List.of(
-                new StoreCheck(CallKind.LEASE, leaseIn, lease, stores.calls(), timing, advertisement, now),
-                new StoreCheck(CallKind.READ_BACK, Store.POSTGRES, term, stores.calls(), timing, advertisement, now));
-    }
-
-    /** A check is a login and a request, and an election allows one call timeout for each. */
-    private static Duration timeout(Timing timing) {
-        return timing.callTimeout().multipliedBy(2);
+                new StoreCheck(Target.LEASE, CallKind.LEASE.store(leaseStore), lease, timing, advertisement, now),
+                new StoreCheck(Target.TERM, Store.POSTGRES, term, timing, advertisement, now));
     }
 
     @Override
@@ -90,7 +102,7 @@ public final class StoreCheck implements PeriodicTask {
         dueAt = Deadline.after(timing.renewInterval(), now);
         if (!inProgress) {
             inProgress = true;
-            calls.check(kind, timeout(timing), check, error -> onResult(error, now));
+            attempt.start(error -> onResult(error, now));
         }
     }
 
@@ -102,13 +114,13 @@ public final class StoreCheck implements PeriodicTask {
         }
         failures = Math.min(failures + 1, FAILURE_THRESHOLD);
         if (failures == FAILURE_THRESHOLD) {
-            advertisement.setStoreError(kind.target(), Optional.of(StoreError.of(store, error.get())));
+            advertisement.setStoreError(target, Optional.of(StoreError.of(store, error.get())));
         }
     }
 
     private void reset(long now) {
         failures = 0;
-        advertisement.setStoreError(kind.target(), Optional.empty());
+        advertisement.setStoreError(target, Optional.empty());
         dueAt = Deadline.after(interval, now);
     }
 }

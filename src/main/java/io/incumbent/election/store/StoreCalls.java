@@ -87,8 +87,8 @@ public interface StoreCalls {
     <T> void submit(CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback);
 
     /**
-     * Like {@link #submit}, for a call that only tests a store. Its result does not affect the {@link #status}, on which
-     * the health probes depend.
+     * Like {@link #submit}, for a call that only tests a store. Its result does not affect the {@link #status}, on
+     * which the health probes depend.
      *
      * @param callback receives the error code, or empty if the call succeeded
      */

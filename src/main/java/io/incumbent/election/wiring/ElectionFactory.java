@@ -167,7 +167,9 @@ public final class ElectionFactory {
                 subscription,
                 new SplitBrainCheck(timing, ticker, stores, inbox, settings.consistencyCheckInterval(), splitBrains),
                 new BlockingTask(timing.renewInterval(), ticker, threads, gaps)));
-        tasks.addAll(StoreCheck.ofBothStores(stores, settings.leaseStore(), timing, advertisement, ticker.nanos()));
+        BooleanSupplier locked = () -> backend.lockBlocker().get().isPresent();
+        tasks.addAll(
+                StoreCheck.ofBothStores(stores, settings.leaseStore(), locked, timing, advertisement, ticker.nanos()));
         application.ifPresent(it -> tasks.add(new HealthCheckTask(it, eligibility.work(), ticker, threads, inbox)));
 
         CommandExecutor.Drain drain = (timeout, done) -> backend.fencedWork()

@@ -1,19 +1,17 @@
 package io.incumbent.election.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.protocol.SampleRoles;
-import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.election.store.StoreCalls.Store;
+import io.incumbent.election.store.StoreCalls.Target;
 import io.incumbent.election.store.StoreError;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -23,8 +21,8 @@ class StoreCheckTest {
     private final Advertisement advertisement =
             new Advertisement(new Eligibility(() -> 0, _ -> {}, true), 0, Optional.empty());
     private final Deque<Runnable> pendingFailures = new ArrayDeque<>();
-    private final StoreCheck check = new StoreCheck(
-            CallKind.READ_BACK, Store.POSTGRES, () -> {}, this::call, SampleRoles.TIMING, advertisement, 0);
+    private final StoreCheck check =
+            new StoreCheck(Target.TERM, Store.POSTGRES, this::attempt, SampleRoles.TIMING, advertisement, 0);
 
     private boolean failing;
     private boolean hanging;
@@ -87,13 +85,11 @@ class StoreCheckTest {
         }
     }
 
-    private <T> void call(CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
-        assertThat(kind).isEqualTo(CallKind.READ_BACK);
-        assertThat(timeout).isEqualTo(SampleRoles.TIMING.callTimeout().multipliedBy(2));
+    private void attempt(Consumer<Optional<String>> callback) {
         if (hanging) {
-            pendingFailures.add(() -> callback.accept(Optional.empty()));
+            pendingFailures.add(() -> callback.accept(Optional.of("timeout")));
         } else {
-            callback.accept(failing ? Optional.empty() : Optional.of(assertDoesNotThrow(call::call)));
+            callback.accept(failing ? Optional.of("timeout") : Optional.empty());
         }
     }
 }

@@ -184,7 +184,7 @@ final class StatusChecker {
                 status);
     }
 
-    /** Only work that has really failed may be reported as failing, and {@link #requireWorkRecovery} limits the time. */
+    /** Only work that has really failed may be reported as failing. {@link #requireWorkRecovery} limits the time. */
     private boolean isWorkRecovering(GroupStatus status) {
         var work = status.work();
         return simulation.excuses(
