@@ -79,6 +79,6 @@ tests:
             exp_annotations:
               summary: Ride-through is unsafe in group low.
               description: >-
-                Redis has more replicas than incumbent.redis.replicas says, so a partition can cause two leaders
+                The lease store has more replicas than are configured, so a partition can cause two leaders
                 (unsafe = 1). Run "incumbent status --group low" to see why.
               runbook_url: docs/runbooks.md#incumbentridethroughunavailable

@@ -186,7 +186,7 @@ groups:
           summary: Ride-through is {{ $labels.state }} in group {{ $labels.group }}.
           description: >-
             {{ if eq $labels.state "unsafe" -}}
-            Redis has more replicas than incumbent.redis.replicas says, so a partition can cause two leaders
+            The lease store has more replicas than are configured, so a partition can cause two leaders
             {{- else -}}
             A PostgreSQL outage would stop the work
             {{- end }} ({{ $labels.state }} = {{ $value }}). Run "incumbent status --group {{ $labels.group }}" to see why.
