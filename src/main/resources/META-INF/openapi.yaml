@@ -2087,7 +2087,8 @@ components:
         roleLabel: {type: string, examples: [Standby], description: The role as text for display.}
         storeError:
           type: [object, "null"]
-          description: Why the instance may be unable to take over. Null unless `role` is `store_error`.
+          description: "Why the instance may be unable to take over. Null unless `role` is `store_error`, or it is
+            `no_heartbeat` and the instance reported an error in its last heartbeat."
           required: [store, code]
           properties:
             store: {type: string, examples: [postgres], description: "`redis` or `postgres`."}

@@ -126,7 +126,7 @@ class StatusPromiseTest {
     }
 
     @Test
-    void errorClearsWithoutRestart(@TempDir Path directory) throws Exception {
+    void errorOutlastsLostConnectionsAndClearsWithoutRestart(@TempDir Path directory) throws Exception {
         var row = Row.parse(TABLE.lines().findFirst().orElseThrow());
         try (var group = new SecuredGroup(directory)) {
             var cluster = group.cluster;
@@ -139,6 +139,9 @@ class StatusPromiseTest {
             standby.awaitLog("this standby may be unable to take over: PostgreSQL authentication failed");
             assertThat(cluster.client().status(standby.managementPort(), "/q/health/group/instance"))
                     .isEqualTo(200);
+
+            group.standby.postgresProxy.dropConnections();
+            assertErrorIsReported(cluster, awaitRole(cluster, observer, NO_HEARTBEAT), observer, standby);
 
             group.repair();
 

@@ -18,6 +18,8 @@ import java.util.Optional;
 /** Determines the leader and the role of every instance. */
 public final class Roles {
 
+    private static final Duration STORE_ERROR_RETENTION = Duration.ofDays(1);
+
     private final GroupSnapshot snapshot;
     private final Optional<Leader> leader;
 
@@ -115,7 +117,11 @@ public final class Roles {
         var role = roleOf(row);
         var age = heartbeatAge(row);
         boolean stale = age.compareTo(staleAfter) > 0;
-        var storeError = role == Role.STORE_ERROR ? row.storeError() : Optional.<StoreError>empty();
+        boolean showsError = role == Role.STORE_ERROR || (role == Role.NO_HEARTBEAT && awaitsReplacement(row));
+        var storeError = showsError ? row.storeError() : Optional.<StoreError>empty();
+        var label = role == Role.STORE_ERROR
+                ? storeError.map(it -> it.storeName() + " error: " + it.code()).orElseThrow()
+                : role.label();
         return new InstanceStatus(
                 row.instance(),
                 row.hostname(),
@@ -134,9 +140,19 @@ public final class Roles {
                 row.renewInterval().map(Duration::toMillis).orElse(null),
                 row.address().orElse(null),
                 role,
-                storeError.map(it -> it.storeName() + " error: " + it.code()).orElse(role.label()),
+                label,
                 storeError.orElse(null),
                 actions(row, role));
+    }
+
+    /**
+     * Returns whether an instance went silent recently, and none has started since. A standby that cannot log in goes
+     * silent when it loses its open connections, which must not look as if its store error had cleared.
+     */
+    private boolean awaitsReplacement(InstanceRow row) {
+        return heartbeatAge(row).compareTo(STORE_ERROR_RETENTION) < 0
+                && snapshot.instances().stream()
+                        .noneMatch(other -> other.startedAt().isAfter(row.lastHeartbeat()));
     }
 
     Role roleOf(InstanceRow row) {

@@ -47,8 +47,11 @@ record StandbyFindings(List<InstanceStatus> instances) {
             var error = instance.storeError();
             if (error != null && sentences.size() < MAX_LISTED_INSTANCES) {
                 stores.add(error.storeName());
-                sentences.add("%s cannot use %s (%s)."
-                        .formatted(InstanceNames.of(instance.instance()), error.storeName(), error.code()));
+                var sentence = instance.role() == Role.NO_HEARTBEAT
+                        ? "%s could not use %s (%s) at its last heartbeat."
+                        : "%s cannot use %s (%s).";
+                sentences.add(
+                        sentence.formatted(InstanceNames.of(instance.instance()), error.storeName(), error.code()));
             }
         }
         if (sentences.isEmpty()) {
@@ -76,7 +79,7 @@ record StandbyFindings(List<InstanceStatus> instances) {
     }
 
     Optional<String> actionForMissingStandby() {
-        if (hasRole(Role.STORE_ERROR)) {
+        if (instances.stream().anyMatch(instance -> instance.storeError() != null)) {
             return Optional.of(STORE_ERROR_ACTION);
         }
         if (hasRole(Role.CORDONED) || hasRole(Role.COOLDOWN) || hasRole(Role.BACKOFF)) {

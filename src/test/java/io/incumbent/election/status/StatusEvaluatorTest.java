@@ -52,6 +52,7 @@ class StatusEvaluatorTest {
     private boolean ridingThrough;
     private Optional<RideThroughRow> rideThrough = Optional.empty();
     private final Map<String, StoreError> storeErrors = new HashMap<>();
+    private final Map<String, Instant> startTimes = new HashMap<>();
 
     @ParameterizedTest
     @CsvSource({A + ", LEADER", B + ", FOLLOWER"})
@@ -282,6 +283,32 @@ class StatusEvaluatorTest {
     }
 
     @Test
+    void silentStandbyKeepsItsStoreErrorUntilAnInstanceStartsOrADayHasPassed() {
+        storeErrors.put(B, new StoreError("postgres", "password-refused"));
+
+        var status = evaluate(term(A, 1), instance(A, 1), instance(B, 60));
+
+        assertThat(status.reason())
+                .endsWith("web-1 (no heartbeat). web-1 could not use PostgreSQL (password-refused) at its last"
+                        + " heartbeat.");
+        assertThat(status.action()).startsWith("Read the standby's log");
+        assertThat(status.problems()).containsExactly(Problem.STANDBY_STORE_ERROR);
+
+        var replacement = "web-1-0a1b2c3d";
+        startTimes.put(replacement, ago(30));
+        assertThat(evaluate(term(A, 1), instance(A, 1), instance(B, 60), instance(replacement, 1))
+                        .problems())
+                .isEmpty();
+
+        startTimes.put(A, ago(100_000));
+        startTimes.put(B, ago(100_000));
+        assertThat(evaluate(term(A, 1), instance(A, 1), instance(B, 86_399)).problems())
+                .isNotEmpty();
+        assertThat(evaluate(term(A, 1), instance(A, 1), instance(B, 86_400)).problems())
+                .isEmpty();
+    }
+
+    @Test
     void storeErrorNeedsAttentionAlthoughAnotherStandbyIsAvailable() {
         storeErrors.put(A, new StoreError("redis", "left-from-before-the-election"));
         storeErrors.put(B, new StoreError("redis", "unreachable"));
@@ -437,7 +464,7 @@ class StatusEvaluatorTest {
                 "host",
                 "1",
                 Optional.empty(),
-                ago(200),
+                startTimes.getOrDefault(id, ago(200)),
                 ago(heartbeatAge),
                 Duration.ofSeconds(30),
                 true,
