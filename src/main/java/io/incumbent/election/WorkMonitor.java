@@ -29,6 +29,9 @@ public interface WorkMonitor {
     /** Returns whether the work, or an application that has only a health check, has failed but not ended. */
     boolean hasFailed();
 
+    /** Returns whether the work keeps failing in the given term, judging only by what this process has seen. */
+    boolean keepsFailing(Term term);
+
     /** Returns whether the running program is unhealthy, and no standby has taken over. */
     boolean needsRestart();
 

@@ -1,29 +1,44 @@
 package io.incumbent.metrics;
 
+import io.incumbent.election.Leadership;
 import io.incumbent.election.WorkFailure;
+import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.status.WorkHealth;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
- * Exposes the consecutive failures of the group's work, or NaN without a current sample. Standbys report it too,
- * because a leader whose program fails may exit before it is scraped.
+ * Exposes the consecutive failures of the group's work. Standbys report it too, because a leader whose program fails
+ * may exit before it is scraped. Without a current sample, the value is NaN, unless the leader sees its own work keep
+ * failing, which matters while it rides through a PostgreSQL outage.
  */
 @Singleton
 public class WorkMeter {
 
     private final Ticker ticker;
+    private final BooleanSupplier failsOnThisLeader;
     private volatile Optional<Sample> latest = Optional.empty();
 
     private record Sample(double failures, Deadline expiry) {}
 
-    WorkMeter(MeterRegistry registry, Ticker ticker) {
+    @Inject
+    WorkMeter(MeterRegistry registry, Ticker ticker, Leadership leadership, WorkMonitor work) {
+        this(
+                registry,
+                ticker,
+                () -> leadership.term().filter(work::keepsFailing).isPresent());
+    }
+
+    WorkMeter(MeterRegistry registry, Ticker ticker, BooleanSupplier failsOnThisLeader) {
         this.ticker = ticker;
+        this.failsOnThisLeader = failsOnThisLeader;
         Gauge.builder("incumbent.work.consecutive.failures", this::value).register(registry);
     }
 
@@ -32,7 +47,7 @@ public class WorkMeter {
         latest = Optional.of(new Sample((double) new WorkHealth(work).consecutiveFailures(), expiry));
     }
 
-    /** Returns whether the group's work is failing, according to a current sample. */
+    /** Returns whether the group's work is known to be failing. */
     public boolean isFailing() {
         return value() >= WorkFailure.FAILURE_LIMIT;
     }
@@ -40,6 +55,6 @@ public class WorkMeter {
     private double value() {
         return latest.filter(sample -> !sample.expiry().hasPassed(ticker.nanos()))
                 .map(Sample::failures)
-                .orElse(Double.NaN);
+                .orElseGet(() -> failsOnThisLeader.getAsBoolean() ? WorkFailure.FAILURE_LIMIT : Double.NaN);
     }
 }

@@ -42,8 +42,21 @@ class SampleMetersTest {
     }
 
     @Test
+    void reportsFailingWorkOfTheLeaderOnceTheSampleHasExpired() {
+        var meter = new WorkMeter(registry, clock::get, () -> true);
+        meter.update(WorkSnapshot.NONE);
+        assertThat(meter.isFailing()).isFalse();
+
+        clock.addAndGet(Duration.ofSeconds(30).toNanos());
+
+        assertThat(meter.isFailing()).isTrue();
+        assertThat(registry.get("incumbent.work.consecutive.failures").gauge().value())
+                .isEqualTo(3);
+    }
+
+    @Test
     void reportsWorkFailuresOnlyWhileSampleIsCurrent() {
-        var meter = new WorkMeter(registry, clock::get);
+        var meter = new WorkMeter(registry, clock::get, () -> false);
         var gauge = registry.get("incumbent.work.consecutive.failures").gauge();
         assertThat(gauge.value()).isNaN();
 

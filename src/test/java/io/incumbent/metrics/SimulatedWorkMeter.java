@@ -12,7 +12,7 @@ public final class SimulatedWorkMeter {
     private final WorkMeter meter;
 
     public SimulatedWorkMeter(Ticker ticker) {
-        this.meter = new WorkMeter(registry, ticker);
+        this.meter = new WorkMeter(registry, ticker, () -> false);
     }
 
     public void sample(WorkSnapshot work) {

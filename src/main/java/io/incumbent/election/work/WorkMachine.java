@@ -79,6 +79,13 @@ public record WorkMachine(
                 .orElse(WorkFailure.RESET_TIME);
     }
 
+    /** Returns whether the work has failed too often in a row in the given term, and has not recovered. */
+    boolean hasFailedRepeatedly(Term term) {
+        return failuresInTerm.hasReachedLimit()
+                && latestFailure.filter(it -> it.failure().term().equals(term)).isPresent()
+                && !hasRecovered();
+    }
+
     public boolean isHealthy() {
         return health.isEmpty() || failedChecks < health.get().failureThreshold();
     }

@@ -68,6 +68,14 @@ public final class WorkTracker implements WorkMonitor {
     }
 
     @Override
+    public boolean keepsFailing(Term term) {
+        var current = machine;
+        return current.hasFailedRepeatedly(term)
+                || current.run().state() == WorkState.FAILED
+                || start().filter(WorkStart::isLate).isPresent();
+    }
+
+    @Override
     public boolean acceptsDeliveries() {
         return machine.acceptsDeliveries();
     }

@@ -66,6 +66,25 @@ class WorkTrackerTest {
     }
 
     @Test
+    void keepsFailingFromTheThirdFailureOfATermUntilItHasRecovered() {
+        fail(1, ofSeconds(2));
+        fail(1, ofSeconds(2));
+        assertThat(work.keepsFailing(TERM)).isFalse();
+
+        fail(1, ofSeconds(2));
+        assertThat(work.keepsFailing(TERM)).isTrue();
+        assertThat(work.keepsFailing(new Term(2))).isFalse();
+
+        work.reportState(WorkState.RUNNING, TERM);
+        now += ofSeconds(59).toNanos();
+        work.apply(new WorkEvent.Tick());
+        assertThat(work.keepsFailing(TERM)).isTrue();
+        now += ofSeconds(1).toNanos();
+        work.apply(new WorkEvent.Tick());
+        assertThat(work.keepsFailing(TERM)).isFalse();
+    }
+
+    @Test
     void failureInAnEarlierTermCountsForAnHour() {
         fail(1, ofSeconds(2));
 
