@@ -189,6 +189,7 @@ class ProgramHealthTest {
             awaitTitle(group, instance, ".* \\(work not ready for \\d+ s\\)");
             assertThat(group.cluster.execute(Map.of(), 2, "groups", "--check"))
                     .contains("degraded", "work_failing", "start timeout of 8 s");
+            instance.awaitLog("not ready after incumbent.application.start-timeout.*--readiness-probe.*exit code 1");
 
             Files.createFile(ready);
             awaitTitle(group, instance, "[^(]* \\(no standby available\\)");

@@ -4,6 +4,7 @@ import io.incumbent.election.LeadershipState;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.work.WorkEvent;
 import io.incumbent.election.work.WorkRun;
+import io.incumbent.election.work.WorkStart;
 import io.incumbent.election.work.WorkTracker;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.probe.Probe;
@@ -33,6 +34,7 @@ public final class ApplicationHealth {
 
     private boolean firstCheckDone;
     private long slowRun;
+    private long lateRun;
 
     private Instant failingSince = Instant.now();
     private volatile LeadershipState.Application status =
@@ -126,6 +128,12 @@ public final class ApplicationHealth {
                             ? "the program did not pass its health check within incumbent.application.start-timeout"
                                     + result
                             : "the program has failed its health check" + result);
+        } else if (lateRun != run.number()
+                && !run.awaitsCheck()
+                && work.start().filter(WorkStart::isLate).isPresent()) {
+            lateRun = run.number();
+            slowRun = run.number();
+            LOG.warn("the program is not ready after incumbent.application.start-timeout, but keeps running" + result);
         } else if (run.state() == WorkState.STARTING
                 && slowRun != run.number()
                 && run.age().compareTo(SLOW_START) > 0) {
