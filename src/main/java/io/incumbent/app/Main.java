@@ -26,8 +26,6 @@ import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import io.quarkus.runtime.configuration.ConfigurationException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,26 +59,26 @@ public final class Main {
         }
         AcceptedConnections.enable();
         if (args.length > 0 && args[0].equals("run")) {
-            queueOutput(LogStream.STDERR); // A usage error must not block a cron job either.
+            ConsoleSetup.queueOutput(LogStream.STDERR); // A usage error must not block a cron job either.
         }
         // Run CLI commands before validating the environment, so that an unknown variable does not fail a container
         // health check.
         switch (Commands.run(readArguments(args), System.getenv(), System.out, System.err)) {
             case Action.Exit(int code) -> System.exit(code);
             case Action.Serve() -> {
-                queueOutput(LogStream.STDOUT);
+                ConsoleSetup.queueOutput(LogStream.STDOUT);
                 prepareToStart();
                 checkInstanceSettings();
                 Quarkus.run(null, Main::exit);
             }
             case Action.Run(var options, boolean quiet) -> {
-                queueOutput(LogStream.STDERR);
-                setVerbosity(quiet);
+                ConsoleSetup.queueOutput(LogStream.STDERR);
+                ConsoleSetup.setVerbosity(quiet);
                 prepareToStart();
                 runProgram(options, args);
             }
             case Action.Observe() -> {
-                queueOutput(LogStream.STDOUT);
+                ConsoleSetup.queueOutput(LogStream.STDOUT);
                 prepareToStart();
                 System.setProperty("quarkus.config.profile.parent", "observe");
                 checkInstanceSettings();
@@ -118,7 +116,7 @@ public final class Main {
                 queryDatabase(VerifyInstanceCommand.class, arguments);
             }
             case Action.QueryHealth(boolean observerResponds) -> {
-                discardOutput();
+                ConsoleSetup.discardOutput();
                 useRunSettings();
                 if (observerResponds) {
                     allowReadOnlySessions();
@@ -137,27 +135,6 @@ public final class Main {
     /** The driver takes a session with default_transaction_read_only for a standby. The queries detect a real one. */
     private static void allowReadOnlySessions() {
         System.setProperty("quarkus.datasource.jdbc.additional-jdbc-properties.targetServerType", "preferPrimary");
-    }
-
-    /** Commands that only print a result are not queued, because they must wait for a slow reader such as a pager. */
-    private static void queueOutput(LogStream logStream) {
-        // Tests and development mode replace the streams and the log handlers while they are in use.
-        if (LaunchMode.current() == LaunchMode.NORMAL) {
-            ConsoleOutput.install(logStream);
-        }
-    }
-
-    private static void setVerbosity(boolean quiet) {
-        if (quiet) {
-            System.setProperty("quarkus.log.console.level", "WARN"); // An option takes precedence over the settings.
-        } else {
-            Log.logProgressAsWarnings();
-        }
-    }
-
-    private static void discardOutput() {
-        System.setProperty("quarkus.log.console.level", "OFF");
-        System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
     }
 
     private static void prepareToStart() {
@@ -223,7 +200,7 @@ public final class Main {
     /** The error has been printed, and a failure to record it changes neither the output nor the exit code. */
     private static void recordStartFailure(JobOptions job, int exitCode) {
         useRunSettings();
-        discardOutput();
+        ConsoleSetup.discardOutput();
         disableHttp();
         Quarkus.run(
                 StartFailureCommand.class,
