@@ -46,8 +46,7 @@ public class HealthCommand implements QuarkusApplication {
         }
     }
 
-    /** As in the health probe, an instance that is merely excluded from the election or fails a store check is
-     * healthy. */
+    /** As in the health probe, an instance is healthy even if it is ineligible or fails a store check. */
     private static boolean isHealthy(Role role) {
         return switch (role) {
             case LEADER, STANDBY, STORE_ERROR, CORDONED, COOLDOWN, INELIGIBLE, BACKOFF -> true;

@@ -3,8 +3,8 @@ package io.incumbent.election;
 import java.time.Duration;
 
 /**
- * The failures in a row of an instance's work, and the delays that follow from them. The owner of a value decides where
- * the row begins. For the rank of an instance, it includes the failures that the instance has inherited.
+ * The failures in a row of an instance's work, and the delays that follow from them. The caller decides when the count
+ * is reset. For the rank of an instance, it includes the failures that the instance has inherited.
  *
  * @param quickInARow how many of the latest failures were quick ones
  * @param sinceLatest the age of the latest failure, or zero if there is none

@@ -217,8 +217,8 @@ public final class ProgramLifecycle implements Lifecycle {
             return to(new Finished(), new ProgramCommand.StepDownAndExit(running.term(), exitCode));
         }
         // Every exit counts as a quick failure here, so that no restart is immediate.
-        boolean beginsNewRow = running.stableAt().hasPassed(now) || isExpected(exitCode);
-        var failures = (beginsNewRow ? RecentFailures.NONE : running.failures()).plus(Duration.ZERO, true);
+        boolean resetsCount = running.stableAt().hasPassed(now) || isExpected(exitCode);
+        var failures = (resetsCount ? RecentFailures.NONE : running.failures()).plus(Duration.ZERO, true);
         var delay = failures.restartDelay();
         return to(
                 new BackingOff(running.term(), failures, Deadline.after(delay, now)),
