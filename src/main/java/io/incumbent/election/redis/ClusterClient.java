@@ -8,6 +8,7 @@ import io.vertx.redis.client.RedisConnection;
 import io.vertx.redis.client.RedisOptions;
 import io.vertx.redis.client.Request;
 import io.vertx.redis.client.Response;
+import java.net.ConnectException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,7 @@ final class ClusterClient implements PooledClient {
     private volatile boolean searching = true;
 
     private long cleanupTimer = -1;
+    private boolean closed;
 
     /** Creates the client. The endpoints in the options are the seed nodes. */
     ClusterClient(Vertx vertx, RedisOptions options, Function<String, Redis> clientFactory) {
@@ -86,7 +88,8 @@ final class ClusterClient implements PooledClient {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed = true;
         clients.values().forEach(Redis::close);
     }
 
@@ -114,8 +117,14 @@ final class ClusterClient implements PooledClient {
     private Future<@Nullable Response> send(Request request, int redirectsLeft) {
         return PooledClient.super.send(request).recover(error -> {
             var redirect = REDIRECT.matcher(String.valueOf(error.getMessage()));
-            if (redirectsLeft == 0 || !redirect.lookingAt()) {
+            if (!redirect.lookingAt()) {
                 return Future.failedFuture(error);
+            }
+            if (redirectsLeft == 0) {
+                // Reporting the redirect itself would advise setting the client type to cluster.
+                return Future.failedFuture(
+                        new ConnectException("the cluster keeps redirecting to %s:%s, which may be down"
+                                .formatted(redirect.group("host"), redirect.group("port"))));
             }
             var address = redirectAddress(redirect.group("host"), redirect.group("port"));
             if (redirect.group().startsWith("ASK")) { // The slot is migrating, so redirect only this request.
@@ -148,8 +157,12 @@ final class ClusterClient implements PooledClient {
         }
     }
 
-    private Redis client(String address) {
-        return clients.computeIfAbsent(address, clientFactory);
+    private synchronized Redis client(String address) {
+        var client = clients.computeIfAbsent(address, clientFactory);
+        if (closed) {
+            client.close(); // A request that has timed out can still follow a redirect.
+        }
+        return client;
     }
 
     /**

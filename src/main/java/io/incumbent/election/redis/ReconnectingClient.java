@@ -31,7 +31,7 @@ final class ReconnectingClient implements PooledClient {
     private final long timeoutMillis;
     private final List<HostRefresh> hosts;
     private volatile Client current;
-    private boolean closed;
+    private volatile boolean closed;
 
     private record Client(Redis redis, RedisCredentials credentials) {}
 
@@ -61,6 +61,9 @@ final class ReconnectingClient implements PooledClient {
     }
 
     private Future<RedisConnection> connectWithCurrentCredentials() {
+        if (closed) {
+            return Future.failedFuture("the Redis client is closed"); // The Vert.x client would open a connection.
+        }
         var client = current;
         if (!client.credentials().equals(credentials.get())) {
             return connectWithNewClient().recover(_ -> connect(client));
@@ -69,10 +72,13 @@ final class ReconnectingClient implements PooledClient {
                 .recover(error -> isPoolStuck(error) ? connectWithNewClient() : Future.failedFuture(error));
     }
 
+    /** Unlike the Vert.x client, this one can be closed more than once. */
     @Override
     public synchronized void close() {
-        closed = true;
-        current.redis().close();
+        if (!closed) {
+            closed = true;
+            current.redis().close();
+        }
     }
 
     /** Returns whether the pool is exhausted, or whether this attempt has just leaked one of its slots. */

@@ -42,6 +42,7 @@ final class SentinelClient implements PooledClient {
 
     private @Nullable Future<Redis> lookup;
     private @Nullable Primary primary;
+    private boolean closed;
 
     private record Primary(String address, Redis client) {}
 
@@ -69,6 +70,7 @@ final class SentinelClient implements PooledClient {
 
     @Override
     public synchronized void close() {
+        closed = true;
         sentinels.forEach(Redis::close);
         if (primary != null) {
             primary.client().close();
@@ -139,6 +141,9 @@ final class SentinelClient implements PooledClient {
         primary = next;
         if (previous != null) {
             previous.client().close();
+        }
+        if (closed) {
+            next.client().close(); // The lookup has outlasted its request.
         }
         return next.client();
     }

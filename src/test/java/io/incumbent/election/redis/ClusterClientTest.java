@@ -2,6 +2,7 @@ package io.incumbent.election.redis;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.stores.NeedsServers;
@@ -74,6 +75,28 @@ class ClusterClientTest {
         assertThat(ended.get(30, SECONDS)).isTrue();
         result(result(client.connect()).handler(_ -> {}).send(subscribe));
         await().until(() -> owner.withClient(jedis -> jedis.publish("channel", "")) == 1);
+    }
+
+    /** Each store check closes a client, before that client has closed its connections to the other nodes. */
+    @Test
+    void closedClientCanBeClosedAgainAndOpensNoConnection() throws Exception {
+        var client = connect(other.url());
+        assertThat(write(client)).isEqualTo("OK");
+
+        client.close();
+        client.close();
+
+        assertThatThrownBy(() -> write(client)).hasMessageContaining("closed");
+    }
+
+    @Test
+    void reportsThatNodeWithLeaseIsUnreachable() {
+        owner.stop();
+
+        assertThatThrownBy(() -> write(connect(other.url())))
+                .hasMessageContaining("127.0.0.1:" + owner.port())
+                .extracting(RedisFailure::of)
+                .isEqualTo(RedisFailure.UNREACHABLE);
     }
 
     private static RedisServer startNode() {
