@@ -51,6 +51,12 @@ record LoginError(Pattern message, PostgresFailure kind, String advice) {
                     "error occurred while setting up the SSL connection",
                     UNREACHABLE,
                     "The server does not use the PostgreSQL protocol. Check the host and port"),
+            // A server that rejects the client certificate can close the connection before the driver reads its alert.
+            of(
+                    "^SSL error: (Broken pipe|Connection reset)",
+                    TLS_FAILED,
+                    "The server closed the connection during the handshake. Check its log, and that the certificate"
+                            + " in sslcert is unexpired and issued by a CA that the server trusts"),
             of(
                     "not allowed by requireAuth",
                     URL_REFUSED,

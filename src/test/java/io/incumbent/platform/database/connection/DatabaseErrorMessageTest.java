@@ -14,6 +14,7 @@ import io.incumbent.stores.PostgresServer;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -227,6 +228,17 @@ class DatabaseErrorMessageTest {
         assertThat(explainState(state))
                 .returns(isTransient, Explanation::isTransient)
                 .satisfies(explanation -> assertThat(explanation.text()).contains(expectedMessage));
+    }
+
+    /** PostgreSQL does this if the client certificate has expired. */
+    @Test
+    void reportsConnectionThatIsClosedDuringHandshakeAsTlsFailure() {
+        var error = new SQLException("SSL error: Broken pipe", "08006", new SocketException("Broken pipe"));
+
+        assertThat(PostgresFailure.of(error)).isEqualTo(PostgresFailure.TLS_FAILED);
+        assertThat(explain("jdbc:postgresql://db/x", "me", error))
+                .returns(true, Explanation::isTransient)
+                .satisfies(explanation -> assertThat(explanation.text()).contains("sslcert"));
     }
 
     @Test
