@@ -143,8 +143,8 @@ groups:
           runbook_url: docs/runbooks.md#incumbentinstancesstale
 
       # The second clause, whose value is 0, covers observed groups. It ignores jobs, and groups that have had no standby
-      # for a day, which presumably run a single instance on purpose. The third one covers a leader that cannot count the
-      # standbys, because it cannot open a new connection either.
+      # for a day, which presumably run a single instance on purpose. The third one reports a store error without
+      # the delay of the second, and also if failover is paused or the leader cannot open a connection to count standbys.
       - alert: IncumbentNoTakeover
         expr: |
           max by (cluster, namespace, group) (incumbent_instances_may_take_over) < 1
@@ -160,8 +160,12 @@ groups:
           or on (cluster, group)
           0 * (
             max by (cluster, namespace, group) (incumbent_standby_store_error)
-            and on (cluster, namespace, group) incumbent_leader == 1
-            unless on (cluster, namespace, group) incumbent_instances_may_take_over >= 1
+            and on (cluster, namespace, group) (
+              incumbent_leader == 1 or incumbent_group_state{state=~"no_standby|paused|degraded"}
+            )
+            unless on (cluster, namespace, group) (
+              incumbent_instances_may_take_over >= 1 or incumbent_group_standbys >= 1 or incumbent_job_failed
+            )
           )
         for: 2m
         labels:

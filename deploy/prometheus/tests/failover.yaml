@@ -51,6 +51,38 @@ tests:
         eval_time: 10m
         exp_samples: []
 
+  - name: An observer reports a store error after two minutes, also while failover is paused
+    interval: 30s
+    input_series:
+      - series: incumbent_group_state{group="expired",state="healthy"}
+        values: 1 1 stale
+      - series: incumbent_group_state{group="expired",state="no_standby"}
+        values: _ _ 1x10
+      - series: incumbent_standby_store_error{group="expired",store="redis",code="tls-failed"}
+        values: _ _ 1x10
+      - series: incumbent_group_state{group="paused",state="paused"}
+        values: 1x12
+      - series: incumbent_standby_store_error{group="paused",store="redis",code="tls-failed"}
+        values: _ _ 1x10
+      - series: incumbent_group_state{group="spare",state="paused"}
+        values: 1x12
+      - series: incumbent_group_standbys{group="spare"}
+        values: 1x12
+      - series: incumbent_standby_store_error{group="spare",store="redis",code="tls-failed"}
+        values: 1x12
+      - series: incumbent_group_state{group="job",state="degraded"}
+        values: 1x12
+      - series: incumbent_job_failed{group="job"}
+        values: 0x12
+      - series: incumbent_standby_store_error{group="job",store="redis",code="tls-failed"}
+        values: 1x12
+    promql_expr_test:
+      - expr: count by (group) (ALERTS{alertname="IncumbentNoTakeover",alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{group="expired"}', value: 1}
+          - {labels: '{group="paused"}', value: 1}
+
   - name: A ride-through that stays unavailable or unsafe fires across a change of leader, but maintenance does not
     interval: 30s
     input_series:
