@@ -322,6 +322,16 @@ try {
   await expectText(page, "(ongoing): web-2 crashed");
   assert.match(await instanceRow(page, "web-2").innerText(), /No heartbeat/);
   await checkLayoutAndAccessibility(page, "no-leader");
+  const overflow = await instanceRow(page, "web-2")
+    .locator(".pill")
+    .evaluate(pill => {
+      const role = pill.firstChild.data;
+      pill.firstChild.data = "PostgreSQL error: certificate-untrusted";
+      const pixels = pill.getBoundingClientRect().right - pill.parentElement.getBoundingClientRect().right;
+      pill.firstChild.data = role;
+      return pixels;
+    });
+  assert.ok(overflow < 1, `a long role label overlaps the next column by ${overflow} pixels`);
   const outage = (Date.now() - killedAt) / 1000;
   await confirm(button(page, "Resume failover"));
   await expectHeading(page, "Leader: web-3 (no standby available)");
