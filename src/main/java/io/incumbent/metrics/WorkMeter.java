@@ -1,6 +1,7 @@
 package io.incumbent.metrics;
 
 import io.incumbent.election.Leadership;
+import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.history.WorkSnapshot;
@@ -12,7 +13,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Exposes the consecutive failures of the group's work. Standbys report it too, because a leader whose program fails
@@ -23,23 +25,21 @@ import java.util.function.BooleanSupplier;
 public class WorkMeter {
 
     private final Ticker ticker;
-    private final BooleanSupplier failsOnThisLeader;
+    private final Predicate<Term> failsLocally;
     private volatile Optional<Sample> latest = Optional.empty();
 
     private record Sample(double failures, Deadline expiry) {}
 
     @Inject
     WorkMeter(MeterRegistry registry, Ticker ticker, Leadership leadership, WorkMonitor work) {
-        this(
-                registry,
-                ticker,
-                () -> leadership.term().filter(work::keepsFailing).isPresent());
+        this(registry, ticker, leadership::term, work::keepsFailing);
     }
 
-    WorkMeter(MeterRegistry registry, Ticker ticker, BooleanSupplier failsOnThisLeader) {
+    WorkMeter(MeterRegistry registry, Ticker ticker, Supplier<Optional<Term>> ownTerm, Predicate<Term> failsLocally) {
         this.ticker = ticker;
-        this.failsOnThisLeader = failsOnThisLeader;
-        Gauge.builder("incumbent.work.consecutive.failures", this::value).register(registry);
+        this.failsLocally = failsLocally;
+        Gauge.builder("incumbent.work.consecutive.failures", () -> value(ownTerm.get()))
+                .register(registry);
     }
 
     void update(WorkSnapshot work) {
@@ -47,14 +47,18 @@ public class WorkMeter {
         latest = Optional.of(new Sample((double) new WorkHealth(work).consecutiveFailures(), expiry));
     }
 
-    /** Returns whether the group's work is known to be failing. */
-    public boolean isFailing() {
-        return value() >= WorkFailure.FAILURE_LIMIT;
+    /**
+     * Returns whether the group's work is known to be failing.
+     *
+     * @param ownTerm the term of this instance, or empty if it is not the leader
+     */
+    public boolean isFailing(Optional<Term> ownTerm) {
+        return value(ownTerm) >= WorkFailure.FAILURE_LIMIT;
     }
 
-    private double value() {
+    private double value(Optional<Term> ownTerm) {
         return latest.filter(sample -> !sample.expiry().hasPassed(ticker.nanos()))
                 .map(Sample::failures)
-                .orElseGet(() -> failsOnThisLeader.getAsBoolean() ? WorkFailure.FAILURE_LIMIT : Double.NaN);
+                .orElseGet(() -> ownTerm.filter(failsLocally).isPresent() ? WorkFailure.FAILURE_LIMIT : Double.NaN);
     }
 }

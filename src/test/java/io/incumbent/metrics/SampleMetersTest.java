@@ -2,6 +2,7 @@ package io.incumbent.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.Term;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.webhook.query.QueueCounts;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -43,20 +44,21 @@ class SampleMetersTest {
 
     @Test
     void reportsFailingWorkOfTheLeaderOnceTheSampleHasExpired() {
-        var meter = new WorkMeter(registry, clock::get, () -> true);
+        var term = Optional.of(new Term(7));
+        var meter = new WorkMeter(registry, clock::get, () -> term, _ -> true);
         meter.update(WorkSnapshot.NONE);
-        assertThat(meter.isFailing()).isFalse();
+        assertThat(meter.isFailing(term)).isFalse();
 
         clock.addAndGet(Duration.ofSeconds(30).toNanos());
 
-        assertThat(meter.isFailing()).isTrue();
+        assertThat(meter.isFailing(term)).isTrue();
         assertThat(registry.get("incumbent.work.consecutive.failures").gauge().value())
                 .isEqualTo(3);
     }
 
     @Test
     void reportsWorkFailuresOnlyWhileSampleIsCurrent() {
-        var meter = new WorkMeter(registry, clock::get, () -> false);
+        var meter = new WorkMeter(registry, clock::get, Optional::empty, _ -> true);
         var gauge = registry.get("incumbent.work.consecutive.failures").gauge();
         assertThat(gauge.value()).isNaN();
 

@@ -4,6 +4,7 @@ import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.platform.time.Ticker;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.Optional;
 
 /** Lets the simulation feed the real {@link WorkMeter}, as the {@link Sampler} does. */
 public final class SimulatedWorkMeter {
@@ -12,7 +13,7 @@ public final class SimulatedWorkMeter {
     private final WorkMeter meter;
 
     public SimulatedWorkMeter(Ticker ticker) {
-        this.meter = new WorkMeter(registry, ticker, () -> false);
+        this.meter = new WorkMeter(registry, ticker, Optional::empty, _ -> false);
     }
 
     public void sample(WorkSnapshot work) {
@@ -26,6 +27,6 @@ public final class SimulatedWorkMeter {
 
     /** Returns the value that an instance reports to the upgrade hook. */
     public boolean isFailing() {
-        return meter.isFailing();
+        return meter.isFailing(Optional.empty());
     }
 }

@@ -112,7 +112,7 @@ class StatusResource {
                 .put("waitingFor", state.waitingFor())
                 .put("stores", state.stores())
                 .put("application", state.application())
-                .put("work", StatusJson.work(work, workMeter.isFailing()))
+                .put("work", StatusJson.work(work, workMeter.isFailing(state.term())))
                 .put("paused", state.pause().isPresent())
                 .put("pause", state.pause())
                 .put("asOf", asOf)
