@@ -61,7 +61,7 @@ class DatabaseLoginFailureTest {
     @Test
     void recoversFromFailedAndHungLogins() throws IOException {
         var failureMarker = Files.createFile(directory.resolve("errors"));
-        var database = postgres.newDatabase();
+        var database = InstanceCluster.migratedDatabase(postgres);
         try (var proxy = new TcpProxy(postgres.port());
                 var cluster = InstanceCluster.of(InstanceCluster.withOverrides(
                         InstanceCluster.withOverrides(
@@ -75,6 +75,8 @@ class DatabaseLoginFailureTest {
                                         + "?loginTimeout=0&socketFactory=" + FailingSocketFactory.class.getName()
                                         + "&socketFactoryArg=" + failureMarker)))) {
             var instance = cluster.start();
+            // The boot class path disables the AOT cache, so the start alone can take most of a timeout.
+            cluster.awaitRows("SELECT count(*) FROM instances WHERE group_name = '" + cluster.group() + "'", "1");
             Awaitility.await("more errors than pool slots")
                     .atMost(TIMEOUT)
                     .until(() -> Files.size(failureMarker) > MAX_POOL_SLOTS);
