@@ -83,6 +83,7 @@ class SetupFaultTest {
 
     /** Runs both faults in parallel, because each spends most of its time waiting for the server. */
     @Test
+    @Timeout(1200) // This only ends a hang. The work grows with the square of the number of migrations.
     void recoversFromFaultAfterAnyMigrationStep() throws Exception {
         try (var threads =
                 Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {

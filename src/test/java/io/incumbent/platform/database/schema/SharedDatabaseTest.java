@@ -196,27 +196,27 @@ class SharedDatabaseTest {
         assertThat(unrelatedAccess()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
+    /** The cases share a database, because each migration is expensive. The suggested REVOKE resets it. */
+    @Test
+    void warnsAboutObserverThatCanReadBodiesOrWrite() throws SQLException {
+        assertThat(setUp(Map.of())).isEqualTo(READY);
+        for (var privilege : List.of(
                 "SELECT ON signals",
                 "SELECT (body) ON signals",
                 "SELECT ON signal_requests",
                 "UPDATE (received_at) ON signals",
                 "UPDATE (term) ON leadership",
                 "INSERT ON leadership_orders",
-                "DELETE ON deliveries"
-            })
-    void warnsAboutObserverThatCanReadBodiesOrWrite(String privilege) throws SQLException {
-        assertThat(setUp(Map.of())).isEqualTo(READY);
-        grantObserverPrivileges();
-        PostgresServer.execute(url, "GRANT " + privilege + " TO " + OBSERVER);
+                "DELETE ON deliveries")) {
+            grantObserverPrivileges();
+            PostgresServer.execute(url, "GRANT " + privilege + " TO " + OBSERVER);
 
-        var warning = unrelatedAccess().orElseThrow();
-        assertThat(warning).contains(OBSERVER);
+            var warning = unrelatedAccess().orElse("");
 
-        PostgresServer.execute(url, warning.split("`", -1)[1]);
-        assertThat(unrelatedAccess()).isEmpty();
+            assertThat(warning).as(privilege).contains(OBSERVER);
+            PostgresServer.execute(url, warning.split("`", -1)[1]);
+            assertThat(unrelatedAccess()).as(privilege).isEmpty();
+        }
     }
 
     @Test
