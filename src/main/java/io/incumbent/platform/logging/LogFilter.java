@@ -50,12 +50,21 @@ public final class LogFilter implements Filter {
             // "Failed to register an accepted channel" means that a client connected during shutdown.
             "io.netty.bootstrap.ServerBootstrap");
 
+    private static final String POOL_CATEGORY = "io.agroal.pool";
+
     /**
      * Warnings and errors in these categories are deduplicated and logged without a stack trace. They are not dropped,
      * because Agroal also reports connection leaks this way.
      */
     private static final List<String> DEDUPLICATED_CATEGORIES =
-            List.of("io.agroal.pool", "io.netty", "io.vertx.core", "org.postgresql");
+            List.of(POOL_CATEGORY, "io.netty", "io.vertx.core", "org.postgresql");
+
+    /**
+     * The pool logs these when it discards a connection, for example if a shutdown interrupts a query. They name no
+     * cause, and would make cron send mail for a normal run.
+     */
+    private static final Pattern DISCARDED_CONNECTION = Pattern.compile(
+            "Datasource '[^']*': (This connection has been closed\\.|Closing connection in incorrect state \\w+)");
 
     /** Logs harmless errors during shutdown, when a connection tries to use a thread pool that has already stopped. */
     private static final String VERTX_RECORDER_CATEGORY = "io.quarkus.vertx.core.runtime.VertxCoreRecorder";
@@ -121,6 +130,10 @@ public final class LogFilter implements Filter {
         }
         if (category.startsWith(CONFIGURATION_CATEGORY)) {
             return !PROFILE_WARNING.matcher(text(record)).lookingAt();
+        }
+        if (category.equals(POOL_CATEGORY)
+                && DISCARDED_CONNECTION.matcher(text(record)).matches()) {
+            return false;
         }
         return DROPPED_CATEGORIES.stream().noneMatch(category::startsWith)
                 && (DEDUPLICATED_CATEGORIES.stream().noneMatch(category::startsWith) || deduplicate(record));

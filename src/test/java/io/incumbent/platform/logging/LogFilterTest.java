@@ -52,6 +52,18 @@ class LogFilterTest {
     }
 
     @Test
+    void dropsNoticesOfDiscardedConnections() {
+        var prefix = "Datasource '<default>': ";
+
+        assertThat(isLogged(POOL_CATEGORY, prefix + "This connection has been closed.", Duration.ZERO))
+                .isFalse();
+        assertThat(isLogged(POOL_CATEGORY, prefix + "Closing connection in incorrect state VALIDATION", Duration.ZERO))
+                .isFalse();
+        assertThat(isLogged(POOL_CATEGORY, prefix + "FATAL: too many connections", Duration.ZERO))
+                .isTrue();
+    }
+
+    @Test
     void keepsRecordsBelowWarningLevel() {
         var logRecord = record(Level.FINE, POOL_CATEGORY, "created", Duration.ZERO, null);
         assertThat(filter.isLoggable(logRecord)).isTrue();
