@@ -85,6 +85,24 @@ class WorkTrackerTest {
     }
 
     @Test
+    void keepsFailingWhileLateOrUnhealthy() {
+        work.apply(new WorkEvent.ChecksEnabled(new HealthPolicy(RENEW_INTERVAL, 1, Optional.of(ofMinutes(5)))));
+        work.reportState(WorkState.RUNNING, TERM);
+        long run = work.current().run().number();
+        work.apply(new WorkEvent.NotReady(run));
+        assertThat(work.keepsFailing(TERM)).isFalse();
+
+        now += ofMinutes(6).toNanos();
+        assertThat(work.keepsFailing(TERM)).isTrue();
+
+        work.apply(new WorkEvent.Checked(run, true));
+        assertThat(work.keepsFailing(TERM)).isFalse();
+
+        work.apply(new WorkEvent.Checked(run, false));
+        assertThat(work.keepsFailing(TERM)).isTrue();
+    }
+
+    @Test
     void failureInAnEarlierTermCountsForAnHour() {
         fail(1, ofSeconds(2));
 
