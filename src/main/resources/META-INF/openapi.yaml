@@ -2088,7 +2088,8 @@ components:
         storeError:
           type: [object, "null"]
           description: "Why the instance may be unable to take over. Null unless `role` is `store_error`, or it is
-            `no_heartbeat` and the instance reported an error in its last heartbeat."
+            `no_heartbeat` and the instance reported an error in its last heartbeat. That error is kept until
+            another instance starts, for at most a day."
           required: [store, code]
           properties:
             store: {type: string, examples: [postgres], description: "`redis` or `postgres`."}
