@@ -146,8 +146,8 @@ public final class Roles {
     }
 
     /**
-     * Returns whether an instance went silent recently, and none has started since. A standby that cannot log in goes
-     * silent when it loses its open connections, which must not look as if its store error had cleared.
+     * Returns whether the last heartbeat of an instance is recent, and no instance has started since. A standby that
+     * cannot log in stops its heartbeats when it loses its connections, but its store error has not cleared.
      */
     private boolean awaitsReplacement(InstanceRow row) {
         return heartbeatAge(row).compareTo(STORE_ERROR_RETENTION) < 0

@@ -77,7 +77,7 @@ class ClusterClientTest {
         await().until(() -> owner.withClient(jedis -> jedis.publish("channel", "")) == 1);
     }
 
-    /** Each store check closes a client, before that client has closed its connections to the other nodes. */
+    /** A store check closes its client, and the cleanup timer later closes some of the connections again. */
     @Test
     void closedClientCanBeClosedAgainAndOpensNoConnection() throws Exception {
         var client = connect(other.url());
