@@ -2,6 +2,7 @@ package io.incumbent.election.redis;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.stores.NeedsServers;
@@ -173,6 +174,22 @@ class SentinelClientTest {
         }
     }
 
+    /** A store check that times out closes its client, possibly just as a Sentinel replies. */
+    @Test
+    void lookupThatOutlastsClientOpensNoConnection() {
+        var client = new AtomicReference<Redis>();
+        client.set(new SentinelClient(
+                vertx,
+                new RedisOptions(options).setEndpoints(List.of(sentinel.url())),
+                address -> connectDirectly(address.withCredentials()),
+                address -> {
+                    client.get().close();
+                    return connectDirectly(address);
+                }));
+
+        assertThatThrownBy(() -> connectionInfo(client.get())).hasMessageContaining("the Redis client is closed");
+    }
+
     private static String requireLogin(Jedis jedis, String user) {
         jedis.aclSetUser("default", "resetpass", ">other");
         return jedis.aclSetUser(user, "on", "resetpass", ">" + PASSWORD, "+@all", "allchannels");
@@ -186,6 +203,10 @@ class SentinelClientTest {
     private Redis connect(String... urls) {
         return ClientOptions.createClient(
                 vertx, new RedisOptions(options).setEndpoints(List.of(urls)), credentials::get);
+    }
+
+    private Redis connectDirectly(String url) {
+        return ClientOptions.createClient(vertx, new RedisOptions().setConnectionString(url), credentials::get);
     }
 
     private static String url(TcpProxy proxy) {
