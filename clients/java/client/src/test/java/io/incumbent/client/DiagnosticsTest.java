@@ -98,6 +98,8 @@ class DiagnosticsTest {
                         .isInstanceOf(InterruptedException.class);
                 mayStop.release();
                 assertThat(log.awaitLine("Interrupted")).contains("java.lang.Runnable.run", "outage of PostgreSQL");
+            } finally {
+                mayStop.release(); // After a failed assertion, closing the gate would wait for the listener.
             }
         }
     }
