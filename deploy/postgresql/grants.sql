@@ -24,8 +24,9 @@ BEGIN
         EXECUTE format('GRANT USAGE ON SCHEMA %I TO %I', schema_name, app_role);
     END IF;
 
-    -- DELETE is needed to remove rows whose retention period has passed. EXECUTE is for applications that fence their
-    -- own tables using this role. For other roles, see docs/fencing.md.
+    -- DELETE is needed to remove rows whose retention period has passed. incumbent_fence is for applications that
+    -- fence their own tables using this role. For other roles, see docs/fencing.md. PUBLIC can already execute
+    -- incumbent_timeline, unless you have revoked that.
     FOREACH privilege IN ARRAY ARRAY[
         'SELECT, INSERT, UPDATE ON %I.leadership',
         'SELECT, INSERT, UPDATE ON %I.leadership_lease',
@@ -45,7 +46,8 @@ BEGIN
         'SELECT, INSERT, UPDATE ON %I.schedules',
         'SELECT ON %I.incumbent_schema_history',
         'SELECT ON %I.schema_compatibility',
-        'EXECUTE ON FUNCTION %I.incumbent_fence'
+        'EXECUTE ON FUNCTION %I.incumbent_fence',
+        'EXECUTE ON FUNCTION %I.incumbent_timeline'
     ] LOOP
         EXECUTE format('GRANT ' || privilege || ' TO %I', schema_name, app_role);
     END LOOP;

@@ -1,6 +1,6 @@
 -- Moves an installation from the schema public to the schema incumbent. The script changes nothing if it fails.
 --
--- 1. If the installation is not fully migrated, remove the lines for the tables that it has not created yet. A table
+-- 1. If the installation is not fully migrated, remove the lines for the objects that it has not created yet. A table
 --    with such a name may belong to your application.
 -- 2. Stop all instances, and run this script as the owner of the tables.
 -- 3. Grant USAGE on the new schema to the roles of the instances and of applications that call incumbent_fence.
@@ -32,4 +32,5 @@ ALTER TABLE public.signals SET SCHEMA incumbent;
 ALTER TABLE public.work_failures SET SCHEMA incumbent;
 ALTER FUNCTION public.incumbent_fence(text, bigint) SET SCHEMA incumbent;
 ALTER FUNCTION incumbent.incumbent_fence(text, bigint) SET search_path = pg_catalog, incumbent, pg_temp;
+ALTER FUNCTION public.incumbent_timeline() SET SCHEMA incumbent;
 COMMIT;

@@ -2285,8 +2285,8 @@ components:
             added. Null while the period is ongoing, and for a gap."}
         cause: {type: [string, "null"], examples: [redis_unreachable],
           description: "Why there was no leader. If an instance reported a cause, this is one of `redis_unreachable`,
-            `database_unreachable`, `database_locked`, `read_back_unreachable`, `candidacy`, `impossible_record` or
-            `other_database`.
+            `database_unreachable`, `database_locked`, `read_back_unreachable`, `candidacy`, `impossible_record`,
+            `other_database` or `promotion`.
             Otherwise it is `not_running` if no instance was running, the reason why the previous leadership ended, or
             `expired`. More values may be added. Null for a leadership period."}
         causeDetail: {type: [string, "null"], examples: [timeout],

@@ -6,6 +6,7 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
        l.term, l.instance AS holder, l.hostname AS holder_hostname, l.elected_at, l.renewed_at,
        least(greatest(l.expires_at, 'epoch'), '9999-01-01') AS expires_at, l.released_at, h.lost_reason,
        1000 * extract(epoch FROM l.ttl) AS term_ttl, p.ordered_at AS paused_at, p.reason AS pause_reason,
+       later.promotion_seen_at + later.promotion_wait > statement_timestamp() AS awaits_promotion,
        i.instance, i.name, i.hostname, i.version, i.address, i.started_at, i.last_heartbeat_at, i.candidacy,
        i.priority, i.takes_orders, starts_with(i.nonce, :frequent_heartbeats_prefix) AS frequent_heartbeats,
        1000 * extract(epoch FROM i.stale_after) AS stale_after, 1000 * extract(epoch FROM i.ttl) AS ttl,
@@ -25,7 +26,9 @@ SELECT statement_timestamp() AS now, NOT pg_is_in_recovery() AS is_primary,
   LEFT JOIN instance_metadata i ON i.group_name = :group_name
    AND (:include_stale OR statement_timestamp() - i.last_heartbeat_at <= i.stale_after)
         AND (:include_stopped OR i.candidacy <> 'draining' OR i.instance = l.instance)
-  -- These columns are read through JSON, because the CLI also runs this before migrations 17 and 24 have added them.
+  -- These columns are read through JSON, because the CLI also runs this before migrations 17 to 25 have added them.
+  LEFT JOIN LATERAL jsonb_to_record(to_jsonb(l)) AS later (promotion_seen_at timestamptz, promotion_wait interval)
+       ON true
   LEFT JOIN LATERAL jsonb_to_record(CASE WHEN i.candidacy = 'standing' OR i.instance = l.instance THEN to_jsonb(i) END)
        AS newer (ride_through_obstacle text, ride_through_state text, ride_through_warning text, failing_store text,
                  store_error text) ON true

@@ -47,8 +47,13 @@ ON CONFLICT (instance) DO UPDATE SET
 -- name: list_standbys
 -- Lists the possible successors. Standbys confirm once per renew interval, so a confirmation older than two intervals
 -- is ignored. An instance with a priority sends a heartbeat just as often, so it counts as gone after one TTL.
+--
+-- After a promotion, no standby counts as confirmed until the leader has renewed its term on the new timeline. The
+-- successor's claim could otherwise have to wait.
 SELECT i.instance, i.priority, failures.*, coalesce(i.stands_by_for = :term AND i.last_heartbeat_at
-           BETWEEN clock_timestamp() - 2 * i.heartbeat AND clock_timestamp() + 2 * i.heartbeat, false) AS confirmed
+           BETWEEN clock_timestamp() - 2 * i.heartbeat AND clock_timestamp() + 2 * i.heartbeat, false)
+       AND NOT EXISTS (SELECT FROM leadership WHERE group_name = :group_name AND timeline <> incumbent_timeline())
+           AS confirmed
   FROM instances v JOIN instance_metadata i USING (instance) CROSS JOIN LATERAL (
     SELECT array_agg(f.instance ORDER BY f.term, f.failed_at, f.number) AS failed_instances,
            array_agg(abs(1000 * extract(epoch FROM statement_timestamp() - f.failed_at))::bigint

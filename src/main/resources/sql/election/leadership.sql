@@ -1,5 +1,8 @@
--- The statements of LeadershipTable. A claim sends begin_claim, the upsert in instance_metadata.sql, cap_expiry and
--- claim in one round trip.
+-- The statements of LeadershipTable. A claim sends begin_claim, the upsert in instance_metadata.sql, cap_expiry,
+-- note_promotion, read and claim in one round trip.
+--
+-- A row is inherited if its timeline differs from the server's. Neither a claim nor a renewal treats it as the latest
+-- term, unless :confirmed_timeline is the server's. See the Javadoc of the protocol package.
 --
 -- Results truncate text at 300 characters, which only a value from another program can exceed. They report an infinite
 -- expiry as 100 years.
@@ -31,6 +34,21 @@ UPDATE leadership l SET expires_at = clock_timestamp() + l.ttl
  WHERE l.group_name = :group_name AND l.released_at IS NULL AND l.ttl > interval '0' AND l.ttl <= interval '1 hour'
    AND l.expires_at > clock_timestamp() + l.ttl;
 
+-- name: note_promotion
+-- Starts the wait for an inherited row. The leader of a lost term may have had the TTL of any instance that was running
+-- at the row's last renewal or since. If this write is lost, or the clock jumps back, the wait starts again.
+UPDATE leadership l
+   SET promotion_timeline = server.timeline,
+       promotion_seen_at = least(CASE WHEN l.promotion_timeline = server.timeline THEN l.promotion_seen_at END,
+                                 clock_timestamp()),
+       promotion_wait = least(interval '1 hour', greatest(l.promotion_wait, l.ttl, :ttl_ms * interval '1 ms', (
+           SELECT max(i.ttl) FROM instance_metadata i
+            WHERE i.group_name = l.group_name AND i.last_heartbeat_at + i.stale_after >= l.renewed_at)))
+  FROM (SELECT CASE WHEN :reads_timeline THEN incumbent_timeline() END) server (timeline)
+ WHERE l.group_name = :group_name AND l.timeline <> server.timeline
+   AND NOT coalesce(l.promotion_timeline = server.timeline AND l.promotion_seen_at <= clock_timestamp()
+                    AND l.promotion_wait >= :ttl_ms * interval '1 ms', false);
+
 -- name: claim
 -- Claims the term, and otherwise returns the current row. This must be separate from begin_claim, because a statement
 -- does not see changes that were committed while it waited for a lock. If the term became free after begin_claim, this
@@ -39,28 +57,45 @@ UPDATE leadership l SET expires_at = clock_timestamp() + l.ttl
 --
 -- A reservation that starts in the future is ignored, because it results from a backward clock jump and would lock out
 -- every other instance. A reservation of a minute or more is also ignored, because Incumbent never writes one.
+--
+-- An inherited row is claimed after its wait, unless the witness matches, in which case the candidate can confirm the
+-- timeline instead. The skip counts from the row, not from the term in Redis, which may itself include a skip.
+-- Otherwise, a later promotion that finds only the row could issue a lower term.
 WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
+server AS MATERIALIZED (SELECT CASE WHEN :reads_timeline THEN incumbent_timeline() END AS current_timeline),
 cordon AS MATERIALIZED (
     SELECT EXISTS (SELECT FROM instance_metadata WHERE instance = :instance AND candidacy = 'cordoned') AS cordoned),
 before AS MATERIALIZED (SELECT * FROM leadership WHERE group_name = :group_name),
 claimed AS (
     INSERT INTO leadership AS l
-        (group_name, term, bid, instance, hostname, elected_at, renewed_at, expires_at, ttl, stamp)
+        (group_name, term, bid, instance, hostname, elected_at, renewed_at, expires_at, ttl, stamp, timeline,
+         redis_witness)
     SELECT :group_name,
            1 + greatest(:highest_term, (SELECT max(term) FROM leadership_history WHERE group_name = :group_name)),
-           :bid, :instance, :hostname, at, at, at + :ttl_ms * interval '1 ms', :ttl_ms * interval '1 ms', :stamp
-      FROM clock, cordon
+           :bid, :instance, :hostname, at, at, at + :ttl_ms * interval '1 ms', :ttl_ms * interval '1 ms', :stamp,
+           current_timeline, nullif(:witness, '')
+      FROM clock, cordon, server
      WHERE NOT cordoned
        AND NOT EXISTS (SELECT FROM instance_metadata WHERE instance = :instance AND released_bid >= :bid_number)
     ON CONFLICT (group_name) DO UPDATE SET
-           term = CASE WHEN l.bid = excluded.bid THEN l.term ELSE greatest(l.term + 1, excluded.term) END,
+           term = CASE WHEN l.bid = excluded.bid THEN l.term
+                       WHEN l.timeline <> nullif(excluded.timeline, :confirmed_timeline)
+                       THEN greatest(l.term + 1000000 * greatest(1, excluded.timeline - l.timeline), excluded.term)
+                       ELSE greatest(l.term + 1, excluded.term) END,
            elected_at = CASE WHEN l.bid = excluded.bid THEN l.elected_at
                              WHEN l.released_at > excluded.elected_at THEN clock_timestamp()
                              ELSE excluded.elected_at END,
            bid = excluded.bid, instance = excluded.instance, hostname = excluded.hostname,
            renewed_at = excluded.renewed_at, expires_at = excluded.expires_at, released_at = NULL,
-           ttl = excluded.ttl, stamp = excluded.stamp, successor = NULL, reservation = NULL
-     WHERE CASE WHEN l.bid = excluded.bid THEN l.released_at IS NULL
+           ttl = excluded.ttl, stamp = excluded.stamp, successor = NULL, reservation = NULL,
+           timeline = excluded.timeline, redis_witness = excluded.redis_witness,
+           promotion_timeline = NULL, promotion_seen_at = NULL, promotion_wait = NULL
+     WHERE CASE WHEN l.timeline <> nullif(excluded.timeline, :confirmed_timeline) AND NOT coalesce(
+                         l.bid <> excluded.bid AND l.promotion_timeline = excluded.timeline
+                         AND l.promotion_seen_at + l.promotion_wait <= excluded.elected_at
+                         AND (l.redis_witness = excluded.redis_witness) IS NOT TRUE, false)
+                THEN false
+                WHEN l.bid = excluded.bid THEN l.released_at IS NULL
                 WHEN l.released_at IS NOT NULL AND NOT coalesce(
                          l.successor <> excluded.instance AND l.reservation < interval '1 minute'
                          AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation, false)
@@ -98,8 +133,13 @@ SELECT granted, left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostna
        l.released_at IS NOT NULL AS released,
        CASE WHEN l.expires_at = 'infinity' THEN 3153600000000 WHEN l.expires_at > clock_timestamp()
             THEN ceil(1000 * extract(epoch FROM l.expires_at - clock_timestamp()))::bigint ELSE 0 END AS left_millis,
-       cordoned, l.paused_by IS NOT NULL AS paused, r.successor, r.reserved_millis
-  FROM (SELECT true AS granted, false AS cordoned, * FROM claimed
+       cordoned, l.paused_by IS NOT NULL AS paused, r.successor, r.reserved_millis,
+       CASE WHEN l.timeline <> nullif(current_timeline, :confirmed_timeline) THEN current_timeline END
+           AS unconfirmed_timeline,
+       left(l.redis_witness, 300) AS redis_witness,
+       greatest(0, ceil(1000 * extract(epoch FROM l.promotion_seen_at + l.promotion_wait - clock_timestamp())))::bigint
+           AS wait_millis
+  FROM server, (SELECT true AS granted, false AS cordoned, * FROM claimed
          UNION ALL
         SELECT false, * FROM cordon LEFT JOIN before ON true WHERE NOT EXISTS (SELECT FROM claimed)) l
   LEFT JOIN LATERAL (
@@ -135,11 +175,16 @@ SELECT EXISTS (SELECT FROM leadership WHERE group_name = :group_name)
 --
 -- Consent extends a term without changing its row, so a leader that can ride through an outage reports the age of its
 -- last extension. The value is -1 for other leaders. A retry must not record the same gap again.
-WITH renewed AS (
+WITH server AS MATERIALIZED (SELECT CASE WHEN :reads_timeline THEN incumbent_timeline() END AS current_timeline),
+renewed AS (
     UPDATE leadership l
        SET renewed_at = clock_timestamp(), expires_at = clock_timestamp() + :ttl_ms * interval '1 ms',
-           ttl = :ttl_ms * interval '1 ms', stamp = :stamp
+           ttl = :ttl_ms * interval '1 ms', stamp = :stamp,
+           timeline = current_timeline, redis_witness = nullif(:witness, ''),
+           promotion_timeline = NULL, promotion_seen_at = NULL, promotion_wait = NULL
+      FROM server
      WHERE l.group_name = :group_name AND l.bid = :bid AND l.term = :term AND l.released_at IS NULL
+       AND (l.timeline <> nullif(current_timeline, :confirmed_timeline)) IS NOT TRUE
     RETURNING l.*),
 gap AS (
     INSERT INTO leadership_gap (group_name, term, began_at, ended_at, ended_by, instance, hostname, renewed_at, cause)
@@ -156,8 +201,12 @@ gap AS (
 SELECT granted, left(l.bid, 300) AS bid, l.term, left(l.hostname, 300) AS hostname, l.elected_at,
        l.released_at IS NOT NULL AS released,
        CASE WHEN l.expires_at = 'infinity' THEN 3153600000000 WHEN l.expires_at > clock_timestamp()
-            THEN ceil(1000 * extract(epoch FROM l.expires_at - clock_timestamp()))::bigint ELSE 0 END AS left_millis
-  FROM (SELECT true AS granted, * FROM renewed
+            THEN ceil(1000 * extract(epoch FROM l.expires_at - clock_timestamp()))::bigint ELSE 0 END AS left_millis,
+       CASE WHEN l.bid = :bid AND l.term = :term AND l.released_at IS NULL
+             AND l.timeline <> nullif(current_timeline, :confirmed_timeline) THEN current_timeline END
+           AS unconfirmed_timeline,
+       left(l.redis_witness, 300) AS redis_witness
+  FROM server, (SELECT true AS granted, * FROM renewed
          UNION ALL
         SELECT false, * FROM leadership WHERE group_name = :group_name AND NOT EXISTS (SELECT FROM renewed)) l;
 
@@ -173,8 +222,8 @@ SELECT NOT pg_is_in_recovery() AS granted,
    FOR KEY SHARE OF route;
 
 -- name: read
--- Returns whether the term is held. If the leader is about to step down, this also confirms this instance as a standby,
--- without ever waiting for a row lock.
+-- Returns the name of a ReadResponse. If the leader is about to step down, this also confirms this instance as a
+-- standby, without ever waiting for a row lock.
 WITH leader AS MATERIALIZED (
     SELECT * FROM leadership WHERE group_name = :group_name AND released_at IS NULL AND expires_at > clock_timestamp()),
 confirmed AS (
@@ -185,11 +234,17 @@ confirmed AS (
             WHERE h.candidacy <> 'standing' AND i.candidacy = 'standing' AND i.instance <> l.instance
               AND i.instance = :instance AND :candidacy = 'standing'
               FOR UPDATE OF i SKIP LOCKED))
-SELECT EXISTS (SELECT FROM leader) AS held;
+SELECT CASE WHEN EXISTS (SELECT FROM leader) THEN 'HELD'
+            WHEN EXISTS (SELECT FROM leadership
+                          WHERE group_name = :group_name AND promotion_seen_at + promotion_wait > clock_timestamp())
+            THEN 'INHERITED' ELSE 'FREE' END AS state;
 
 -- name: release
--- Releases the term that the bid holds. It follows the upsert that marks the bid as released.
-WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
+-- Releases the term that the bid holds. It follows the upsert that marks the bid as released. A term that
+-- cannot resume after a promotion ended when it expired.
+WITH clock AS MATERIALIZED (
+    SELECT least(clock_timestamp(), (SELECT expires_at FROM leadership
+                                      WHERE group_name = :group_name AND bid = :bid AND :reason = 'expired')) AS at),
 released AS (
     UPDATE leadership l
        SET released_at = clock.at, successor = nullif(:successor, ''), reservation = :reservation_ms * interval '1 ms'

@@ -145,6 +145,9 @@ final class PostgresChecks implements Check {
             if (!onStandby) {
                 check("postgresql.replication", () -> List.of(ReplicationChecks.replication(connection)));
             }
+            if (!onStandby && leaseStore == LeaseStoreType.REDIS) {
+                check(ReplicationChecks.TIMELINE, () -> List.of(ReplicationChecks.timeline(connection)));
+            }
             if (!onStandby && group.ridesThroughRedisOutage()) {
                 check(ReplicationChecks.REDIS_OUTAGE, () -> List.of(ReplicationChecks.redisOutage(connection)));
             }

@@ -11,6 +11,8 @@ final class ReplicationChecks {
 
     static final String REDIS_OUTAGE = "postgresql.redis-outage";
 
+    static final String TIMELINE = "postgresql.timeline";
+
     private static final String NAME = "postgresql.replication";
 
     private ReplicationChecks() {}
@@ -51,6 +53,22 @@ final class ReplicationChecks {
                         NAME,
                         "Enough synchronous standbys are connected " + counts
                                 + ", but only a member of pg_read_all_stats can see whether they have caught up.");
+    }
+
+    /** Reports whether the election can detect that a replica has been promoted. */
+    static Result timeline(Connection connection) throws SQLException {
+        if (Replication.revealsTimeline(connection)) {
+            return Result.ok(TIMELINE, "The server reveals its timeline, so the election detects a promotion.");
+        }
+        var problem = "The server does not reveal its timeline, so the election cannot detect a promotion. If a"
+                + " failover loses commits while Redis also loses data, terms can repeat and two leaders can overlap.";
+        return Replication.read(connection).hasAsynchronousStandby()
+                ? Result.warning(
+                        TIMELINE,
+                        problem,
+                        "Allow this user to execute pg_current_wal_lsn() and pg_walfile_name(). Otherwise, promote only"
+                                + " a replica that has all commits; see docs/guarantees.md.")
+                : Result.ok(TIMELINE, problem + " No asynchronous replica is connected.");
     }
 
     /** Reports whether PostgreSQL is durable enough to be the only store that prevents a second leader. */

@@ -54,6 +54,11 @@ public record LeadershipState(
      */
     public record WaitingFor(String code, String detail, Instant since, Optional<Instant> until) {}
 
+    /** Returns whether the election is waiting because PostgreSQL has been promoted. */
+    public boolean awaitsPromotion() {
+        return waitingFor.filter(wait -> wait.code().equals("promotion")).isPresent();
+    }
+
     /** When and why an operator paused the election. */
     public record Pause(Instant since, Optional<String> reason) {}
 

@@ -235,7 +235,8 @@ public final class ProgramLoop {
                 snapshot.term().map(term -> new Trust(term, remaining, now + remaining.toNanos())),
                 snapshot.leader()
                         .filter(leader -> !leader.instance().equals(snapshot.instance()))
-                        .isPresent());
+                        .isPresent(),
+                snapshot.awaitsPromotion());
     }
 
     private void apply(ProgramEvent event) {
@@ -260,7 +261,8 @@ public final class ProgramLoop {
             case ProgramCommand.ReportFailure(var failure, boolean restarts) ->
                 records.work().reportFailure(failure, restarts);
             case ProgramCommand.ReportOverrun(var term) -> records.work().reportOverrun(term);
-            case ProgramCommand.RecordRun _ -> query(records.runs()::recordRun);
+            case ProgramCommand.RecordRun(var extension) ->
+                query(() -> records.runs().recordRun(extension));
             case ProgramCommand.ReadRuns _ -> query(records.runs()::readRuns);
             case ProgramCommand.RecordResult(var term, var result) ->
                 query(() -> records.runs().recordResult(term, result));

@@ -75,12 +75,16 @@ final class RunLog {
         this.commandDigest = HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Records a run unless another one is in the way. After a failure, calling this again is safe. */
-    ProgramEvent recordRun() {
+    /**
+     * Records a run unless another one is in the way. After a failure, calling this again is safe.
+     *
+     * @param extension the time that does not count against the start deadline
+     */
+    ProgramEvent recordRun(Duration extension) {
         try {
             monitoring.register();
             return leadership
-                    .runFenced(this::checkAndRecord)
+                    .runFenced((connection, term) -> checkAndRecord(connection, term, extension))
                     .committed()
                     .<ProgramEvent>map(ProgramEvent.RunsChecked::new)
                     .orElseGet(() -> new ProgramEvent.CheckFailed("this instance lost leadership"));
@@ -89,9 +93,9 @@ final class RunLog {
         }
     }
 
-    private RunDecision checkAndRecord(Connection connection, Term term) throws SQLException {
+    private RunDecision checkAndRecord(Connection connection, Term term, Duration extension) throws SQLException {
         var invoked = invocationTime(connection);
-        var decision = decide(connection, invoked).unlessTooLate(age.get(), job.startDeadline());
+        var decision = decide(connection, invoked).unlessTooLate(age.get().minus(extension), job.startDeadline());
         if (!(decision instanceof RunDecision.Vacant(var unknown))) {
             return decision;
         }

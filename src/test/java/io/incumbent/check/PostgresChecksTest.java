@@ -320,6 +320,24 @@ class PostgresChecksTest {
         }
     }
 
+    @Test
+    @Tag("programs")
+    void explainsHiddenTimelineAndWarnsOnlyWithAsynchronousReplica() {
+        var name = "postgresql.timeline";
+        try (var primary = PostgresServer.start()) {
+            var url = installed(primary);
+            var user = newRole(url, "");
+            assertResult(check(url, user, Map.of()), name, OK, "detects a promotion");
+
+            PostgresServer.execute(url, "REVOKE EXECUTE ON FUNCTION pg_walfile_name FROM PUBLIC");
+            assertResult(check(url, user, Map.of()), name, OK, "cannot detect a promotion");
+            try (var _ = primary.standby()) {
+                awaitResult(url, "postgresql.replication", WARNING, "asynchronous");
+                assertResult(check(url, user, Map.of()), name, WARNING, "terms can repeat", "pg_walfile_name()");
+            }
+        }
+    }
+
     private static void setSynchronousStandbys(String url, String names) {
         PostgresServer.execute(
                 url, "ALTER SYSTEM SET synchronous_standby_names = '" + names + "'", "SELECT pg_reload_conf()");

@@ -117,7 +117,7 @@ class JobRecordTest {
     void onlyASuccessAdvancesTheTimeOfTheLastSuccess() {
         var term = instance.acquireLeadership();
         var log = invocation(Optional.empty(), Duration.ZERO);
-        log.recordRun();
+        log.recordRun(Duration.ZERO);
         var matches = "SELECT count(*) FROM leadership_jobs JOIN leadership_history ON succeeded_at = run_ended_at";
 
         for (var failure : List.of(new RunResult.Exited(3), new RunResult.TimedOut(), new RunResult.Stopped())) {
@@ -135,7 +135,7 @@ class JobRecordTest {
     void recordsTheExitCodeOfAFailedAttempt() {
         instance.acquireLeadership();
         var log = invocation(Optional.empty(), Duration.ZERO);
-        log.recordRun();
+        log.recordRun(Duration.ZERO);
 
         log.monitoring().recordRestart(3);
 
@@ -158,16 +158,26 @@ class JobRecordTest {
     void invocationThatWasPausedPastItsStartDeadlineRecordsNoRun() {
         instance.acquireLeadership();
 
-        assertThat(invocation(Optional.empty(), ofHours(11)).recordRun())
+        assertThat(invocation(Optional.empty(), ofHours(11)).recordRun(Duration.ZERO))
                 .isEqualTo(new RunsChecked(new RunDecision.TooLate()));
         assertThat(instance.rows("SELECT count(run_started_at) FROM leadership_history"))
                 .containsExactly("0");
     }
 
     @Test
+    void waitAfterPromotionExtendsTheStartDeadline() {
+        instance.acquireLeadership();
+
+        invocation(Optional.empty(), ofHours(11)).recordRun(ofHours(11));
+
+        assertThat(instance.rows("SELECT count(run_started_at) FROM leadership_history"))
+                .containsExactly("1");
+    }
+
+    @Test
     void findsTheRunOfItsWindowAfterManyLaterTerms() {
         instance.acquireLeadership();
-        invocation(Optional.empty(), ofHours(9)).recordRun();
+        invocation(Optional.empty(), ofHours(9)).recordRun(Duration.ZERO);
         instance.execute("UPDATE leadership_history SET instance = 'b', gained_at = now() - interval '9 h'", """
                 INSERT INTO leadership_history (group_name, term, bid, instance, hostname, gained_at, gained_reason,
                                                 lost_at, lost_reason)

@@ -64,7 +64,7 @@ class RunLogTest {
     private void runOnFirst(int hoursAgo, RunResult result) {
         var term = first.acquireLeadership();
         var log = invocation(first, hoursAgo, "backup", "--password=secret");
-        assertThat(decision(log.recordRun())).isEqualTo(new RunDecision.Recorded(term, Optional.empty()));
+        assertThat(decision(log.recordRun(Duration.ZERO))).isEqualTo(new RunDecision.Recorded(term, Optional.empty()));
         log.recordResult(term, result);
     }
 
@@ -74,8 +74,8 @@ class RunLogTest {
         second.acquireLeadership();
 
         var duplicate =
-                skipReport(invocation(second, 0, "backup", "--password=secret").recordRun());
-        var other = skipReport(invocation(second, 0, "report").recordRun());
+                skipReport(invocation(second, 0, "backup", "--password=secret").recordRun(Duration.ZERO));
+        var other = skipReport(invocation(second, 0, "report").recordRun(Duration.ZERO));
 
         assertThat(duplicate.routine()).isTrue();
         assertThat(other.routine()).isFalse();
@@ -94,7 +94,7 @@ class RunLogTest {
         runOnFirst(firstAge, new RunResult.Exited(0));
         second.acquireLeadership();
 
-        assertThat(decision(invocation(second, secondAge, "backup").recordRun())
+        assertThat(decision(invocation(second, secondAge, "backup").recordRun(Duration.ZERO))
                         .getClass()
                         .getSimpleName())
                 .isEqualTo(expected);
@@ -107,7 +107,7 @@ class RunLogTest {
         var standby = invocation(second, 0, "backup");
         assertThat(decision(standby.readRuns())).isEqualTo(new RunDecision.Vacant(Optional.empty()));
 
-        invocation(first, 5, "backup").recordRun();
+        invocation(first, 5, "backup").recordRun(Duration.ZERO);
 
         var report = skipReport(standby.readRuns());
         assertThat(report.routine()).isFalse();
@@ -117,13 +117,14 @@ class RunLogTest {
     @Test
     void reportsARunWhoseTermEndedWithoutAResult() {
         var term = first.acquireLeadership();
-        invocation(first, 5, "backup").recordRun();
+        invocation(first, 5, "backup").recordRun(Duration.ZERO);
         second.acquireLeadership();
 
-        assertThat(skipReport(invocation(second, 5, "backup").recordRun()).message())
+        assertThat(skipReport(invocation(second, 5, "backup").recordRun(Duration.ZERO))
+                        .message())
                 .contains("is unknown");
         assertThat(((RunDecision.Recorded)
-                                decision(invocation(second, 0, "backup").recordRun()))
+                                decision(invocation(second, 0, "backup").recordRun(Duration.ZERO)))
                         .unknown())
                 .map(RecordedRun::term)
                 .contains(term);
@@ -135,7 +136,7 @@ class RunLogTest {
         second.acquireLeadership();
 
         assertThat(skipReport(invocation(second, 0, "backup", "--password=secret")
-                                .recordRun())
+                                .recordRun(Duration.ZERO))
                         .message())
                 .contains("was interrupted");
     }
@@ -146,8 +147,8 @@ class RunLogTest {
         var log = invocation(first, 0, "backup");
         first.loseNextCommitResponse();
 
-        assertThat(log.recordRun()).isInstanceOf(ProgramEvent.CheckFailed.class);
-        assertThat(decision(log.recordRun())).isEqualTo(new RunDecision.Recorded(term, Optional.empty()));
+        assertThat(log.recordRun(Duration.ZERO)).isInstanceOf(ProgramEvent.CheckFailed.class);
+        assertThat(decision(log.recordRun(Duration.ZERO))).isEqualTo(new RunDecision.Recorded(term, Optional.empty()));
     }
 
     @Test
@@ -156,7 +157,7 @@ class RunLogTest {
             var database = LeadershipStoreFixture.on(server).url;
             try (var starter = FencedTestLeadership.at(database, "a", FENCE_LIMIT)) {
                 starter.acquireLeadership();
-                assertThat(decision(invocation(starter, 0, "backup").recordRun()))
+                assertThat(decision(invocation(starter, 0, "backup").recordRun(Duration.ZERO)))
                         .isInstanceOf(RunDecision.Recorded.class);
                 server.crash();
             }
@@ -164,7 +165,8 @@ class RunLogTest {
 
             try (var other = FencedTestLeadership.at(database, "b", FENCE_LIMIT)) {
                 other.acquireLeadership();
-                assertThat(decision(invocation(other, 0, "backup").recordRun())).isInstanceOf(RunDecision.Skip.class);
+                assertThat(decision(invocation(other, 0, "backup").recordRun(Duration.ZERO)))
+                        .isInstanceOf(RunDecision.Skip.class);
             }
         }
     }
@@ -173,7 +175,7 @@ class RunLogTest {
     @Test
     void jobThatRidesThroughIsStillRunning() {
         first.acquireLeadership();
-        invocation(first, 5, "backup").recordRun();
+        invocation(first, 5, "backup").recordRun(Duration.ZERO);
         first.execute("UPDATE leadership SET expires_at = now() - interval '1 minute'");
         var next = invocation(second, 0, "backup");
         assertThat(decision(next.readRuns())).isInstanceOf(RunDecision.Vacant.class);
@@ -187,7 +189,8 @@ class RunLogTest {
         first.acquireLeadership();
         second.acquireLeadership();
 
-        assertThat(invocation(first, 0, "backup").recordRun()).isInstanceOf(ProgramEvent.CheckFailed.class);
+        assertThat(invocation(first, 0, "backup").recordRun(Duration.ZERO))
+                .isInstanceOf(ProgramEvent.CheckFailed.class);
         assertThat(first.rows("SELECT term FROM leadership_history WHERE run_started_at IS NOT NULL"))
                 .isEmpty();
     }
@@ -197,7 +200,7 @@ class RunLogTest {
         first.acquireLeadership();
         first.execute("ALTER TABLE leadership_history RENAME run_invoked TO missing");
 
-        assertThat(invocation(first, 0, "backup").recordRun())
+        assertThat(invocation(first, 0, "backup").recordRun(Duration.ZERO))
                 .isInstanceOfSatisfying(ProgramEvent.CheckFailed.class, failed -> assertThat(failed.cause())
                         .contains("run_invoked"));
     }
@@ -209,7 +212,7 @@ class RunLogTest {
         first.execute("UPDATE leadership_history SET lost_reason = 'exited' WHERE lost_at IS NOT NULL");
         first.execute("UPDATE instance_metadata SET priority = NULL");
 
-        assertThat(((RunDecision.Skip) decision(invocation(second, 0, "backup").recordRun())).reason())
+        assertThat(((RunDecision.Skip) decision(invocation(second, 0, "backup").recordRun(Duration.ZERO))).reason())
                 .isEqualTo(SkipReason.DUPLICATE);
     }
 
@@ -219,7 +222,8 @@ class RunLogTest {
         second.acquireLeadership();
         first.execute("UPDATE leadership_history SET lost_reason = 'exited' WHERE lost_at IS NOT NULL");
 
-        assertThat(decision(invocation(second, 0, "backup").recordRun())).isInstanceOf(RunDecision.Recorded.class);
+        assertThat(decision(invocation(second, 0, "backup").recordRun(Duration.ZERO)))
+                .isInstanceOf(RunDecision.Recorded.class);
     }
 
     @ParameterizedTest

@@ -10,11 +10,13 @@ import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.history.HistoryConfig;
 import io.incumbent.election.history.HistoryRetention;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.ActiveCommands;
+import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Standbys;
 import io.incumbent.election.store.SyncMeters;
@@ -96,6 +98,7 @@ public final class LeadershipStoreFixture {
                 ElectionSettings.identity(
                         election, TestConfig.of(InstanceConfig.class, settings), "1", RandomGenerator.getDefault()),
                 timing,
+                election.leaseStore(),
                 TestConfig.of(InstanceHeartbeatConfig.class, settings),
                 System::nanoTime,
                 new Advertisement(new Eligibility(System::nanoTime, _ -> {}, true), 0, Optional.empty()),
@@ -153,7 +156,7 @@ public final class LeadershipStoreFixture {
                 + "', renewed_at = renewed_at - interval '"
                 + interval + "', expires_at = expires_at - interval '" + interval
                 + "', released_at = released_at - interval '"
-                + interval + "'");
+                + interval + "', promotion_seen_at = promotion_seen_at - interval '" + interval + "'");
     }
 
     /** A test instance that keeps no session state between calls. */
@@ -175,8 +178,8 @@ public final class LeadershipStoreFixture {
             this.url = url;
             this.identity = identity;
             this.instanceTable = new InstanceTable(identity, timing(ttl), staleAfter, () -> 27, advertisement);
-            this.leadershipTable =
-                    new LeadershipTable(identity, instanceTable, timing(ttl), CLAIM_TIMEOUT, new SecureRandom());
+            this.leadershipTable = new LeadershipTable(
+                    identity, instanceTable, timing(ttl), LeaseStoreType.REDIS, CLAIM_TIMEOUT, new SecureRandom());
         }
 
         public Bid bid(long number) {
@@ -188,7 +191,11 @@ public final class LeadershipStoreFixture {
         }
 
         public TermResponse claim(long bid, Term highestTerm) {
-            return withConnection(connection -> leadershipTable.claim(connection, bid(bid), highestTerm));
+            return claim(bid, highestTerm, Continuity.NONE);
+        }
+
+        TermResponse claim(long bid, Term highestTerm, Continuity continuity) {
+            return withConnection(connection -> leadershipTable.claim(connection, bid(bid), highestTerm, continuity));
         }
 
         public ReadResponse read() {
@@ -209,7 +216,12 @@ public final class LeadershipStoreFixture {
         }
 
         TermResponse renew(long bid, Term term, Optional<Duration> sinceExtension) {
-            return withConnection(connection -> leadershipTable.renew(connection, bid(bid), term, sinceExtension));
+            return renew(bid, term, sinceExtension, Continuity.NONE);
+        }
+
+        TermResponse renew(long bid, Term term, Optional<Duration> sinceExtension, Continuity continuity) {
+            return withConnection(
+                    connection -> leadershipTable.renew(connection, bid(bid), term, sinceExtension, continuity));
         }
 
         public void release(long bid, EndReason reason) {

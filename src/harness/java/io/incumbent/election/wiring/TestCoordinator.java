@@ -118,7 +118,15 @@ public final class TestCoordinator implements AutoCloseable {
         var electionConnections = new ElectionConnections(
                 electionPool, readBackDataSource, new SearchPath(Optional.empty()), connections, timing, syncMeters);
         var store = new LeadershipStore(
-                electionConnections, connections, identity, timing, heartbeatConfig, ticker, advertisement, syncMeters);
+                electionConnections,
+                connections,
+                identity,
+                timing,
+                config.leaseStore(),
+                heartbeatConfig,
+                ticker,
+                advertisement,
+                syncMeters);
         var fence = new Fence(
                 connections,
                 identity,

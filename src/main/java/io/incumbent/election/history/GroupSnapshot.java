@@ -26,6 +26,7 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
      *
      * @param releaseReason why the holder released the term, or empty if it has not
      * @param pause the details of maintenance mode, or empty if failover is not paused
+     * @param awaitsPromotion whether a claim may have to wait because PostgreSQL has been promoted
      */
     public record TermRow(
             long term,
@@ -37,7 +38,8 @@ public record GroupSnapshot(Instant now, boolean primary, Optional<TermRow> term
             Optional<Duration> ttl,
             Optional<Instant> releasedAt,
             Optional<String> releaseReason,
-            Optional<Pause> pause) {}
+            Optional<Pause> pause,
+            boolean awaitsPromotion) {}
 
     /**
      * A registered instance.

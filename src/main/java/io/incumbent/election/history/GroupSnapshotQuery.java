@@ -73,7 +73,8 @@ public final class GroupSnapshotQuery {
                 duration(row, "term_ttl"),
                 Sql.optionalInstant(row, "released_at"),
                 Sql.optionalString(row, "lost_reason"),
-                Sql.optionalInstant(row, "paused_at").map(since -> new Pause(since, pauseReason)));
+                Sql.optionalInstant(row, "paused_at").map(since -> new Pause(since, pauseReason)),
+                row.getBoolean("awaits_promotion"));
     }
 
     private static InstanceRow readInstance(ResultSet row) throws SQLException {

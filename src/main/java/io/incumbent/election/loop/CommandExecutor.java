@@ -96,8 +96,8 @@ public final class CommandExecutor implements Consumer<Command> {
                                 prepare,
                                 result -> claimIfPrepared(result.isPresent(), claim, deadline));
             }
-            case Command.RenewTerm(var bid, var term, var sinceExtension, var timeout) ->
-                submitTermCall(bid, sentAt, timeout, () -> stores.terms().renew(bid, term, sinceExtension));
+            case Command.RenewTerm(var bid, var term, var sinceExtension, var continuity, var timeout) ->
+                submitTermCall(bid, sentAt, timeout, () -> stores.terms().renew(bid, term, sinceExtension, continuity));
             // The leader repeats this request on a timer, so a failure needs no event.
             case Command.RequestConsent(var request, var timeout) ->
                 stores.calls()
@@ -156,8 +156,8 @@ public final class CommandExecutor implements Consumer<Command> {
             inbox.accept(new Event.TermResponded(bid, sentAt, new TermResponse.Failed()));
             return;
         }
-        submitTermCall(
-                bid, sentAt, deadline.remaining(sentAt), () -> stores.terms().claim(bid, command.highestTerm()));
+        submitTermCall(bid, sentAt, deadline.remaining(sentAt), () -> stores.terms()
+                .claim(bid, command.highestTerm(), command.continuity()));
     }
 
     private void submitTermCall(Bid bid, long sentAt, Duration timeout, Callable<TermResponse> call) {

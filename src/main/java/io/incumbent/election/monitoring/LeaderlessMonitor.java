@@ -83,7 +83,7 @@ public final class LeaderlessMonitor implements TransitionListener {
             case REDIS_UNREACHABLE -> storeOutageReason(code, Store.REDIS);
             case DATABASE_UNREACHABLE -> storeOutageReason(code, Store.POSTGRES);
             case READ_BACK_UNREACHABLE -> storeOutageReason(code, Store.READ_BACK);
-            case DATABASE_LOCKED, CANDIDACY, OTHER_DATABASE, IMPOSSIBLE_RECORD, PAUSED ->
+            case DATABASE_LOCKED, CANDIDACY, OTHER_DATABASE, IMPOSSIBLE_RECORD, PAUSED, PROMOTION ->
                 Optional.of(new GapReport.Reason(code.toString(), Optional.empty()));
             // The ineligibility of this instance does not explain why no other instance was elected.
             case APPLICATION, OPERATOR, DATABASE, REGISTRATION, RENEWAL, LEASE, TERM -> Optional.empty();

@@ -78,6 +78,8 @@ public final class LeadershipMeters {
                     renewalCounter("postgres", "unanswered").increment();
                 // This is a late response to the original claim, so it does not count as a renewal.
                 case TermResponse.Reserved _, TermResponse.Cordoned _ -> {}
+                // The leader either repeats the renewal immediately or steps down.
+                case TermResponse.Inherited _ -> {}
             }
         }
     }

@@ -4,11 +4,13 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Advertisement;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.GapCause;
+import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Standbys;
 import io.incumbent.election.store.SyncMeters;
@@ -62,6 +64,7 @@ public final class LeadershipStore implements TermStore {
             ConnectionPool trafficPool,
             InstanceIdentity identity,
             Timing timing,
+            LeaseStoreType leaseStore,
             InstanceHeartbeatConfig config,
             Ticker ticker,
             Advertisement advertisement,
@@ -74,7 +77,8 @@ public final class LeadershipStore implements TermStore {
                 new InstanceTable(identity, timing, config.staleAfter(), connections::maxConnections, advertisement);
         var claimTimeout =
                 timing.callTimeout().multipliedBy(CLAIM_TIMEOUT_PERCENT).dividedBy(100);
-        this.leadershipTable = new LeadershipTable(identity, instanceTable, timing, claimTimeout, new SecureRandom());
+        this.leadershipTable =
+                new LeadershipTable(identity, instanceTable, timing, leaseStore, claimTimeout, new SecureRandom());
         this.failureTable =
                 new FailureTable(identity, advertisement.eligibility().backoff());
         this.gapTable = new GapTable(identity);
@@ -129,13 +133,14 @@ public final class LeadershipStore implements TermStore {
     }
 
     @Override
-    public TermResponse claim(Bid bid, Term highestTerm) {
-        return connections.run(Operation.CLAIM, connection -> claim(connection, bid, highestTerm));
+    public TermResponse claim(Bid bid, Term highestTerm, Continuity continuity) {
+        return connections.run(Operation.CLAIM, connection -> claim(connection, bid, highestTerm, continuity));
     }
 
-    private TermResponse claim(Connection connection, Bid bid, Term highestTerm) throws SQLException {
+    private TermResponse claim(Connection connection, Bid bid, Term highestTerm, Continuity continuity)
+            throws SQLException {
         try {
-            return leadershipTable.claim(connection, bid, highestTerm);
+            return leadershipTable.claim(connection, bid, highestTerm, continuity);
         } catch (SQLException e) {
             if (SqlStates.isTimeout(e)) {
                 syncMeters.recordClaimLockTimeout();
@@ -145,9 +150,10 @@ public final class LeadershipStore implements TermStore {
     }
 
     @Override
-    public TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension) {
+    public TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension, Continuity continuity) {
         return connections.run(
-                Operation.RENEWAL, connection -> leadershipTable.renew(connection, bid, term, sinceExtension));
+                Operation.RENEWAL,
+                connection -> leadershipTable.renew(connection, bid, term, sinceExtension, continuity));
     }
 
     @Override

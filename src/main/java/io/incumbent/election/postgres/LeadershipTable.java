@@ -3,10 +3,12 @@ package io.incumbent.election.postgres;
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
+import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
@@ -30,6 +32,7 @@ record LeadershipTable(
         InstanceIdentity identity,
         InstanceTable instanceTable,
         Timing timing,
+        LeaseStoreType leaseStore,
         Duration claimTimeout,
         RandomGenerator random) {
 
@@ -37,6 +40,8 @@ record LeadershipTable(
     private static final SqlStatement BEGIN_CLAIM = SqlStatement.load(FILE, "begin_claim");
     private static final SqlStatement CAP_EXPIRY =
             SqlStatement.load(FILE, "cap_expiry").expendable();
+    private static final SqlStatement NOTE_PROMOTION =
+            SqlStatement.load(FILE, "note_promotion").expendable();
     private static final SqlStatement CLAIM = SqlStatement.load(FILE, "claim");
     private static final SqlStatement TEST_CLAIM =
             SqlStatement.load(FILE, "test_claim").expendable();
@@ -58,18 +63,20 @@ record LeadershipTable(
     }
 
     /** Claims a term. This is idempotent, because a bid that already holds a term is granted the same term again. */
-    TermResponse claim(Connection connection, Bid bid, Term highestTerm) throws SQLException {
-        return claim(connection, identity.group(), bid, highestTerm);
+    TermResponse claim(Connection connection, Bid bid, Term highestTerm, Continuity continuity) throws SQLException {
+        return claim(connection, identity.group(), bid, highestTerm, continuity);
     }
 
-    private TermResponse claim(Connection connection, String group, Bid bid, Term highestTerm) throws SQLException {
+    private TermResponse claim(Connection connection, String group, Bid bid, Term highestTerm, Continuity continuity)
+            throws SQLException {
         return BEGIN_CLAIM
                 .with("timeout", claimTimeout.toMillis() + "ms")
                 .with("transaction_timeout_ms", timing.callTimeout().multipliedBy(2))
                 .with("group_name", group)
                 .then(instanceTable.heartbeat())
                 .then(capExpiryAndRead(group))
-                .then(CLAIM.with("group_name", group)
+                .then(withContinuity(CLAIM, continuity)
+                        .with("group_name", group)
                         .with("highest_term", highestTerm.number())
                         .with("bid", bid.toString())
                         .with("bid_number", bid.number())
@@ -78,6 +85,18 @@ record LeadershipTable(
                         .with("ttl_ms", timing.ttl())
                         .with("stamp", newStamp()))
                 .queryOne(connection, this::toClaimResponse);
+    }
+
+    private SqlStatement withContinuity(SqlStatement statement, Continuity continuity) {
+        return statement
+                .with("reads_timeline", readsTimeline())
+                .with("confirmed_timeline", continuity.timeline())
+                .with("witness", continuity.witness().orElse(""));
+    }
+
+    /** Without Redis, a failover must keep all commits anyway, so a wait after each one would gain nothing. */
+    private boolean readsTimeline() {
+        return leaseStore == LeaseStoreType.REDIS;
     }
 
     private TermResponse toClaimResponse(ResultSet result) throws SQLException {
@@ -94,8 +113,20 @@ record LeadershipTable(
             if (successor == null && result.getBoolean("paused") && !row.get().released()) {
                 return new TermResponse.Reserved(PAUSED_RETRY_DELAY);
             }
+            if (isInherited(result)) {
+                return toInherited(result, Duration.ofMillis(result.getLong("wait_millis")));
+            }
         }
         return toResponse(row);
+    }
+
+    private static boolean isInherited(ResultSet result) throws SQLException {
+        return result.getObject("unconfirmed_timeline") != null;
+    }
+
+    private static TermResponse toInherited(ResultSet result, Duration remaining) throws SQLException {
+        return new TermResponse.Inherited(
+                result.getLong("unconfirmed_timeline"), Sql.optionalString(result, "redis_witness"), remaining);
     }
 
     /**
@@ -109,7 +140,7 @@ record LeadershipTable(
      */
     boolean warmUp(Connection connection) throws SQLException {
         var unusedBid = new Bid(identity.instance(), 0);
-        var response = claim(connection, "", unusedBid, Term.NONE);
+        var response = claim(connection, "", unusedBid, Term.NONE, Continuity.NONE);
         release(connection, unusedBid, EndReason.EXPIRED, Optional.empty());
         return !(response instanceof TermResponse.Cordoned);
     }
@@ -123,9 +154,13 @@ record LeadershipTable(
     }
 
     /** Renews the term, even if it has expired, as long as no newer term has been claimed. */
-    TermResponse renew(Connection connection, Bid bid, Term term, Optional<Duration> sinceExtension)
+    TermResponse renew(
+            Connection connection, Bid bid, Term term, Optional<Duration> sinceExtension, Continuity continuity)
             throws SQLException {
-        return toResponse(RENEW.with("group_name", identity.group())
+        Sql.RowMapper<TermResponse> toRenewal =
+                row -> isInherited(row) ? toInherited(row, Duration.ZERO) : toResponse(LeadershipRow.of(row));
+        return withContinuity(RENEW, continuity)
+                .with("group_name", identity.group())
                 .with("bid", bid.toString())
                 .with("term", term.number())
                 .with(
@@ -133,8 +168,8 @@ record LeadershipTable(
                         sinceExtension.map(Duration::toMillis).orElse(-1L))
                 .with("ttl_ms", timing.ttl())
                 .with("stamp", newStamp())
-                .queryFirst(connection, LeadershipRow::of)
-                .flatMap(row -> row));
+                .queryFirst(connection, toRenewal)
+                .orElseGet(() -> toResponse(Optional.empty()));
     }
 
     void release(Connection connection, Bid bid, EndReason reason, Optional<String> successor) throws SQLException {
@@ -152,13 +187,17 @@ record LeadershipTable(
 
     ReadResponse read(Connection connection) throws SQLException {
         return capExpiryAndRead(identity.group())
-                .queryOne(connection, row -> row.getBoolean("held") ? ReadResponse.HELD : ReadResponse.FREE);
+                .queryOne(connection, row -> ReadResponse.valueOf(row.getString("state")));
     }
 
     /** Returns the statements that follow every bid. They also confirm this standby to a leader that steps down. */
     private SqlStatement capExpiryAndRead(String group) {
         return CAP_EXPIRY
                 .with("group_name", group)
+                .then(NOTE_PROMOTION
+                        .with("group_name", group)
+                        .with("reads_timeline", readsTimeline())
+                        .with("ttl_ms", timing.ttl()))
                 .then(READ.with("group_name", group)
                         .with("instance", identity.instance())
                         .with("candidacy", instanceTable.advertisement().candidacy()));

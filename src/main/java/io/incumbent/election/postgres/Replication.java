@@ -24,6 +24,9 @@ public record Replication(String standbyNames, List<Client> clients) {
               FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid), (SELECT) route FOR KEY SHARE OF route
             """;
 
+    /** Calls what {@code incumbent_timeline()} calls, because the schema may not exist yet. */
+    private static final String SELECT_WAL_FILE = "SELECT pg_walfile_name(pg_current_wal_lsn()) FOR KEY SHARE";
+
     /** The long form of {@code synchronous_standby_names}. A plain list requires one standby. */
     private static final Pattern COUNT_AND_LIST =
             Pattern.compile("(?is)\\s*(?:ANY|FIRST)?\\s*(\\d+)\\s*\\((.*)\\)\\s*");
@@ -43,6 +46,18 @@ public record Replication(String standbyNames, List<Client> clients) {
                                 row.getString("application_name"),
                                 Sql.optionalString(row, "state"),
                                 row.getBoolean("is_standby"))));
+    }
+
+    /** Returns whether this user can read the timeline. The connection must be in autocommit mode. */
+    public static boolean revealsTimeline(Connection connection) throws SQLException {
+        try {
+            return Sql.queryOne(connection, SELECT_WAL_FILE, row -> row.getString(1) != null);
+        } catch (SQLException e) {
+            if (connection.isClosed()) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     public boolean isSynchronous() {

@@ -27,6 +27,10 @@ record CandidateTransitions(
     Step next(Candidate role, Event event, long now) {
         return switch (event) {
             case Event.Tick _ when role.giveUpAt().hasPassed(now) -> stepDownTransitions.abandonCandidacy(role, now);
+            // The wait after a promotion is long enough for the instance to become ineligible.
+            case Event.Tick(var eligible)
+            when !eligible && role instanceof Claiming claiming && claiming.awaitsPromotion() ->
+                stepDownTransitions.abandonCandidacy(role, now);
             case Event.Tick _ -> retryIfDue(role, now);
             case Event.LeaseResponded(var bid, var sentAt, var response)
             when bid.equals(role.bid()) -> onLeaseResponse(role, response, sentAt, now);
@@ -59,8 +63,8 @@ record CandidateTransitions(
         return switch (role) {
             case Bidding bidding ->
                 switch (response) {
-                    case LeaseResponse.Granted(var highestTerm) ->
-                        claim(bidding, highestTerm, deadlines.trust(sentAt), now);
+                    case LeaseResponse.Granted(var highestTerm, var witness) ->
+                        claim(bidding, highestTerm, deadlines.trust(sentAt), Continuity.NONE.withWitness(witness), now);
                     case LeaseResponse.Rejected rejection -> onBidRejected(bidding, rejection, sentAt, now);
                     case LeaseResponse.Reserved(var remaining) -> onLeaseReserved(bidding, remaining, now);
                     case LeaseResponse.Failed() -> stepDownTransitions.abandonCandidacy(role, now);
@@ -68,19 +72,32 @@ record CandidateTransitions(
             case Verifying verifying
             when !verifying.stored() ->
                 switch (response) {
-                    case LeaseResponse.Granted(var highestTerm)
+                    case LeaseResponse.Granted(var highestTerm, var witness)
                     when highestTerm.equals(verifying.record().term()) ->
-                        becomeLeaderIfVerified(verifying.withStored(deadlines.trust(sentAt)), now);
+                        becomeLeaderIfVerified(verifying.withStored(deadlines.trust(sentAt), witness), now);
                     // This is a duplicate response to the original lease request.
                     case LeaseResponse.Granted _, LeaseResponse.Reserved _ -> Step.to(role);
                     case LeaseResponse.Rejected _, LeaseResponse.Failed _ ->
                         stepDownTransitions.abandonCandidacy(role, now);
                 };
+            case Claiming claiming
+            when deadlines.trust(sentAt).isAfter(claiming.leaseTrust()) ->
+                response instanceof LeaseResponse.Granted granted
+                                && !claiming.leaseTrust().hasPassed(now)
+                        ? claimAfterPromotion(claiming, granted, sentAt, now)
+                        : stepDownTransitions.abandonCandidacy(role, now);
             case Claiming _, Verifying _ -> Step.to(role);
         };
     }
 
-    private Step claim(Candidate role, Term highestTerm, Deadline leaseTrust, long now) {
+    /** Repeats the claim, which names the new timeline if the renewed lease shows that Redis vouches for it. */
+    private Step claimAfterPromotion(Claiming role, LeaseResponse.Granted granted, long sentAt, long now) {
+        var continuity = role.continuity().withWitness(granted.witness());
+        var next = continuity.isVouchedFor(sentAt) ? continuity.confirmed() : continuity;
+        return claim(role, granted.highestTerm(), deadlines.trust(sentAt), next, now);
+    }
+
+    private Step claim(Candidate role, Term highestTerm, Deadline leaseTrust, Continuity continuity, long now) {
         var bid = role.bid();
         return leaseTrust.hasPassed(now)
                 ? stepDownTransitions.abandonCandidacy(role, now)
@@ -92,8 +109,9 @@ record CandidateTransitions(
                                 deadlines.responseDeadline(leaseTrust, now),
                                 Optional.empty(),
                                 role instanceof Claiming,
-                                role.failedVerifications()),
-                        new ClaimTerm(bid, highestTerm, deadlines.callTimeout(leaseTrust, now)));
+                                role.failedVerifications(),
+                                continuity),
+                        new ClaimTerm(bid, highestTerm, continuity, deadlines.callTimeout(leaseTrust, now)));
     }
 
     /**
@@ -151,6 +169,7 @@ record CandidateTransitions(
                     // the reservation to end.
                     case TermResponse.Reserved(var remaining) ->
                         Step.to(waitForPredecessor(claiming, remaining, false, now));
+                    case TermResponse.Inherited inherited -> Step.to(waitAfterPromotion(claiming, inherited, now));
                     // The instance did not know about the cordon when it bid. Release the lease for another standby.
                     case TermResponse.Cordoned() -> stepDownTransitions.abandonCandidacy(role, now);
                     case TermResponse.Failed() -> stepDownTransitions.abandonCandidacy(role, now);
@@ -174,14 +193,22 @@ record CandidateTransitions(
         // been released. In the second case, every retry fails until the lease expires, so there is no exemption.
         var earliest = hasHolder && !role.retried() ? new Deadline(now) : deadlines.earliestClaimRetry(now);
         var retryAt = deadlines.afterExpiry(remaining, now).later(earliest);
-        return new Claiming(
-                role.bid(),
-                role.highestTerm(),
-                role.leaseTrust(),
-                role.leaseTrust(),
-                Optional.of(retryAt),
-                role.retried(),
-                role.failedVerifications());
+        return role.withSchedule(role.leaseTrust(), Optional.of(retryAt));
+    }
+
+    /**
+     * Keeps the lease until the wait is over. If Redis is likely to vouch, the first retry is exempt from the rate
+     * limit, so that the promotion does not delay the election.
+     */
+    private Claiming waitAfterPromotion(Claiming role, TermResponse.Inherited response, long now) {
+        var continuity = role.continuity().withPromotion(response, now);
+        var retryAt = continuity.witnessMatches() && !role.continuity().knowsOf(response)
+                ? new Deadline(now)
+                : deadlines
+                        .afterExpiry(response.remaining(), now)
+                        .earlier(deadlines.nextRenewal(now))
+                        .later(deadlines.earliestClaimRetry(now));
+        return role.withContinuity(continuity).withSchedule(role.leaseTrust(), Optional.of(retryAt));
     }
 
     /** Stores the term in Redis and reads it back from PostgreSQL, in parallel. */
@@ -199,7 +226,8 @@ record CandidateTransitions(
                         Deadline.after(Timing.READ_BACK_TIMEOUT, now),
                         deadlines.responseDeadline(leaseTrust, now),
                         Optional.empty(),
-                        role.failedVerifications()),
+                        role.failedVerifications(),
+                        role.continuity().witness()),
                 new AcquireLease(role.bid(), Optional.of(record), timeout),
                 new Verify(role.bid(), timeout));
     }
@@ -229,7 +257,14 @@ record CandidateTransitions(
     private Step retryIfDue(Candidate role, long now) {
         return switch (role) {
             case Claiming claiming
-            when isDue(claiming.retryAt(), now) -> claim(claiming, claiming.highestTerm(), claiming.leaseTrust(), now);
+            when isDue(claiming.retryAt(), now) && claiming.awaitsPromotion() ->
+                Step.to(
+                        claiming.withSchedule(deadlines.responseDeadline(claiming.leaseTrust(), now), Optional.empty()),
+                        new AcquireLease(
+                                claiming.bid(), Optional.empty(), deadlines.callTimeout(claiming.leaseTrust(), now)));
+            case Claiming claiming
+            when isDue(claiming.retryAt(), now) ->
+                claim(claiming, claiming.highestTerm(), claiming.leaseTrust(), claiming.continuity(), now);
             case Verifying verifying
             when isDue(verifying.retryAt(), now) ->
                 Step.to(

@@ -28,7 +28,7 @@ public sealed interface Command {
     record ReadLease(Bid bid, Duration timeout) implements Command {}
 
     /** Claims a new term in PostgreSQL that is greater than {@code highestTerm}. */
-    record ClaimTerm(Bid bid, Term highestTerm, Duration timeout) implements Command {}
+    record ClaimTerm(Bid bid, Term highestTerm, Continuity continuity, Duration timeout) implements Command {}
 
     /** Reads the term holder from PostgreSQL. It never extends the term, so a lost response is harmless. */
     record ReadTerm(Bid bid, Duration timeout) implements Command {}
@@ -39,7 +39,8 @@ public sealed interface Command {
      * @param sinceExtension how long ago the term was last extended, by PostgreSQL or by consent. If empty, the stored
      *     expiry shows whether there was a gap in the leadership.
      */
-    record RenewTerm(Bid bid, Term term, Optional<Duration> sinceExtension, Duration timeout) implements Command {}
+    record RenewTerm(Bid bid, Term term, Optional<Duration> sinceExtension, Continuity continuity, Duration timeout)
+            implements Command {}
 
     /** Attaches a request to the lease, notifies the group, and reads the replies and the acknowledgment. */
     record RequestConsent(ConsentRequest request, Duration timeout) implements Command {}

@@ -24,6 +24,7 @@ public final class Election {
     private final CandidateTransitions candidateTransitions;
     private final LeaderTransitions leaderTransitions;
     private final RideThroughTransitions rideThroughTransitions;
+    private final PromotionTransitions promotionTransitions;
     private final StepDownTransitions stepDownTransitions;
 
     /**
@@ -36,6 +37,7 @@ public final class Election {
         this.stepDownTransitions = new StepDownTransitions(deadlines);
         this.leaderTransitions = new LeaderTransitions(deadlines, stepDownTransitions);
         this.rideThroughTransitions = new RideThroughTransitions(deadlines);
+        this.promotionTransitions = new PromotionTransitions(leaderTransitions, stepDownTransitions);
         this.candidateTransitions = new CandidateTransitions(deadlines, leaderTransitions, stepDownTransitions);
     }
 
@@ -54,7 +56,10 @@ public final class Election {
         return switch (role) {
             case Standby standby -> nextForStandby(standby, event, now);
             case Candidate candidate -> candidateTransitions.next(candidate, event, now);
-            case Leader leader -> rideThroughTransitions.after(leaderTransitions.next(leader, event, now), event, now);
+            case Leader leader -> {
+                var step = promotionTransitions.after(leaderTransitions.next(leader, event, now), event, now);
+                yield rideThroughTransitions.after(step, event, now);
+            }
             case SteppingDown steppingDown -> stepDownTransitions.next(steppingDown, event, now);
             case Stopped stopped -> stepDownTransitions.onLateResponse(stopped, event);
         };

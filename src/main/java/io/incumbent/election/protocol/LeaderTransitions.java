@@ -28,15 +28,16 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         return role.leaseTrust().earlier(role.termTrust()).hasPassed(now)
                 ? stepDownTransitions.abandonCandidacy(role, now)
                 : Step.to(new Leader(
-                        role.bid(),
-                        role.record(),
-                        role.leaseTrust(),
-                        role.termTrust(),
-                        deadlines.trustedUntil(role.leaseTrust(), role.termTrust()),
-                        deadlines.nextRenewal(now),
-                        deadlines.earliestNextRequest(now),
-                        Renewals.GRANTED,
-                        Optional.empty()));
+                                role.bid(),
+                                role.record(),
+                                role.leaseTrust(),
+                                role.termTrust(),
+                                deadlines.trustedUntil(role.leaseTrust(), role.termTrust()),
+                                deadlines.nextRenewal(now),
+                                deadlines.earliestNextRequest(now),
+                                Renewals.GRANTED,
+                                Optional.empty())
+                        .withContinuity(Continuity.NONE.withWitness(role.witness())));
     }
 
     Step next(Leader role, Event event, long now) {
@@ -71,14 +72,10 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
      * <p>A renewal may take effect even if its response is lost. After its validity period has expired, a leader
      * therefore sends only reads to a failing store, and resumes renewing when it gets a response. Otherwise, on a
      * one-way or very slow link, its renewals would block other instances even though it cannot act.
-     *
-     * <p>Calls made after the validity period has expired use the full call timeout.
      */
     private Step renew(Leader role, long now) {
         boolean trusted = !role.trustedUntil().hasPassed(now);
-        var timeout = trusted
-                ? deadlines.callTimeout(role.trustedUntil(), now)
-                : deadlines.timing().callTimeout();
+        var timeout = callTimeout(role, now);
         var commands = new ArrayList<Command>(2);
         if (role.renewals().lease().isFailing()
                 && (!trusted || role.rideThrough().lacksConsent())) {
@@ -89,11 +86,23 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         if (role.renewals().term().isFailing() && mustYieldTerm(role, now)) {
             commands.add(new ReadTerm(role.bid(), timeout));
         } else if (mayRenewTerm(role.renewals(), trusted)) {
-            commands.add(new RenewTerm(role.bid(), role.record().term(), sinceExtension(role, now), timeout));
+            commands.add(renewTerm(role, now));
         }
         return new Step(
                 role.withRenewalSchedule(deadlines.nextRenewalAfterCall(now), deadlines.earliestNextRequest(now)),
                 List.copyOf(commands));
+    }
+
+    RenewTerm renewTerm(Leader role, long now) {
+        return new RenewTerm(
+                role.bid(), role.record().term(), sinceExtension(role, now), role.continuity(), callTimeout(role, now));
+    }
+
+    /** Calls made after the validity period has expired use the full call timeout. */
+    Duration callTimeout(Leader role, long now) {
+        return role.trustedUntil().hasPassed(now)
+                ? deadlines.timing().callTimeout()
+                : deadlines.callTimeout(role.trustedUntil(), now);
     }
 
     /** A request for consent that is going to fail must not delay the successor, so it suspends the renewals. */
@@ -161,7 +170,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 role.notBefore(),
                 role.renewals(),
                 Optional.of(expired),
-                role.rideThrough());
+                role.rideThrough(),
+                role.continuity());
     }
 
     private Step onLeaseResponse(Leader role, LeaseResponse response, long sentAt, long now) {
@@ -199,8 +209,11 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             case TermResponse.Rejected _ -> onContradicted(role, now);
             // These are late responses to the original claim.
             case TermResponse.Reserved _, TermResponse.Cordoned _ -> Step.to(role);
-            case TermResponse.Failed()
+            case TermResponse.Failed _, TermResponse.Inherited _
             when isOvertaken(role.renewals().term(), role.termTrust(), sentAt) -> Step.to(role);
+            // PromotionTransitions decides whether the term can continue.
+            case TermResponse.Inherited _ ->
+                Step.to(scheduleRetry(role.withRenewals(role.renewals().withTerm(new RenewalState.Pending())), now));
             case TermResponse.Failed() -> Step.to(onTermRenewalFailed(role, now));
         };
     }

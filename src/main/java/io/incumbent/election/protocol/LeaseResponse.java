@@ -2,6 +2,7 @@ package io.incumbent.election.protocol;
 
 import io.incumbent.election.Term;
 import java.time.Duration;
+import java.util.Optional;
 
 /** The response from Redis to {@link Command.AcquireLease}. */
 public sealed interface LeaseResponse {
@@ -10,8 +11,15 @@ public sealed interface LeaseResponse {
      * The bid holds the lease for one TTL, starting at some point after the request was sent.
      *
      * @param highestTerm the highest term known to Redis, including the one in the request
+     * @param witness identifies this Redis primary and its data. Two grants have the same witness only if Redis knows
+     *     of every leader in between. It is empty if Redis cannot tell.
      */
-    record Granted(Term highestTerm) implements LeaseResponse {}
+    record Granted(Term highestTerm, Optional<String> witness) implements LeaseResponse {
+
+        public Granted(Term highestTerm) {
+            this(highestTerm, Optional.empty());
+        }
+    }
 
     /**
      * Another bid holds the lease, or Redis has stored a higher term.

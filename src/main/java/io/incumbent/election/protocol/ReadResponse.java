@@ -4,6 +4,8 @@ package io.incumbent.election.protocol;
 public enum ReadResponse {
     HELD,
     FREE,
+    /** The term is free, but a claim may have to wait because PostgreSQL has been promoted. */
+    INHERITED,
     /** The store did not respond. */
     FAILED
 }

@@ -83,6 +83,7 @@ public sealed interface Role {
 
     /**
      * The candidate holds the lease and is claiming a term. It retries if the predecessor's term is about to expire.
+     * After a promotion, it renews the lease before each retry.
      *
      * @param retried whether this bid has already sent its claim more than once
      */
@@ -93,8 +94,24 @@ public sealed interface Role {
             Deadline giveUpAt,
             Optional<Deadline> retryAt,
             boolean retried,
-            int failedVerifications)
-            implements Candidate {}
+            int failedVerifications,
+            Continuity continuity)
+            implements Candidate {
+
+        /** Returns whether the latest claim was rejected because of a promotion that Redis has not vouched for. */
+        public boolean awaitsPromotion() {
+            return continuity.unconfirmed().isPresent();
+        }
+
+        Claiming withSchedule(Deadline giveUpTime, Optional<Deadline> retryTime) {
+            return new Claiming(
+                    bid, highestTerm, leaseTrust, giveUpTime, retryTime, retried, failedVerifications, continuity);
+        }
+
+        Claiming withContinuity(Continuity next) {
+            return new Claiming(bid, highestTerm, leaseTrust, giveUpAt, retryAt, retried, failedVerifications, next);
+        }
+    }
 
     /**
      * The candidate holds the lease and the term. It is storing the term in Redis and reading it back from PostgreSQL,
@@ -111,23 +128,28 @@ public sealed interface Role {
             Deadline readBackUntil,
             Deadline giveUpAt,
             Optional<Deadline> retryAt,
-            int failedVerifications)
+            int failedVerifications,
+            Optional<String> witness)
             implements Candidate {
 
-        Verifying withStored(Deadline trust) {
-            return with(leaseTrust.later(trust), true, verified, retryAt);
+        Verifying withStored(Deadline trust, Optional<String> latestWitness) {
+            return with(leaseTrust.later(trust), true, verified, retryAt, latestWitness);
         }
 
         Verifying withVerified() {
-            return with(leaseTrust, stored, true, Optional.empty());
+            return with(leaseTrust, stored, true, Optional.empty(), witness);
         }
 
         Verifying withRetryAt(Optional<Deadline> retryTime) {
-            return with(leaseTrust, stored, verified, retryTime);
+            return with(leaseTrust, stored, verified, retryTime, witness);
         }
 
         private Verifying with(
-                Deadline newLeaseTrust, boolean isStored, boolean isVerified, Optional<Deadline> retryTime) {
+                Deadline newLeaseTrust,
+                boolean isStored,
+                boolean isVerified,
+                Optional<Deadline> retryTime,
+                Optional<String> latestWitness) {
             return new Verifying(
                     bid,
                     record,
@@ -138,7 +160,8 @@ public sealed interface Role {
                     readBackUntil,
                     giveUpAt,
                     retryTime,
-                    failedVerifications);
+                    failedVerifications,
+                    latestWitness);
         }
     }
 
@@ -162,7 +185,8 @@ public sealed interface Role {
             Deadline notBefore,
             Renewals renewals,
             Optional<Deadline> jumpedAt,
-            RideThrough rideThrough)
+            RideThrough rideThrough,
+            Continuity continuity)
             implements Role {
 
         /** Creates a leader that has not polled for the other instances yet. */
@@ -186,7 +210,8 @@ public sealed interface Role {
                     notBefore,
                     renewals,
                     jumpedAt,
-                    RideThrough.initial(termTrust));
+                    RideThrough.initial(termTrust),
+                    Continuity.NONE);
         }
 
         @Override
@@ -203,12 +228,38 @@ public sealed interface Role {
 
         Leader withTrust(Deadline lease, Deadline term, ElectionDeadlines deadlines) {
             var until = deadlines.trustedUntil(lease, term);
-            return new Leader(bid, record, lease, term, until, renewAt, notBefore, renewals, jumpedAt, rideThrough);
+            return new Leader(
+                    bid, record, lease, term, until, renewAt, notBefore, renewals, jumpedAt, rideThrough, continuity);
         }
 
         Leader withRideThrough(RideThrough next) {
             return new Leader(
-                    bid, record, leaseTrust, termTrust, trustedUntil, renewAt, notBefore, renewals, jumpedAt, next);
+                    bid,
+                    record,
+                    leaseTrust,
+                    termTrust,
+                    trustedUntil,
+                    renewAt,
+                    notBefore,
+                    renewals,
+                    jumpedAt,
+                    next,
+                    continuity);
+        }
+
+        Leader withContinuity(Continuity next) {
+            return new Leader(
+                    bid,
+                    record,
+                    leaseTrust,
+                    termTrust,
+                    trustedUntil,
+                    renewAt,
+                    notBefore,
+                    renewals,
+                    jumpedAt,
+                    rideThrough,
+                    next);
         }
 
         Leader withRenewalSchedule(Deadline nextRenewal, Deadline earliest) {
@@ -234,7 +285,8 @@ public sealed interface Role {
                     earliest,
                     latest,
                     jumpedAt,
-                    rideThrough);
+                    rideThrough,
+                    continuity);
         }
     }
 

@@ -25,6 +25,16 @@ public sealed interface TermResponse {
      */
     record Reserved(Duration remaining) implements TermResponse {}
 
+    /**
+     * Nothing else prevents the request, but the server has been promoted since the term was last granted, and the
+     * request did not name its timeline.
+     *
+     * @param timeline the server's timeline
+     * @param witness the witness that was stored with the term
+     * @param remaining the time until a claim no longer needs Redis to vouch for it
+     */
+    record Inherited(long timeline, Optional<String> witness, Duration remaining) implements TermResponse {}
+
     /** An operator has cordoned this instance, so it may not claim a term. Only a claim can get this response. */
     record Cordoned() implements TermResponse {}
 

@@ -9,11 +9,11 @@
  *   <li><b>At most one leader.</b> At any moment, at most one instance considers itself the leader. This assumes that
  *       clock <em>rates</em> differ by less than margin / TTL, and that at least one of the two stores is reliable,
  *       meaning that it has lost no acknowledged write and its host's wall clock has not jumped ahead. Clock offsets
- *       between machines do not matter.
+ *       between machines do not matter. Both stores may lose writes in a promotion that is detected (see below).
  *   <li><b>Fencing.</b> No write fenced by term T commits after a term greater than T has been claimed. This assumes
  *       only that PostgreSQL does not lose committed transactions.
  *   <li><b>Increasing terms.</b> Terms strictly increase from one leader to the next, even if either store has lost
- *       the latest term.
+ *       the latest term, or both have lost it in a promotion that is detected.
  *   <li><b>Liveness.</b> While both stores are available, a new leader is elected within TTL + 500 ms of a crash and
  *       within 100 ms of a release. If a store holds a record that no correct execution could have written, the bound
  *       is 2 &times; TTL + 1 s.
@@ -144,6 +144,30 @@
  *
  * <p>Consent never starts a term, revives expired trust, or outweighs a rejection.
  *
+ * <h2>Promotions</h2>
+ *
+ * <p>A promoted PostgreSQL replica may lack the latest terms, and Redis may have lost them too. The row therefore
+ * records the server's timeline, and is <em>inherited</em> if the server's differs. Provided that the former primary
+ * stopped before the promotion, the leader of a lost term is active for at most one more TTL.
+ *
+ * <p>A claim or renewal of an inherited row returns {@link TermResponse.Inherited}. The bid may repeat it and name the
+ * new timeline in its {@link Continuity}, but only with evidence from <em>after</em> that response:
+ *
+ * <ul>
+ *   <li>The leader is still trusted, so it has not been replaced.
+ *   <li>Or Redis <em>vouches</em>: it grants the lease with the witness that is stored in the row. The witness consists
+ *       of the server's replication ID, an epoch that changes when the copy of the term is lost, and the number of
+ *       replicas. A primary that has been replaced keeps its ID, so there is no witness while a replica is missing. A
+ *       leader with {@link Timing.RedisOutage#RIDE_THROUGH} can act without the lease, so it clears the epoch.
+ * </ul>
+ *
+ * <p>Without evidence, a leader steps down, and a candidate keeps the lease and repeats its claim. PostgreSQL grants
+ * that claim one TTL after the timeline was first seen, even if the row is released. It uses the longest TTL in the
+ * group, and adds one million to the row's term for each timeline in between. A leader does not hand over while its row
+ * is inherited, because the successor could have to wait.
+ *
+ * <p>Nothing is inherited if the row or the server has no timeline, or if the lease is in PostgreSQL.
+ *
  * <h2>Standbys</h2>
  *
  * <p>The response to a rejected bid includes the time until the lease expires. The standby bids again just after that,
@@ -240,6 +264,8 @@
  *   <tr><td>PostgreSQL loses its latest commits.</td>
  *       <td>The lease still excludes other instances. A new claim is either rejected or numbered above the term stored
  *       in Redis. A leader whose own claim was lost is rejected and steps down.</td></tr>
+ *   <tr><td>Both stores fail over and lose the latest term.</td>
+ *       <td>The older term does not resume. The next claim waits one TTL and skips a range of terms.</td></tr>
  *   <tr><td>The stores name different holders.</td>
  *       <td>A leader that PostgreSQL contradicts steps down and reports a split brain.</td></tr>
  *   <tr><td>The designated successor is dead.</td>

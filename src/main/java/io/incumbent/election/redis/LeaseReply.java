@@ -4,6 +4,7 @@ import io.incumbent.election.Term;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The reply of {@link LeaseScripts#ACQUIRE} and {@link LeaseScripts#READ}, which describes the lease and the term. */
 record LeaseReply(List<String> fields) {
@@ -20,6 +21,7 @@ record LeaseReply(List<String> fields) {
     private static final int PUBLISH_ERROR = 8;
     private static final int RESERVATION_MILLIS = 9;
     private static final int REPLICATION = 10;
+    private static final int EPOCH = 11;
 
     /** What PTTL returns for a key that does not exist. */
     private static final int PTTL_KEY_MISSING = -2;
@@ -87,11 +89,20 @@ record LeaseReply(List<String> fields) {
         return fields.get(REPLICATION);
     }
 
-    /** Returns a copy of this reply with the lease's value and remaining time taken from {@code other}. */
+    /** Returns a value that has stayed the same for as long as the cached term has been complete, if there is one. */
+    Optional<String> epoch() {
+        return Optional.of(fields.get(EPOCH)).filter(epoch -> !epoch.isEmpty());
+    }
+
+    /**
+     * Returns a copy of this reply with the lease's value and remaining time taken from {@code other}. It has no epoch,
+     * because one node cannot vouch for a lease on another.
+     */
     LeaseReply withLeaseFrom(LeaseReply other) {
         var merged = new ArrayList<>(fields);
         merged.set(LEASE_VALUE, other.fields.get(LEASE_VALUE));
         merged.set(LEASE_PTTL, other.fields.get(LEASE_PTTL));
+        merged.set(EPOCH, "");
         return new LeaseReply(merged);
     }
 

@@ -65,19 +65,22 @@ final class LeaseScripts {
      * Lua helpers for the term that is cached in Redis. The cached term is valid only if it has at most 18 digits, its
      * checksum matches, and it belongs to the caller's database. Otherwise, it is treated as absent. Terms are compared
      * as strings, because Lua numbers are exact only up to 2^53.
+     *
+     * <p>The epoch is part of the witness. It changes whenever the cached term has been lost. A leader that may act
+     * without its lease clears the epoch, because the lease then says nothing about that leader.
      */
     private static final String TERM_FUNCTIONS = """
             local function checksum(term, bid, hostname, since, database)
               return redis.sha1hex(table.concat({keys.term, term, bid, hostname, since, database}, '\\n'))
             end
             local function no_copy(problem)
-              return {term = '0', bid = '', hostname = '', since = '', problem = problem}
+              return {term = '0', bid = '', hostname = '', since = '', epoch = '', problem = problem}
             end
             local function read_copy()
               local key_type = type_of(keys.term)
               if key_type ~= 'hash' then return no_copy(key_type == 'none' and '' or 'unreadable') end
-              local term, bid, hostname, since, database, check =
-                  unpack(redis.call('HMGET', keys.term, 'term', 'bid', 'hostname', 'since', 'database', 'check'))
+              local term, bid, hostname, since, database, check, epoch = unpack(
+                  redis.call('HMGET', keys.term, 'term', 'bid', 'hostname', 'since', 'database', 'check', 'epoch'))
               if not term then return no_copy('') end
               if not (bid and hostname and since and database and check)
                   or #term > 18 or not string.match(term, '^[1-9]%d*$')
@@ -85,7 +88,8 @@ final class LeaseScripts {
                 return no_copy('unreadable')
               end
               if database ~= own_database then return no_copy('other') end
-              return {term = term, bid = bid, hostname = hostname, since = since, problem = ''}
+              epoch = string.match(epoch or '', '^%x+$') or ''
+              return {term = term, bid = bid, hostname = hostname, since = since, epoch = epoch, problem = ''}
             end
             local function is_greater(a, b)
               return #a > #b or (#a == #b and a > b)
@@ -123,7 +127,7 @@ final class LeaseScripts {
               local copy = read_copy()
               return {granted, string.sub(value or '', 1, ${maxLength}), lease_pttl(),
                   copy.term, copy.bid, copy.hostname, copy.since, copy.problem, publish_error or '', reservation or 0,
-                  reports_replicas and replication() or ''}
+                  reports_replicas and replication() or '', copy.epoch}
             end
             """.replace("${maxLength}", Integer.toString(LeaseValue.MAX_LENGTH));
 
@@ -141,6 +145,7 @@ final class LeaseScripts {
     static final String ACQUIRE = PRELUDE + """
             local bid, ttl, stamp, term = ARGV[2], ARGV[3], ARGV[4], ARGV[5]
             local hostname, since, channel = ARGV[6], ARGV[7], ARGV[8]
+            local needs_lease = ARGV[10] == 'true'
             reports_replicas = ARGV[9] == 'true'
             local value = read_lease()
             local holder, database = parse_lease(value)
@@ -158,9 +163,11 @@ final class LeaseScripts {
               redis.call('SET', keys.lease, table.concat({bid, own_database, ttl, stamp}, ' '), 'PX', ttl)
             end
             if keys.term and term ~= '0' then
+              local epoch = read_copy().epoch
               delete_unless_hash(keys.term)
               redis.call('HSET', keys.term, 'term', term, 'bid', bid, 'hostname', hostname, 'since', since,
-                  'database', own_database, 'check', checksum(term, bid, hostname, since, own_database))
+                  'database', own_database, 'check', checksum(term, bid, hostname, since, own_database),
+                  'epoch', not needs_lease and '' or epoch == '' and stamp or epoch)
               return describe(1, publish(channel, ''))
             end
             return describe(1)

@@ -103,14 +103,18 @@ public final class RedisLease implements LeaseStore {
                         record.map(LeaderRecord::hostname).orElse(""),
                         record.map(leader -> leader.since().toString()).orElse(""),
                         keys.channel(),
-                        Boolean.toString(counter.isPresent())));
+                        Boolean.toString(counter.isPresent()),
+                        Boolean.toString(replicaCounter
+                                .filter(ReplicaCounter::leaderNeedsLease)
+                                .isPresent())));
         var reply = new LeaseReply(fields);
         if (counter.isPresent()) {
             var _ = counter.get().onReport(reply.replication());
         }
         var state = toLeaseState(reply);
         if (reply.isGranted()) {
-            return new LeaseResponse.Granted(state.highestTerm());
+            var witness = reply.epoch().flatMap(epoch -> counter.flatMap(it -> it.witness(reply.replication(), epoch)));
+            return new LeaseResponse.Granted(state.highestTerm(), witness);
         }
         if (reply.reservation().isPositive()) {
             return new LeaseResponse.Reserved(reply.reservation());

@@ -7,6 +7,7 @@ import io.incumbent.platform.time.Ticker;
 import io.smallrye.mutiny.Uni;
 import io.vertx.mutiny.redis.client.RedisAPI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -75,6 +76,18 @@ public final class ReplicaCounter {
                     .subscribeAsCompletionStage();
         }
         return waiting;
+    }
+
+    /** Returns whether this instance stops acting as the leader when its lease expires. */
+    public boolean leaderNeedsLease() {
+        return timing.redisOutage() == Timing.RedisOutage.STEP_DOWN;
+    }
+
+    /** Returns the witness for a grant of the lease, after {@link #onReport} has evaluated the same report. */
+    public Optional<String> witness(String report, String epoch) {
+        return ReplicationInfo.parse(report)
+                .filter(ReplicationInfo::identifiesServer)
+                .flatMap(info -> replicas.witness(info.id(), epoch, info.respondingReplicas()));
     }
 
     /** Waits for one more replica than is known. WAIT returns as soon as there is one, or else at its timeout. */

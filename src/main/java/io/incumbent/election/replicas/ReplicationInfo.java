@@ -22,6 +22,8 @@ record ReplicationInfo(String id, long offset, List<Replica> replicas) {
 
     private static final Pattern REPLICA_LINE = Pattern.compile("slave\\d+:.*");
 
+    private static final Pattern SERVER_ID = Pattern.compile("(?!0+$)[0-9a-f]{40}");
+
     record Replica(long offset, long lagSeconds) {}
 
     /** Returns empty unless the text comes from a primary that reports its replicas. */
@@ -51,6 +53,11 @@ record ReplicationInfo(String id, long offset, List<Replica> replicas) {
         return id.equals(earlier.id) && earlier.hasPosition()
                 ? count(replica -> replica.offset() >= earlier.offset)
                 : 0;
+    }
+
+    /** Returns false for the placeholders that a proxy or another implementation may report. */
+    boolean identifiesServer() {
+        return SERVER_ID.matcher(id).matches();
     }
 
     boolean hasPosition() {

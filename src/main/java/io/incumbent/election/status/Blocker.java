@@ -26,6 +26,9 @@ enum Blocker {
     OTHER_DATABASE(
             "another deployment %s using the same lease",
             "If PostgreSQL has failed over, stop the former primary. Otherwise, stop the other deployment."),
+    PROMOTION(
+            "the election %s waiting after a PostgreSQL promotion",
+            "Wait for up to one TTL. Do not restart the instances."),
     NOT_RUNNING("no instance %s running", "Start an instance."),
     PAUSED("failover %s paused", "Run 'incumbent resume' to allow a new election.");
 
@@ -53,7 +56,8 @@ enum Blocker {
                 .filter(blocker -> blocker != PAUSED)
                 .or(() -> term.filter(row -> row.releasedAt().isEmpty())
                         .flatMap(TermRow::pause)
-                        .map(_ -> PAUSED));
+                        .map(_ -> PAUSED))
+                .or(() -> term.filter(TermRow::awaitsPromotion).map(_ -> PROMOTION));
     }
 
     String code() {

@@ -33,6 +33,8 @@ public record Wait(Code code, String detail, Optional<Duration> remaining) {
         OTHER_DATABASE,
         /** The lease was written by another program, or the term never expires and has no valid TTL. */
         IMPOSSIBLE_RECORD,
+        /** PostgreSQL has been promoted, and the leader of a term that it has lost may still be active. */
+        PROMOTION,
         /** Another bid holds the lease but has no term yet. */
         LEASE,
         /** Another bid holds the term but not the lease. */

@@ -6,6 +6,7 @@ import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseResponse;
+import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.TermResponse;
@@ -26,6 +27,9 @@ import java.util.stream.Stream;
 /** Determines why this instance sees no leader. {@link #waitingFor} is safe to call from any thread. */
 public final class WaitDiagnosis implements TransitionListener {
 
+    private static final String PROMOTION = "PostgreSQL has been promoted and may have lost the latest term, and Redis"
+            + " cannot rule that out, so the election waits one TTL for the leader of that term to stop";
+
     private final DatabaseReadiness database;
     private final Function<Store, Optional<OutageLog.Status>> storeStatus;
     private final Eligibility eligibility;
@@ -35,6 +39,9 @@ public final class WaitDiagnosis implements TransitionListener {
 
     /** The rejection of the most recent bid, if it was rejected. */
     private volatile Optional<Rejection> lastRejection = Optional.empty();
+
+    /** Whether the most recent read found that a claim may have to wait after a promotion. */
+    private volatile boolean inherited;
 
     /** Whether a leader has been observed since this instance last tried to verify a term. */
     private volatile boolean leaderSeenSinceVerification;
@@ -77,11 +84,20 @@ public final class WaitDiagnosis implements TransitionListener {
             case Event.TermResponded(var _, var _, TermResponse.Rejected rejected)
             when rejected.holder().isPresent() ->
                 Optional.of(toRejection(rejected, rejected.holder().get(), now));
-            case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _) -> Optional.empty();
+            case Event.TermResponded(var _, var _, TermResponse.Inherited response) ->
+                Optional.of(new Rejection(Code.PROMOTION, PROMOTION, Deadline.after(response.remaining(), now)))
+                        .filter(rejection -> rejection.expiresAt().isAfter(new Deadline(now)));
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _)
+            when step.role() instanceof Role.Claiming claiming && claiming.awaitsPromotion() -> lastRejection;
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _),
+                    Event.TermResponded(var _, var _, TermResponse.Granted _) -> Optional.empty();
             case Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _) ->
                 Optional.empty(); // The designated successor is about to take over.
             case Event _ -> lastRejection;
         };
+        if (event instanceof Event.TermRead(var _, var response)) {
+            inherited = response == ReadResponse.INHERITED;
+        }
         if (before instanceof Role.Verifying) {
             leaderSeenSinceVerification = false;
         }
@@ -221,7 +237,12 @@ public final class WaitDiagnosis implements TransitionListener {
     }
 
     private Optional<Wait> waitAfterRejectedBid(long now) {
-        return lastRejection.map(rejection -> new Wait(
+        var latest = lastRejection;
+        if (inherited
+                && latest.filter(rejection -> rejection.code() == Code.LEASE).isPresent()) {
+            return indefiniteWait(Code.PROMOTION, PROMOTION); // The candidate that holds the lease is waiting.
+        }
+        return latest.map(rejection -> new Wait(
                 rejection.code(),
                 rejection.detail(),
                 rejection.expiresAt().hasPassed(now)

@@ -62,6 +62,19 @@ public final class RedisReplicas {
         return online.isPresent() || mostSeen > 0 ? OptionalInt.of(mostSeen) : OptionalInt.empty();
     }
 
+    /**
+     * Returns the witness of a primary. A primary that has been replaced keeps its ID, so it has no witness while a
+     * replica is missing. The witness includes their number, because a new instance may not know it yet.
+     *
+     * @param serverId changes whenever Redis restarts or fails over
+     * @param epoch changes whenever Redis loses its copy of the term
+     */
+    public synchronized Optional<String> witness(String serverId, String epoch, int responding) {
+        return responding >= expected().orElse(0)
+                ? Optional.of(serverId + " " + epoch + " " + responding)
+                : Optional.empty();
+    }
+
     /** Returns why the replicas would prevent a ride-through now. */
     public synchronized Optional<Diagnosis> obstacle() {
         if (expected().equals(OptionalInt.of(0))) {

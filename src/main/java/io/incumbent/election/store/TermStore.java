@@ -3,6 +3,7 @@ package io.incumbent.election.store;
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
@@ -56,17 +57,20 @@ public interface TermStore {
      *
      * <p>Like {@link #read}, a rejected claim confirms that this instance is available as a standby. If the leader
      * keeps its lease in another store, every bid may be granted, so the standby only sends claims.
+     *
+     * <p>After a promotion, a claim that does not name the server's timeline has to wait, and then skips a range of
+     * terms. The wait begins with the first claim or {@link #read} on that timeline.
      */
-    TermResponse claim(Bid bid, Term highestTerm);
+    TermResponse claim(Bid bid, Term highestTerm, Continuity continuity);
 
     /**
      * Renews the term for another TTL. An expired term can be renewed as long as no newer term has been claimed, and
-     * the history then records a gap.
+     * the history then records a gap. After a promotion, the request must name the server's timeline.
      *
      * @param sinceExtension how long ago the term was last extended. If present, it determines the gap instead of the
      *     stored expiry, which does not reflect consent.
      */
-    TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension);
+    TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension, Continuity continuity);
 
     /**
      * Returns whether the term is held. Like {@link #claim}, this caps an expiry that is more than one TTL in the
@@ -87,6 +91,7 @@ public interface TermStore {
 
     /**
      * Records that this instance, which holds {@code term}, is about to step down, and returns its possible successors.
+     * After a promotion, none counts as confirmed until the term has been renewed, because its claim might wait.
      */
     Standbys announceStepDown(Term term);
 

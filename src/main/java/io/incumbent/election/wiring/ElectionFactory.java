@@ -37,6 +37,7 @@ import io.incumbent.election.loop.UnmanagedApplication;
 import io.incumbent.election.monitoring.LeaderChangeLog;
 import io.incumbent.election.monitoring.LeaderlessMonitor;
 import io.incumbent.election.monitoring.LeadershipLog;
+import io.incumbent.election.monitoring.PromotionLog;
 import io.incumbent.election.monitoring.RideThroughLog;
 import io.incumbent.election.protocol.Election;
 import io.incumbent.election.redis.OtherDatabaseGuard;
@@ -156,6 +157,7 @@ public final class ElectionFactory {
                         environment.meters(),
                         ticker,
                         settings.leaseStore()),
+                new PromotionLog(),
                 new LeaderChangeLog(backend.termBefore(), threads),
                 new LeaderlessMonitor(timing, diagnosis, calls::status, gaps),
                 environment.observer()));

@@ -52,8 +52,8 @@ public final class JobLifecycle implements Lifecycle {
 
     @Override
     public ProgramState initialState(long now) {
-        var giveUpAt = Deadline.after(maxWait, now);
-        var waiting = new Waiting(giveUpAt, Optional.of(new Deadline(now)), Optional.empty(), Optional.empty());
+        var deadline = StartDeadline.after(maxWait, now);
+        var waiting = new Waiting(deadline, Optional.of(new Deadline(now)), Optional.empty(), Optional.empty());
         return new ProgramState(waiting, Goal.RUN);
     }
 
@@ -94,7 +94,10 @@ public final class JobLifecycle implements Lifecycle {
     private Step whileWaiting(Waiting waiting, Goal goal, ProgramEvent event, long now) {
         var nextCheck = Optional.of(Deadline.after(CHECK_INTERVAL, now));
         return switch (event) {
-            case Observed observed -> checkOrGiveUp(waiting, goal, observed, now);
+            case Observed observed -> {
+                var deadline = waiting.deadline().afterObservation(observed.awaitsPromotion(), now);
+                yield checkOrGiveUp(waiting.withDeadline(deadline), goal, observed, now);
+            }
             case ProgramEvent.RunsChecked(RunDecision.Recorded recorded) -> prepareStart(recorded, goal);
             case ProgramEvent.RunsChecked(RunDecision.Skip(var reason, var run))
             when reason == RunDecision.SkipReason.STILL_RUNNING && mayFollowOutage(waiting, now) -> {
@@ -103,12 +106,12 @@ public final class JobLifecycle implements Lifecycle {
                 var overlap = Optional.of(new JobPhase.Overlap(run, skipAt));
                 yield skipAt.hasPassed(now)
                         ? end(goal, new JobEnding.Skipped(reason, run))
-                        : to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.empty(), overlap), goal);
+                        : to(new Waiting(waiting.deadline(), nextCheck, Optional.empty(), overlap), goal);
             }
             case ProgramEvent.RunsChecked(RunDecision.Skip(var reason, var run)) ->
                 end(goal, new JobEnding.Skipped(reason, run));
             case ProgramEvent.RunsChecked(RunDecision.Vacant _) ->
-                to(new Waiting(waiting.giveUpAt(), nextCheck, Optional.empty(), Optional.empty()), goal);
+                to(new Waiting(waiting.deadline(), nextCheck, Optional.empty(), Optional.empty()), goal);
             case ProgramEvent.RunsChecked(RunDecision.TooLate _) ->
                 end(goal, new JobEnding.Unconfirmed(maxWait, "PostgreSQL responded only after the deadline"));
             case ProgramEvent.CheckFailed(var cause) -> to(waiting.withCheck(nextCheck, Optional.of(cause)), goal);
@@ -120,7 +123,8 @@ public final class JobLifecycle implements Lifecycle {
 
     /** Just after an outage, a run that appears to be running may have ended, and be about to record its result. */
     private boolean mayFollowOutage(Waiting waiting, long now) {
-        var waited = maxWait.minus(waiting.giveUpAt().remaining(now));
+        var waited = maxWait.plus(waiting.deadline().extension())
+                .minus(waiting.giveUpAt().remaining(now));
         return outageLimit.isPositive()
                 && (waiting.failure().isPresent() || waiting.overlap().isPresent() || waited.compareTo(USUAL_WAIT) > 0);
     }
@@ -137,7 +141,10 @@ public final class JobLifecycle implements Lifecycle {
         }
         var checking = waiting.withCheck(Optional.empty(), waiting.failure());
         if (policy.startable(observed, goal).isPresent()) {
-            return to(checking, goal, new ProgramCommand.RecordRun());
+            return to(
+                    checking,
+                    goal,
+                    new ProgramCommand.RecordRun(waiting.deadline().extension()));
         }
         return observed.otherLeader() ? to(checking, goal, new ProgramCommand.ReadRuns()) : to(waiting, goal);
     }

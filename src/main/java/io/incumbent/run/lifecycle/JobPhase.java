@@ -14,11 +14,20 @@ public sealed interface JobPhase extends ProgramState.Phase {
      * @param failure why the latest check failed, or empty if it did not
      * @param overlap the run that was still running at the latest successful check, if any
      */
-    record Waiting(Deadline giveUpAt, Optional<Deadline> checkAt, Optional<String> failure, Optional<Overlap> overlap)
+    record Waiting(
+            StartDeadline deadline, Optional<Deadline> checkAt, Optional<String> failure, Optional<Overlap> overlap)
             implements JobPhase {
 
+        Deadline giveUpAt() {
+            return deadline.at();
+        }
+
+        Waiting withDeadline(StartDeadline next) {
+            return new Waiting(next, checkAt, failure, overlap);
+        }
+
         Waiting withCheck(Optional<Deadline> checkAt, Optional<String> failure) {
-            return new Waiting(giveUpAt, checkAt, failure, overlap);
+            return new Waiting(deadline, checkAt, failure, overlap);
         }
     }
 

@@ -11,8 +11,12 @@ public sealed interface ProgramCommand {
     /** Counts the recent failures of the program on this instance, including those before a restart of Incumbent. */
     record CountFailures(Term term) implements ProgramCommand {}
 
-    /** Checks the job's runs and, unless one is in the way, records a new one in the same fenced transaction. */
-    record RecordRun() implements ProgramCommand {}
+    /**
+     * Checks the job's runs and, unless one is in the way, records a new one in the same fenced transaction.
+     *
+     * @param extension the time that does not count against the start deadline
+     */
+    record RecordRun(Duration extension) implements ProgramCommand {}
 
     /** Checks the job's runs while another instance is the leader. */
     record ReadRuns() implements ProgramCommand {}

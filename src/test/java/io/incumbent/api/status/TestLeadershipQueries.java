@@ -80,7 +80,8 @@ public class TestLeadershipQueries implements LeadershipQueries {
             Optional.of(Duration.ofSeconds(9)),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            false);
     private static final GroupSnapshot SNAPSHOT =
             new GroupSnapshot(Instant.parse("2026-01-02T03:05:11.250Z"), true, Optional.of(TERM), List.of(INSTANCE));
     private static final WorkSnapshot WORK = new WorkSnapshot(

@@ -10,6 +10,7 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.postgres.LeadershipStore;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Event.HolderMismatch;
 import io.incumbent.election.protocol.Event.StoresAgreed;
@@ -297,7 +298,7 @@ class SplitBrainCheckTest {
     private static LeaderRecord claim(Bid bid) {
         var granted = new ArrayList<LeaderRecord>();
         onVirtualThread(() -> {
-            if (leadershipStore.claim(bid, Term.NONE) instanceof TermResponse.Granted(var record)) {
+            if (leadershipStore.claim(bid, Term.NONE, Continuity.NONE) instanceof TermResponse.Granted(var record)) {
                 granted.add(record);
             }
         });

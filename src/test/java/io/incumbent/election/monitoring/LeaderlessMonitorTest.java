@@ -99,7 +99,17 @@ class LeaderlessMonitorTest {
         assertThat(waitCode(standby(1))).isEmpty();
 
         var verifying = new Role.Verifying(
-                OUR_BID, LEADER, DEADLINE, DEADLINE, false, false, DEADLINE, DEADLINE, Optional.empty(), 1);
+                OUR_BID,
+                LEADER,
+                DEADLINE,
+                DEADLINE,
+                false,
+                false,
+                DEADLINE,
+                DEADLINE,
+                Optional.empty(),
+                1,
+                Optional.empty());
         onTransition(verifying, new Event.Tick(), new Step(STEPPING_DOWN, List.of()), 0);
         assertThat(waitCode(standby(2))).contains(Code.CANDIDACY);
     }

@@ -7,6 +7,7 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.loop.SplitBrainLog;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.Renewals;
@@ -139,7 +140,7 @@ class LeadershipLogTest {
 
     private void rejectClaim(Optional<LeaderRecord> holder) {
         log.onTransition(
-                new Role.Claiming(OUR_BID, Term.NONE, DEADLINE, DEADLINE, Optional.empty(), false, 0),
+                new Role.Claiming(OUR_BID, Term.NONE, DEADLINE, DEADLINE, Optional.empty(), false, 0, Continuity.NONE),
                 new Event.TermResponded(OUR_BID, 0, new TermResponse.Rejected(holder, Duration.ofSeconds(5))),
                 new Step(
                         new Role.SteppingDown(
@@ -158,7 +159,8 @@ class LeadershipLogTest {
     void logsAndCountsFailedVerificationsByCause() {
         var record = new LeaderRecord(OUR_BID, new Term(8), "host", Instant.EPOCH);
         var verifying = verifying(record);
-        var claiming = new Role.Claiming(OUR_BID, Term.NONE, DEADLINE, DEADLINE, Optional.empty(), false, 0);
+        var claiming =
+                new Role.Claiming(OUR_BID, Term.NONE, DEADLINE, DEADLINE, Optional.empty(), false, 0, Continuity.NONE);
         try (var capture = new LogCapture(UnverifiedTermLog.class)) {
             log.onTransition(claiming, new Event.Tick(), new Step(verifying, List.of()), 0);
             abandonCandidacy(
@@ -206,7 +208,17 @@ class LeadershipLogTest {
 
     private static Role.Verifying verifying(LeaderRecord record) {
         return new Role.Verifying(
-                OUR_BID, record, DEADLINE, DEADLINE, false, false, DEADLINE, DEADLINE, Optional.empty(), 0);
+                OUR_BID,
+                record,
+                DEADLINE,
+                DEADLINE,
+                false,
+                false,
+                DEADLINE,
+                DEADLINE,
+                Optional.empty(),
+                0,
+                Optional.empty());
     }
 
     private void abandonCandidacy(Role candidate, Event event, long now) {

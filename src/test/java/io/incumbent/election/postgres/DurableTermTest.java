@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.TermResponse.Granted;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
@@ -64,8 +65,8 @@ class DurableTermTest {
         var store = LeadershipStoreFixture.on(server);
         var a = store.instance("a");
         try (var connection = PostgresServer.connect(store.url)) {
-            a.leadershipTable.claim(connection, a.bid(1), Term.NONE);
-            a.leadershipTable.renew(connection, a.bid(1), new Term(1), Optional.empty());
+            a.leadershipTable.claim(connection, a.bid(1), Term.NONE, Continuity.NONE);
+            a.leadershipTable.renew(connection, a.bid(1), new Term(1), Optional.empty(), Continuity.NONE);
             a.leadershipTable.release(connection, a.bid(1), EndReason.SHUTDOWN, Optional.empty());
 
             try (var row = connection.createStatement().executeQuery("SHOW synchronous_commit")) {

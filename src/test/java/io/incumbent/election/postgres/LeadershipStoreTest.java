@@ -12,6 +12,7 @@ import io.incumbent.election.FencedResult;
 import io.incumbent.election.Term;
 import io.incumbent.election.fence.Fence;
 import io.incumbent.election.history.LeadershipQueries;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
@@ -103,12 +104,12 @@ class LeadershipStoreTest {
 
     @Test
     void claimsRenewsAndReleasesOnVirtualThreads() {
-        var granted = (TermResponse.Granted) onVirtualThread(() -> store.claim(BID, new Term(6)));
+        var granted = (TermResponse.Granted) onVirtualThread(() -> store.claim(BID, new Term(6), Continuity.NONE));
 
         assertThat(granted.record().term()).isEqualTo(new Term(7));
         assertThat(onVirtualThread(store::readBack))
                 .isEqualTo(new VerifyResponse.Observed(Optional.of(granted.record())));
-        assertThat(onVirtualThread(() -> store.renew(BID, new Term(7), Optional.empty())))
+        assertThat(onVirtualThread(() -> store.renew(BID, new Term(7), Optional.empty(), Continuity.NONE)))
                 .isEqualTo(granted);
         assertThat(onVirtualThread(() -> fence.run(BID, new Term(7), (connection, term) -> term)))
                 .isEqualTo(new FencedResult.Committed<>(new Term(7), new Term(7)));
@@ -124,18 +125,18 @@ class LeadershipStoreTest {
 
     @Test
     void callToPausedServerTimesOutAndDiscardsConnection() {
-        var granted = (TermResponse.Granted) onVirtualThread(() -> store.claim(BID, Term.NONE));
+        var granted = (TermResponse.Granted) onVirtualThread(() -> store.claim(BID, Term.NONE, Continuity.NONE));
         var term = granted.record().term();
         int originalPid = onVirtualThread(() -> backendPid(coordinationPool));
         server.pause();
 
-        assertFails(() -> store.renew(BID, term, Optional.empty()));
+        assertFails(() -> store.renew(BID, term, Optional.empty(), Continuity.NONE));
         assertFails(store::readBack);
         server.resume();
 
-        await().ignoreExceptions()
-                .untilAsserted(() -> assertThat(onVirtualThread(() -> store.renew(BID, term, Optional.empty())))
-                        .isEqualTo(granted));
+        await().ignoreExceptions().untilAsserted(() -> assertThat(
+                        onVirtualThread(() -> store.renew(BID, term, Optional.empty(), Continuity.NONE)))
+                .isEqualTo(granted));
         assertThat(onVirtualThread(() -> backendPid(coordinationPool))).isNotEqualTo(originalPid);
     }
 
@@ -146,7 +147,8 @@ class LeadershipStoreTest {
             connection.setAutoCommit(false);
             statement.execute("LOCK TABLE leadership");
 
-            assertThatThrownBy(() -> onVirtualThread(() -> store.renew(BID, new Term(1), Optional.empty())))
+            assertThatThrownBy(() ->
+                            onVirtualThread(() -> store.renew(BID, new Term(1), Optional.empty(), Continuity.NONE)))
                     .satisfies(e -> assertThat(errorMessage.explain(e).text())
                             .startsWith("PostgreSQL did not respond in time")
                             .contains("a table may be locked", " key=incumbent.database.url"));
@@ -155,14 +157,14 @@ class LeadershipStoreTest {
 
     @Test
     void reconnectsAfterServerRestart() {
-        var granted = (TermResponse.Granted) onVirtualThread(() -> store.claim(BID, Term.NONE));
+        var granted = (TermResponse.Granted) onVirtualThread(() -> store.claim(BID, Term.NONE, Continuity.NONE));
         server.crash();
-        assertFails(() -> store.renew(BID, granted.record().term(), Optional.empty()));
+        assertFails(() -> store.renew(BID, granted.record().term(), Optional.empty(), Continuity.NONE));
         server.startAgain();
 
         await().ignoreExceptions().untilAsserted(() -> assertThat(onVirtualThread(store::readBack))
                 .isInstanceOf(VerifyResponse.Observed.class));
-        assertThat(onVirtualThread(() -> store.renew(BID, granted.record().term(), Optional.empty())))
+        assertThat(onVirtualThread(() -> store.renew(BID, granted.record().term(), Optional.empty(), Continuity.NONE)))
                 .isNotNull();
     }
 
@@ -172,7 +174,7 @@ class LeadershipStoreTest {
      */
     @Test
     void releaseSucceedsWhenAllPooledConnectionsAreBroken() {
-        onVirtualThread(() -> store.claim(BID, Term.NONE));
+        onVirtualThread(() -> store.claim(BID, Term.NONE, Continuity.NONE));
         int poolSize = coordinationPool
                 .getConfiguration()
                 .connectionPoolConfiguration()

@@ -2,6 +2,7 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
@@ -12,9 +13,20 @@ import java.util.Optional;
 /** A real or fake leadership store whose clock the test controls. */
 public interface LeadershipStoreUnderTest {
 
-    TermResponse claim(Bid bid, Term highestTerm);
+    TermResponse claim(Bid bid, Term highestTerm, Continuity continuity);
 
-    TermResponse renew(Bid bid, Term term);
+    default TermResponse claim(Bid bid, Term highestTerm) {
+        return claim(bid, highestTerm, Continuity.NONE);
+    }
+
+    TermResponse renew(Bid bid, Term term, Continuity continuity);
+
+    default TermResponse renew(Bid bid, Term term) {
+        return renew(bid, term, Continuity.NONE);
+    }
+
+    /** Moves the server to its next timeline, without losing a commit. */
+    void promote();
 
     void release(Bid bid, Optional<String> successor);
 

@@ -3,6 +3,7 @@ package io.incumbent.election.postgres;
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 
 /** Runs {@link LeadershipStoreContract} against a real PostgreSQL server. */
 @NeedsServers
-class LeadershipTableContractTest implements LeadershipStoreContract {
+class LeadershipTableContractTest implements LeadershipStoreContract, PromotionContract {
 
     private static LeadershipStoreFixture database;
 
@@ -30,13 +31,20 @@ class LeadershipTableContractTest implements LeadershipStoreContract {
         var shuttingDown = new HashSet<String>();
         return new LeadershipStoreUnderTest() {
             @Override
-            public TermResponse claim(Bid bid, Term highestTerm) {
-                return database.instance(bid.instance()).claim(bid.number(), highestTerm);
+            public TermResponse claim(Bid bid, Term highestTerm, Continuity continuity) {
+                return database.instance(bid.instance()).claim(bid.number(), highestTerm, continuity);
             }
 
             @Override
-            public TermResponse renew(Bid bid, Term term) {
-                return database.instance(bid.instance()).renew(bid.number(), term);
+            public TermResponse renew(Bid bid, Term term, Continuity continuity) {
+                return database.instance(bid.instance()).renew(bid.number(), term, Optional.empty(), continuity);
+            }
+
+            /** Moves the row to an earlier timeline instead. {@link PromotedReplicaTest} promotes a real server. */
+            @Override
+            public void promote() {
+                database.execute(
+                        "UPDATE leadership SET timeline = timeline - 1, promotion_timeline = promotion_timeline - 1");
             }
 
             @Override
@@ -106,7 +114,8 @@ class LeadershipTableContractTest implements LeadershipStoreContract {
                 var interval = "interval '%d ms'".formatted(duration.toMillis());
                 database.execute("UPDATE leadership SET renewed_at = renewed_at - " + interval
                         + ", expires_at = expires_at - " + interval
-                        + ", released_at = released_at - " + interval);
+                        + ", released_at = released_at - " + interval
+                        + ", promotion_seen_at = promotion_seen_at - " + interval);
             }
         };
     }

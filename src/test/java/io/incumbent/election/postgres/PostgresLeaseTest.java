@@ -12,6 +12,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.LeaseResponse.Granted;
@@ -150,7 +151,7 @@ class PostgresLeaseTest implements LeaseContract {
             table.acquire(connection, OUR_BID, NO_LEADER_RECORD);
             table.publish(connection, "message", "channel");
             table.release(connection, OUR_BID, Optional.empty(), "channel");
-            fresh.instance("a").leadershipTable.claim(connection, new Bid("a", 1), Term.NONE);
+            fresh.instance("a").leadershipTable.claim(connection, new Bid("a", 1), Term.NONE, Continuity.NONE);
         }
 
         assertThat(fresh.recordedCommitModes()).containsExactly("off", "off", "off", "off", "off", "remote_apply");

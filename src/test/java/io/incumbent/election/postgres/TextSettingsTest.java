@@ -11,6 +11,7 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.history.LeadershipQueries;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
@@ -87,14 +88,14 @@ class TextSettingsTest {
         TextSettings.set(url, setting);
         recycleSessions();
 
-        var granted = onVirtualThread(() -> store.claim(BID, new Term(6)));
+        var granted = onVirtualThread(() -> store.claim(BID, new Term(6), Continuity.NONE));
         var record = new LeaderRecord(BID, new Term(7), "host-of-a", electedAt());
         assertThat(granted).isEqualTo(new TermResponse.Granted(record));
         assertThat(onVirtualThread(store::readBack)).isEqualTo(new VerifyResponse.Observed(Optional.of(record)));
-        assertThat(onVirtualThread(() -> store.renew(BID, new Term(7), Optional.empty())))
+        assertThat(onVirtualThread(() -> store.renew(BID, new Term(7), Optional.empty(), Continuity.NONE)))
                 .isEqualTo(granted);
         assertThat(onVirtualThread(store::read)).isEqualTo(ReadResponse.HELD);
-        assertThat(onVirtualThread(() -> store.claim(OTHER_BID, Term.NONE)))
+        assertThat(onVirtualThread(() -> store.claim(OTHER_BID, Term.NONE, Continuity.NONE)))
                 .isInstanceOfSatisfying(TermResponse.Rejected.class, rejected -> {
                     assertThat(rejected.holder()).contains(record);
                     assertThat(rejected.remaining()).isBetween(Duration.ofMillis(1), timing.ttl());

@@ -114,7 +114,14 @@ class ElectionTest {
     @Test
     void limitsTermCachingTimeoutToLeaseDeadline() {
         var claiming = new Role.Claiming(
-                OUR_BID, Term.NONE, deadlineIn("0.4s"), deadlineIn("0.4s"), Optional.empty(), false, 0);
+                OUR_BID,
+                Term.NONE,
+                deadlineIn("0.4s"),
+                deadlineIn("0.4s"),
+                Optional.empty(),
+                false,
+                0,
+                Continuity.NONE);
 
         var step = ELECTION.next(claiming, termGranted(OUR_BID, NOW), NOW);
 
@@ -233,7 +240,7 @@ class ElectionTest {
     @Test
     void claimIncludesHighestTermFromRedis() {
         assertThat(ELECTION.next(BIDDING, leaseGranted(OUR_BID, NOW, 6), NOW).commands())
-                .containsExactly(new ClaimTerm(OUR_BID, new Term(6), Duration.ofSeconds(1)));
+                .containsExactly(new ClaimTerm(OUR_BID, new Term(6), Continuity.NONE, Duration.ofSeconds(1)));
     }
 
     @Test
@@ -361,7 +368,7 @@ class ElectionTest {
         assertThat(commands)
                 .containsExactly(
                         new AcquireLease(OUR_BID, Optional.of(OUR_RECORD), duration("0.2s")),
-                        new RenewTerm(OUR_BID, OUR_RECORD.term(), Optional.empty(), duration("0.2s")));
+                        new RenewTerm(OUR_BID, OUR_RECORD.term(), Optional.empty(), Continuity.NONE, duration("0.2s")));
     }
 
     @Test

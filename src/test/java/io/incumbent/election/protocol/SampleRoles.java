@@ -45,10 +45,17 @@ public final class SampleRoles {
     static final Standby COOLING_DOWN = new Standby(OUR_BID, deadlineIn("3s"), deadlineIn("3s"), Optional.empty(), 0);
     public static final Bidding BIDDING =
             new Bidding(OUR_BID, deadlineIn("1s"), Optional.empty(), false, new Deadline(NOW), 0);
-    static final Claiming CLAIMING =
-            new Claiming(OUR_BID, new Term(6), deadlineIn("9s"), deadlineIn("1s"), Optional.empty(), false, 0);
+    static final Claiming CLAIMING = new Claiming(
+            OUR_BID, new Term(6), deadlineIn("9s"), deadlineIn("1s"), Optional.empty(), false, 0, Continuity.NONE);
     static final Claiming RETRYING_CLAIM = new Claiming(
-            OUR_BID, new Term(6), deadlineIn("9s"), deadlineIn("9s"), Optional.of(deadlineIn("0.5s")), false, 0);
+            OUR_BID,
+            new Term(6),
+            deadlineIn("9s"),
+            deadlineIn("9s"),
+            Optional.of(deadlineIn("0.5s")),
+            false,
+            0,
+            Continuity.NONE);
     static final Verifying CLAIMED = new Verifying(
             OUR_BID,
             OUR_RECORD,
@@ -59,9 +66,10 @@ public final class SampleRoles {
             deadlineIn("0.1s"),
             deadlineIn("1s"),
             Optional.empty(),
-            0);
+            0,
+            Optional.empty());
     static final Verifying STORING = CLAIMED.withVerified();
-    static final Verifying VERIFYING = CLAIMED.withStored(deadlineIn("9s"));
+    static final Verifying VERIFYING = CLAIMED.withStored(deadlineIn("9s"), Optional.empty());
     static final Verifying RETRYING_VERIFICATION = VERIFYING.withRetryAt(Optional.of(deadlineIn("0.01s")));
     public static final Leader LEADER = new Leader(
             OUR_BID,

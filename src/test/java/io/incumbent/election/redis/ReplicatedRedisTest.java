@@ -7,6 +7,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Acknowledgment;
 import io.incumbent.election.protocol.ConsentRequest;
+import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.replicas.ReplicaCounter;
 import io.incumbent.election.store.RedisReplicas;
@@ -15,11 +16,13 @@ import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.time.TestTicker;
 import io.incumbent.stores.NeedsServers;
+import io.incumbent.stores.Ports;
 import io.incumbent.stores.RedisCommandLog;
 import io.incumbent.stores.RedisServer;
 import io.vertx.mutiny.core.Vertx;
 import io.vertx.mutiny.redis.client.RedisAPI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
 
 /** Counts a real replica and collects its acknowledgments, with each set of commands that a user may have. */
 @NeedsServers
@@ -104,7 +108,7 @@ class ReplicatedRedisTest {
     @Test
     void learnsReplicaBeforeRideThroughIsTurnedOn() {
         try (var _ = startReplica()) {
-            var leader = new Leader("+wait", OptionalInt.empty(), "step-down");
+            var leader = new Leader("+wait", OptionalInt.empty(), Map.of());
             leader.renew();
 
             assertThat(leader.replicas.mostSeen()).isOne();
@@ -141,6 +145,47 @@ class ReplicatedRedisTest {
         }
     }
 
+    @Test
+    void witnessChangesWhenRedisLosesTheTermOrItsReplicationId() {
+        var leader = new Leader("+wait", OptionalInt.empty());
+        var first = leader.renew().orElseThrow();
+        assertThat(leader.renew()).contains(first);
+
+        primary.withClient(Jedis::flushAll);
+        var afterFlush = leader.renew().orElseThrow();
+        primary.withClient(redis -> redis.slaveof("127.0.0.1", Ports.free()) + redis.slaveofNoOne());
+
+        assertThat(List.of(first, afterFlush, leader.renew().orElseThrow())).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void formerPrimaryHasNoWitnessAfterItsReplicaIsPromoted() {
+        try (var replica = startReplica()) {
+            var leader = new Leader("+wait", OptionalInt.empty());
+            await().until(() -> leader.renew().isPresent() && leader.replicas.mostSeen() == 1);
+
+            replica.withClient(Jedis::slaveofNoOne);
+
+            await().until(() -> leader.renew().isEmpty());
+        }
+    }
+
+    @Test
+    void hasNoWitnessWithoutInfo() {
+        assertThat(new Leader("-info", OptionalInt.of(0)).renew()).isEmpty();
+    }
+
+    @Test
+    void leaderThatRidesThroughRedisOutagesInvalidatesTheWitness() {
+        var other = new Leader("+wait", OptionalInt.empty());
+        var before = other.renew().orElseThrow();
+
+        var riding = Map.of("incumbent.election.redis-outage", "ride-through");
+        assertThat(new Leader("+wait", OptionalInt.empty(), riding).renew()).isEmpty();
+
+        assertThat(other.renew().orElseThrow()).isNotEqualTo(before);
+    }
+
     private RedisServer startReplica() {
         var replica = RedisServer.start("--replicaof", "127.0.0.1", Integer.toString(primary.port()));
         await().until(() ->
@@ -157,12 +202,11 @@ class ReplicatedRedisTest {
         private long number;
 
         Leader(String rules, OptionalInt configured) {
-            this(rules, configured, "ride-through");
+            this(rules, configured, Map.of("incumbent.election.database-outage", "ride-through"));
         }
 
-        Leader(String rules, OptionalInt configured, String databaseOutage) {
-            timing = ElectionSettings.timing(
-                    TestConfig.of(ElectionConfig.class, Map.of("incumbent.election.database-outage", databaseOutage)));
+        Leader(String rules, OptionalInt configured, Map<String, String> settings) {
+            timing = ElectionSettings.timing(TestConfig.of(ElectionConfig.class, settings));
             primary.withClient(
                     redis -> redis.aclSetUser("app", ("on >secret allkeys allchannels +@all " + rules).split(" ")));
             var client = RedisClients.create(vertx, primary.url().replace("://", "://app:secret@"));
@@ -173,10 +217,11 @@ class ReplicatedRedisTest {
             consents = new RedisConsents(client, KEYS, () -> "own", replicas);
         }
 
-        void renew() {
+        /** Returns the witness of the grant. */
+        Optional<String> renew() {
             number++;
             ticker.advance(timing.renewInterval());
-            lease.acquire(LEADER, LeaseContract.record(LEADER, 7), TIMEOUT);
+            return ((LeaseResponse.Granted) lease.acquire(LEADER, LeaseContract.record(LEADER, 7), TIMEOUT)).witness();
         }
 
         void renewUntil(BooleanSupplier condition) {

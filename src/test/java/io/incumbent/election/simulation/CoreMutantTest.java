@@ -241,8 +241,9 @@ class CoreMutantTest {
                             + "new ProgramCommand.ReportFailure(WorkFailure.exited(stopped.term(), 1), false));",
                     Invariant.REQUESTED_STOP_IS_NO_FAILURE.name()));
 
-    static final List<CoreMutant> MUTANTS =
-            Stream.concat(GENERAL.stream(), RideThroughMutants.ALL.stream()).toList();
+    static final List<CoreMutant> MUTANTS = Stream.of(GENERAL, RideThroughMutants.ALL, PromotionMutants.ALL)
+            .flatMap(List::stream)
+            .toList();
 
     @TestFactory
     Stream<DynamicTest> detectsMutants(@TempDir Path directory) throws IOException {

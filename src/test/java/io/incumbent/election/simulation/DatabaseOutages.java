@@ -87,6 +87,7 @@ final class DatabaseOutages {
         simulation.recordCoverage(CoverageScenario.TWO_REDIS_PRIMARIES);
         var newPrimary = simulation.stores().lease(Store.REDIS);
         split = Optional.of(new Split(instances, newPrimary.copy()));
+        newPrimary.changeServerId();
         if (random.nextBoolean()) {
             newPrimary.deleteLeaseKey();
             simulation.checker().consentAssumption().onLeaseLost();

@@ -7,8 +7,9 @@ package io.incumbent.election.simulation;
  * <p>The faults that the guarantees exclude outright are never injected:
  *
  * <ul>
- *   <li>Both stores losing a leader's current renewal. See {@link Fault} and {@link ZoneScripts}.
- *   <li>PostgreSQL losing one while it is the only protection. See {@link SimulationParameters#draw}.
+ *   <li>Both stores losing a leader's current renewal, if the loss in Redis or in PostgreSQL leaves no trace, as
+ *       with an evicted key or a clock that jumps ahead. {@link PromotionScripts} injects the other cases.
+ *   <li>PostgreSQL losing one while it also holds the lease. See {@link SimulationParameters#draw}.
  *   <li>Clock drift beyond the margin, and a frozen clock that loses less than the margin. See {@link FaultSchedule}.
  * </ul>
  *
@@ -18,14 +19,17 @@ package io.incumbent.election.simulation;
 enum Exemption {
     /** P11: Redis broke the assumption of ride-through. This alone ends a run. See {@link ConsentAssumption}. */
     ACKNOWLEDGED_LEASE_LOST(0.1),
-    /** P3 needs one store that keeps the latest term, but a zone failed with both primaries. Terms may then repeat. */
-    TERM_LOST_IN_BOTH_STORES(1),
+    /** A zone failed with both primaries, and PostgreSQL hides its timeline. Terms may then repeat. */
+    TERM_LOST_WITH_HIDDEN_TIMELINE(0.3),
     /** Production never reuses an ID. Such runs check safety, but not recovery, the status or the successor. */
     REUSED_IDS(5),
     /** A store remembers only the latest release, so a late request or a lost write can restore a released lease. */
     RELEASED_LEASE_RESTORED(0.1),
-    /** The status cannot name a leader whose renewal PostgreSQL has lost, or has expired after a clock jump. */
-    STATUS_AFTER_LOST_RENEWAL(6),
+    /**
+     * Until its next renewal, the status cannot name a leader whose renewal PostgreSQL has lost, or has expired after a
+     * clock jump. Most runs of {@link PromotionScripts} cause this.
+     */
+    STATUS_AFTER_LOST_RENEWAL(12),
     /** The status is unknown on a standby that cannot reach PostgreSQL. */
     STATUS_WITHOUT_DATABASE(11),
     /** PostgreSQL does not record consent, so a view of the database alone shows no leader during a ride-through. */

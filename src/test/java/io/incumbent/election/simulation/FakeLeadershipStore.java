@@ -8,6 +8,7 @@ import io.incumbent.election.LeadershipState;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
@@ -35,6 +36,7 @@ final class FakeLeadershipStore {
 
     private final Ticker clock;
     private final PlantedBug bug;
+    private final FakeTimeline timeline;
     private final List<Commit> commits = new ArrayList<>();
     private final Map<Bid, Long> releaseTimes = new HashMap<>();
     /** The candidacy that each instance reported in its last heartbeat. */
@@ -57,6 +59,7 @@ final class FakeLeadershipStore {
     FakeLeadershipStore(Ticker clock, PlantedBug bug) {
         this.clock = clock;
         this.bug = bug;
+        this.timeline = new FakeTimeline(clock, bug);
     }
 
     /** Caps the term's expiry at one TTL from now. {@link FakeLease} does the same for the lease. */
@@ -77,8 +80,19 @@ final class FakeLeadershipStore {
                                 current.grant,
                                 now + maxRemaining.toNanos(),
                                 false,
-                                current.reservation),
+                                current.reservation,
+                                current.lineage),
                         realTime));
+    }
+
+    private void notePromotion(String caller, Duration ttl, long realTime) {
+        timeline.onHeartbeat(caller, ttl);
+        if (row != null) {
+            var noted = timeline.noted(row.lineage, row.grant.ttl(), row.grant.databaseTime(), ttl);
+            if (!noted.equals(row.lineage)) {
+                commit(new Row(row.record, row.grant, row.expiresAt, row.released, row.reservation, noted), realTime);
+            }
+        }
     }
 
     /** Caps the term's expiry at the given duration. Used only by planted bugs. */
@@ -90,17 +104,22 @@ final class FakeLeadershipStore {
         }
     }
 
-    TermResponse claim(Bid bid, Term highest, Duration ttl, long realTime) {
+    /** @param continuity empty if the caller keeps its lease in PostgreSQL */
+    TermResponse claim(Bid bid, Term highest, Duration ttl, Optional<Continuity> continuity, long realTime) {
         var lockWaitTime = Duration.ofMillis(bug == PlantedBug.CAPPED_FROM_BEFORE_A_WAIT ? 1_000 : 0);
         capExpiry(ttl, clock.nanos() - lockWaitTime.toNanos(), realTime);
+        if (continuity.isPresent()) {
+            notePromotion(bid.instance(), ttl, realTime);
+        }
+        var inherited = Optional.ofNullable(row).filter(it -> timeline.isUnconfirmed(it.lineage, continuity));
         if (cordonedInstances.contains(bid.instance()) && bug != PlantedBug.CLAIM_IGNORES_CORDON) {
             return bug == PlantedBug.CORDON_REPORTED_AS_VACANT ? reject() : new TermResponse.Cordoned();
         }
         if (releaseTimes.keySet().stream().anyMatch(releasedBid -> covers(releasedBid, bid))) {
             return reject();
         }
-        if (row != null && row.isHeldBy(bid)) {
-            return grant(row.record, ttl, realTime);
+        if (row != null && row.isHeldBy(bid) && inherited.isEmpty()) {
+            return grant(row.record, ttl, continuity, realTime);
         }
         var reservation = Optional.ofNullable(row).flatMap(Row::reservation);
         if (activeRow().isPresent() && !Reservation.bugGrantsUnconditionally(bug, reservation, bid)) {
@@ -119,6 +138,11 @@ final class FakeLeadershipStore {
         if (blockedByPause && pausedAt.filter(at -> pauseReadTime - at >= 0).isPresent()) {
             return new TermResponse.Reserved(Duration.ofSeconds(1));
         }
+        var waiting = inherited.filter(
+                it -> it.isHeldBy(bid) || !timeline.hasWaited(it.lineage, continuity.orElseThrow(), it.released));
+        if (waiting.isPresent()) {
+            return timeline.reject(waiting.get().lineage, timeline.remainingWait(waiting.get().lineage));
+        }
         long storedTerm = row == null ? 0 : row.record.term().number();
         long highestKnownTerm =
                 bug == PlantedBug.TERM_FROM_POSTGRESQL_ALONE ? storedTerm : Math.max(storedTerm, highest.number());
@@ -131,10 +155,13 @@ final class FakeLeadershipStore {
         }
         termExpiryByInstance.remove(bid.instance());
         previousTermRenewedAt = row == null ? clock.nanos() : row.grant.databaseTime();
+        long term = inherited
+                .map(it -> timeline.termAfterWait(it.lineage, it.record.term(), new Term(highestKnownTerm)))
+                .orElse(highestKnownTerm + 1);
         return grant(
-                new LeaderRecord(
-                        bid, new Term(highestKnownTerm + 1), bid.instance(), Instant.ofEpochSecond(0, realTime)),
+                new LeaderRecord(bid, new Term(term), bid.instance(), Instant.ofEpochSecond(0, realTime)),
                 ttl,
+                continuity,
                 realTime);
     }
 
@@ -176,8 +203,15 @@ final class FakeLeadershipStore {
     }
 
     /** Renews the term. This succeeds even after the term has expired, unless another bid has claimed a new one. */
-    TermResponse renew(Bid bid, Term term, Duration ttl, long realTime) {
-        return holds(bid, term) ? grant(requireNonNull(row).record, ttl, realTime) : reject();
+    TermResponse renew(Bid bid, Term term, Duration ttl, Optional<Continuity> continuity, long realTime) {
+        timeline.onHeartbeat(bid.instance(), ttl);
+        if (!holds(bid, term)) {
+            return reject();
+        }
+        var current = requireNonNull(row);
+        return timeline.isUnconfirmed(current.lineage, continuity)
+                ? timeline.reject(current.lineage, Duration.ZERO)
+                : grant(current.record, ttl, continuity, realTime);
     }
 
     /**
@@ -188,8 +222,14 @@ final class FakeLeadershipStore {
         if (bug != PlantedBug.NOT_CAPPED_ON_READ) {
             capExpiry(ttl, clock.nanos(), realTime);
         }
+        notePromotion(reader, ttl, realTime);
         confirmStandby(reader, eligible, ttl);
-        return activeRow().isPresent() ? ReadResponse.HELD : ReadResponse.FREE;
+        if (activeRow().isPresent()) {
+            return ReadResponse.HELD;
+        }
+        return row != null && timeline.remainingWait(row.lineage).isPositive()
+                ? ReadResponse.INHERITED
+                : ReadResponse.FREE;
     }
 
     /** Records that the reader is available, if the leader is about to step down. Every read and claim does this. */
@@ -231,8 +271,10 @@ final class FakeLeadershipStore {
      */
     Standbys standbys(String leader, Term term) {
         var confirmed = new ArrayList<String>();
+        boolean inherited =
+                row != null && timeline.isInherited(row.lineage) && bug != PlantedBug.HANDOVER_BEFORE_RENEWAL;
         confirmations.forEach((instance, confirmation) -> {
-            if (confirmation.isValidFor(term, clock.nanos()) && isStandby(instance)) {
+            if (!inherited && confirmation.isValidFor(term, clock.nanos()) && isStandby(instance)) {
                 confirmed.addFirst(instance);
             }
         });
@@ -249,7 +291,7 @@ final class FakeLeadershipStore {
         releaseTimes.putIfAbsent(bid, realTime);
         if (row != null && row.isHeldBy(bid)) {
             holderChangedAt = realTime;
-            commit(new Row(row.record, row.grant, row.expiresAt, true, successor), realTime);
+            commit(new Row(row.record, row.grant, row.expiresAt, true, successor, row.lineage), realTime);
         }
     }
 
@@ -321,15 +363,21 @@ final class FakeLeadershipStore {
                         Optional.of(current.grant.ttl()),
                         current.released ? Optional.of(toInstant.apply(clock.nanos())) : Optional.empty(),
                         Optional.empty(),
-                        pausedAt.map(_ -> new LeadershipState.Pause(Instant.EPOCH, Optional.empty()))));
+                        pausedAt.map(_ -> new LeadershipState.Pause(Instant.EPOCH, Optional.empty())),
+                        timeline.remainingWait(current.lineage).isPositive()));
     }
 
     long holderChangedAt() {
         return holderChangedAt;
     }
 
+    FakeTimeline timeline() {
+        return timeline;
+    }
+
     /** Simulates a failover to a replica that is missing all commits after {@code since}. */
     void discardCommitsAfter(long since, long realTime) {
+        timeline.promote();
         while (!commits.isEmpty() && commits.getLast().at > since) {
             commits.removeLast();
         }
@@ -339,12 +387,20 @@ final class FakeLeadershipStore {
         holderChangedAt = realTime;
     }
 
-    private TermResponse grant(LeaderRecord record, Duration ttl, long realTime) {
+    private TermResponse grant(LeaderRecord record, Duration ttl, Optional<Continuity> continuity, long realTime) {
         var retainedReservation = bug == PlantedBug.RESERVATION_IS_A_GRANT && row != null
                 ? row.reservation
                 : Optional.<Reservation>empty();
         var grant = new Grant(ttl, clock.nanos(), realTime);
-        commit(new Row(record, grant, clock.nanos() + ttl.toNanos(), false, retainedReservation), realTime);
+        commit(
+                new Row(
+                        record,
+                        grant,
+                        clock.nanos() + ttl.toNanos(),
+                        false,
+                        retainedReservation,
+                        timeline.stamp(continuity)),
+                realTime);
         return new TermResponse.Granted(record);
     }
 
@@ -388,7 +444,12 @@ final class FakeLeadershipStore {
     private record Grant(Duration ttl, long databaseTime, long realTime) {}
 
     private record Row(
-            LeaderRecord record, Grant grant, long expiresAt, boolean released, Optional<Reservation> reservation) {
+            LeaderRecord record,
+            Grant grant,
+            long expiresAt,
+            boolean released,
+            Optional<Reservation> reservation,
+            FakeTimeline.Lineage lineage) {
         boolean isHeldBy(Bid bid) {
             return !released && record.bid().equals(bid);
         }

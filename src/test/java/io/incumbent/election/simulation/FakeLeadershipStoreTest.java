@@ -5,6 +5,8 @@ import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.postgres.LeadershipStoreContract;
 import io.incumbent.election.postgres.LeadershipStoreUnderTest;
+import io.incumbent.election.postgres.PromotionContract;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
@@ -14,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-class FakeLeadershipStoreTest implements LeadershipStoreContract {
+class FakeLeadershipStoreTest implements LeadershipStoreContract, PromotionContract {
 
     private static final Duration TTL = Duration.ofSeconds(10);
 
@@ -24,14 +26,19 @@ class FakeLeadershipStoreTest implements LeadershipStoreContract {
         var store = new FakeLeadershipStore(ticker, PlantedBug.NONE);
         return new LeadershipStoreUnderTest() {
             @Override
-            public TermResponse claim(Bid bid, Term highest) {
+            public TermResponse claim(Bid bid, Term highest, Continuity continuity) {
                 store.confirmStandby(bid.instance(), true, TTL);
-                return store.claim(bid, highest, TTL, ticker.nanos());
+                return store.claim(bid, highest, TTL, Optional.of(continuity), ticker.nanos());
             }
 
             @Override
-            public TermResponse renew(Bid bid, Term term) {
-                return store.renew(bid, term, TTL, ticker.nanos());
+            public TermResponse renew(Bid bid, Term term, Continuity continuity) {
+                return store.renew(bid, term, TTL, Optional.of(continuity), ticker.nanos());
+            }
+
+            @Override
+            public void promote() {
+                store.timeline().promote();
             }
 
             @Override

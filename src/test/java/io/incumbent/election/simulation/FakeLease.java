@@ -27,6 +27,7 @@ final class FakeLease {
     private Keys keys = Keys.NONE;
     private Keys replica = Keys.NONE;
     private long grantCount;
+    private String serverId = "1";
 
     FakeLease(Ticker clock, PlantedBug bug) {
         this.clock = clock;
@@ -49,27 +50,32 @@ final class FakeLease {
             boolean corrupted,
             @Nullable Bid lastReleased,
             @Nullable Reservation reservation,
-            FakeMailbox mailbox) {
-        static final Keys NONE = new Keys(null, null, false, null, null, FakeMailbox.EMPTY);
+            FakeMailbox mailbox,
+            Optional<String> epoch) {
+        static final Keys NONE = new Keys(null, null, false, null, null, FakeMailbox.EMPTY, Optional.empty());
 
         Keys withLease(@Nullable Lease lease) {
-            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox, epoch);
         }
 
         Keys withRecord(@Nullable LeaderRecord record, boolean corrupted) {
-            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox, epoch);
         }
 
         Keys withLastReleased(@Nullable Bid lastReleased) {
-            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox, epoch);
+        }
+
+        Keys withEpoch(Optional<String> epoch) {
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox, epoch);
         }
 
         Keys withMailbox(FakeMailbox mailbox) {
-            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox, epoch);
         }
 
         Keys withReservation(@Nullable Reservation reservation) {
-            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox);
+            return new Keys(lease, record, corrupted, lastReleased, reservation, mailbox, epoch);
         }
     }
 
@@ -98,9 +104,37 @@ final class FakeLease {
         }
         keys = keys.withLease(new Lease(bid, ++grantCount, ttl, clock.nanos() + ttl.toNanos(), Origin.GROUP));
         if (ownRecord.isPresent()) {
-            keys = keys.withRecord(ownRecord.get(), false);
+            keys = keys.withRecord(ownRecord.get(), false).withEpoch(epoch().or(() -> Optional.of("e" + grantCount)));
         }
         return new LeaseResponse.Granted(highestTerm());
+    }
+
+    String serverId() {
+        return serverId;
+    }
+
+    Optional<String> epoch() {
+        return keys.record() == null || keys.corrupted() ? Optional.empty() : keys.epoch();
+    }
+
+    void clearEpoch() {
+        keys = keys.withEpoch(Optional.empty());
+    }
+
+    /** Every restart and promotion gives the server a new replication ID. */
+    void changeServerId() {
+        serverId = "s" + ++grantCount;
+    }
+
+    void restart() {
+        deleteAllKeys();
+        changeServerId();
+    }
+
+    /** Makes this the given server again, which was copied earlier. */
+    void become(FakeLease server) {
+        keys = server.keys;
+        serverId = server.serverId;
     }
 
     private boolean isSuperseded(LeaderRecord ownRecord) {
@@ -144,6 +178,7 @@ final class FakeLease {
         var copy = new FakeLease(clock, bug);
         copy.keys = keys;
         copy.grantCount = grantCount;
+        copy.serverId = serverId;
         return copy;
     }
 
@@ -208,6 +243,7 @@ final class FakeLease {
     /** Promotes the replica, which discards all changes since {@link #replicate}. */
     void failOver() {
         keys = replica;
+        changeServerId();
     }
 
     /** Caps the lease's expiry at the TTL that its holder requested. */

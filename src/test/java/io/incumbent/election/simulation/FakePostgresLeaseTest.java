@@ -28,7 +28,7 @@ class FakePostgresLeaseTest implements LeaseContract {
 
     @Test
     void rejectsBidsAndProbesWhileAnotherBidHoldsTheTerm() {
-        terms.claim(THEIR_BID, Term.NONE, TTL, 0);
+        terms.claim(THEIR_BID, Term.NONE, TTL, Optional.empty(), 0);
 
         assertThat(List.of(lease.acquire(OUR_BID, NO_LEADER_RECORD, TTL), lease.probe(TTL, RESERVATION)))
                 .allSatisfy(response -> assertThat(response).isInstanceOfSatisfying(Rejected.class, rejected -> {
@@ -42,7 +42,7 @@ class FakePostgresLeaseTest implements LeaseContract {
 
     @Test
     void termBlocksNeitherRenewalsNorItsOwnBid() {
-        terms.claim(THEIR_BID, Term.NONE, TTL.multipliedBy(2), 0);
+        terms.claim(THEIR_BID, Term.NONE, TTL.multipliedBy(2), Optional.empty(), 0);
 
         assertThat(lease.acquire(THEIR_BID, NO_LEADER_RECORD, TTL)).isInstanceOf(Granted.class);
         ticker.advance(TTL);
@@ -53,7 +53,7 @@ class FakePostgresLeaseTest implements LeaseContract {
     @Test
     void rejectionLastsUntilBothLeaseAndTermHaveExpired() {
         lease.acquire(THEIR_BID, NO_LEADER_RECORD, TTL);
-        terms.claim(THEIR_BID, Term.NONE, TTL.multipliedBy(2), 0);
+        terms.claim(THEIR_BID, Term.NONE, TTL.multipliedBy(2), Optional.empty(), 0);
 
         assertThat(lease.acquire(OUR_BID, NO_LEADER_RECORD, TTL))
                 .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.remaining())

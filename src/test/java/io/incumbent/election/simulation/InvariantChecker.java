@@ -176,6 +176,9 @@ final class InvariantChecker {
                 simulation.recordCoverage(CoverageScenario.CLAIM_RESERVED);
             case Event.TermResponded(var _, var _, TermResponse.Cordoned _) ->
                 simulation.recordCoverage(CoverageScenario.CLAIM_REJECTED_BY_CORDON);
+            case Event.TermResponded(var _, var _, TermResponse.Inherited _) ->
+                simulation.recordCoverage(
+                        wasLeader ? CoverageScenario.RENEWAL_FOUND_PROMOTION : CoverageScenario.CLAIM_FOUND_PROMOTION);
             case Event.LeaseResponded _, Event.TermResponded _ ->
                 simulation.recordCoverage(
                         CoverageScenario.LATE_GRANT_RELEASED,
@@ -212,7 +215,7 @@ final class InvariantChecker {
         var kept = Collections.max(List.of(
                 stores.leadershipStore().latestTerm(),
                 stores.lease(SimulatedNetwork.Store.REDIS).highestTerm()));
-        if (simulation.excuses(Exemption.TERM_LOST_IN_BOTH_STORES, highestVerifiedTerm.isGreaterThan(kept))) {
+        if (simulation.excuses(Exemption.TERM_LOST_WITH_HIDDEN_TIMELINE, highestVerifiedTerm.isGreaterThan(kept))) {
             highestVerifiedTerm = kept;
             simulation.sessions().ifPresent(it -> it.forgetTermsAfter(kept.number()));
         }

@@ -115,6 +115,32 @@ enum PlantedBug {
     LONG_MEMORY_INSTEAD_OF_REPLICAS,
     /** WAIT runs on a connection that has written nothing, so it counts every replica that the primary lists. */
     WAIT_ON_ANOTHER_CONNECTION,
+    /** The row records no timeline, as in earlier releases. */
+    PROMOTION_UNDETECTED,
+    /** The timeline comes from the latest checkpoint, so it changes only some time after a promotion. */
+    TIMELINE_FROM_CHECKPOINT,
+    /** A renewal makes an inherited row current if the leader was trusted when it sent the request. */
+    RENEWAL_SENT_BEFORE_PROMOTION_COUNTS,
+    /** A claim on an inherited row skips terms, but does not wait. */
+    SKIP_WITHOUT_WAIT,
+    /** A claim does not wait if the inherited row is released. */
+    NO_WAIT_AFTER_RELEASE,
+    /** A second promotion does not start the wait again. */
+    WAIT_FROM_FIRST_PROMOTION,
+    /** The wait lasts only for the TTL of the row or of the caller. */
+    WAIT_IGNORES_OTHER_TTLS,
+    /** A claim on an inherited row waits, but skips no terms. */
+    WAIT_WITHOUT_SKIP,
+    /** The skip is the same however many promotions the row has missed. */
+    SKIP_IGNORES_MISSED_TIMELINES,
+    /** The skip is added to the term in Redis if that is higher than the row's. */
+    SKIP_FROM_TERM_IN_REDIS,
+    /** A Redis server without replicas vouches even after a restart. */
+    UNREPLICATED_REDIS_ALWAYS_VOUCHES,
+    /** Redis vouches although the leader rides through Redis outages. */
+    REDIS_VOUCHES_FOR_LEADER_WITHOUT_LEASE,
+    /** A leader hands over while its row is inherited. */
+    HANDOVER_BEFORE_RENEWAL,
     /** Failures of the work are never saved in PostgreSQL. */
     FAILURES_KEPT_IN_MEMORY,
     /** A restarted process does not inherit the failures of its predecessor. */

@@ -1,5 +1,6 @@
 package io.incumbent.election.simulation;
 
+import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.LeaseModes.Mode;
 import io.incumbent.election.simulation.SimulationParameters.Feature;
@@ -56,6 +57,10 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static final Predicate<SimulationParameters> LOSSY_REDIS = REDIS.and(it -> it.hasUnreliableRedis());
     private static final Predicate<SimulationParameters> LOSSY_POSTGRESQL =
             PLAIN.and(it -> it.hasUnreliablePostgresql());
+    private static final Predicate<SimulationParameters> NEEDS_LEASE =
+            PLAIN.and(it -> it.timing().redisOutage() == RedisOutage.STEP_DOWN);
+    private static final Predicate<SimulationParameters> RELIABLE_CLOCKS =
+            UNIQUE_IDS.and(it -> !it.hasUnreliableRedis() && !it.hasUnreliablePostgresql());
     private static final Predicate<SimulationParameters> MIXED_TIMINGS = SimulationParameters::mixedTimings;
     private static final Predicate<SimulationParameters> RESTARTS = PLAIN.and(SimulationParameters::restarts);
     private static final Predicate<SimulationParameters> MAX_DRIFT = it -> it.drift() > 0 && it.extremeRates();
@@ -141,6 +146,36 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             zones("zone-lost-terms", 3, NO_WORK, ZoneScripts::returnWithLostTerms),
             zones("zone-unknown-standbys", 9, ANY_WORK, ZoneScripts::partitionFromUnknownStandbys),
             zones("zone-lost-renewal", 8, NO_WORK, ZoneScripts::loseUnacknowledgedRenewal),
+            zones("zone-elected-standby", 6, ANY_WORK, ZoneScripts::electIsolatedStandby),
+            new Scenario(
+                    "zone-elected-standby-step-down", 6, ANY_WORK, new Drawn(PLAIN, false), it -> new ZoneScripts(it)
+                            .electIsolatedStandby()),
+            new Scenario(
+                    "zones-step-down", 6, ANY_WORK, new Drawn(PLAIN, false), it -> new ZoneScripts(it).failAnyZone()),
+            promotion("promotion-swarm", 30, new Drawn(RELIABLE_CLOCKS, true), PromotionScripts::runSwarm),
+            promotion("promotion-lost-successor", 16, new Drawn(PLAIN, false), PromotionScripts::loseSuccessor),
+            promotion(
+                    "promotion-mixed-timings",
+                    24,
+                    new Drawn(UNIQUE_IDS.and(MIXED_TIMINGS).and(uses(Feature.NONE)), false),
+                    PromotionScripts::loseSuccessor),
+            promotion("promotion-released", 4, new Drawn(PLAIN, false), PromotionScripts::loseClaimAfterRelease),
+            promotion("promotion-repeated", 16, new Drawn(PLAIN, false), PromotionScripts::promoteRepeatedly),
+            promotion(
+                    "promotion-replaced-redis",
+                    4,
+                    new Drawn(NEEDS_LEASE, false),
+                    PromotionScripts::returnToReplacedRedis),
+            promotion(
+                    "promotion-without-lease",
+                    4,
+                    new Drawn(PLAIN.and(NEEDS_LEASE.negate()), false),
+                    PromotionScripts::loseLeaderWithoutLease),
+            promotion("promotion-resume", 6, new Drawn(NEEDS_LEASE, false), PromotionScripts::resumeWhileRedisVouches),
+            promotion("promotion-claim", 6, new Drawn(NEEDS_LEASE, false), PromotionScripts::claimWhileRedisVouches),
+            promotion(
+                    "promotion-ride-through", 4, new Drawn(PLAIN, false, true), PromotionScripts::rideThroughPromotion),
+            promotion("promotion-handover", 4, new Drawn(PLAIN, false), PromotionScripts::handOverAfterPromotion),
             work(
                     "work-swarm",
                     10,
@@ -171,6 +206,10 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
     private static Scenario zones(String name, int seeds, List<Workload> workloads, Consumer<ZoneScripts> script) {
         return new Scenario(
                 name, seeds, workloads, new Drawn(PLAIN, false, true), it -> script.accept(new ZoneScripts(it)));
+    }
+
+    private static Scenario promotion(String name, int seeds, Group group, Consumer<PromotionScripts> script) {
+        return new Scenario(name, seeds, NO_WORK, group, it -> script.accept(new PromotionScripts(it)));
     }
 
     private static Scenario outageSwarm(String name, int seeds, Consumer<OutageScripts> script) {

@@ -4,6 +4,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.Notification;
 import java.time.Duration;
@@ -15,9 +16,26 @@ record SimulatedLease(Simulation simulation, SimulatedInstance self, SimulatedCo
     @Override
     public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
         consents.countReplicas();
-        return oldPrimary()
+        var response = oldPrimary()
                 .map(it -> it.acquire(bid, record, self.timing().ttl()))
                 .orElseGet(() -> simulation.stores().acquire(self, bid, record));
+        return response instanceof LeaseResponse.Granted granted && self.leaseStore() == SimulatedNetwork.Store.REDIS
+                ? new LeaseResponse.Granted(granted.highestTerm(), witness(record.isPresent()))
+                : response;
+    }
+
+    private Optional<String> witness(boolean storesTerm) {
+        var bug = simulation.parameters().bug();
+        var redis = oldPrimary().orElse(simulation.stores().lease(SimulatedNetwork.Store.REDIS));
+        if (storesTerm
+                && self.timing().redisOutage() == Timing.RedisOutage.RIDE_THROUGH
+                && bug != PlantedBug.REDIS_VOUCHES_FOR_LEADER_WITHOUT_LEASE) {
+            redis.clearEpoch();
+        }
+        int replicas = simulation.zones().reachableReplicas(self);
+        return replicas == 0 && bug == PlantedBug.UNREPLICATED_REDIS_ALWAYS_VOUCHES
+                ? Optional.of("unreplicated")
+                : redis.epoch().flatMap(epoch -> consents.replicas().witness(redis.serverId(), epoch, replicas));
     }
 
     @Override

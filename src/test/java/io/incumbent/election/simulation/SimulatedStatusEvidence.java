@@ -123,7 +123,8 @@ final class SimulatedStatusEvidence {
                 Optional.empty(),
                 row.releasedAt(),
                 row.releaseReason(),
-                row.pause());
+                row.pause(),
+                row.awaitsPromotion());
     }
 
     private InstanceRow instanceRow(Heartbeat heartbeat) {

@@ -3,6 +3,7 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
@@ -144,7 +145,8 @@ final class SimulatedStores {
     /** A claim that the dead instance sent before it crashed can arrive after the release, and must be rejected. */
     private void checkLateClaimIsRejected(String instance) {
         var ttl = simulation.parameters().timing().ttl();
-        if (leadershipStore.claim(new Bid(instance, 1_000), Term.NONE, ttl, now()) instanceof TermResponse.Granted) {
+        if (leadershipStore.claim(new Bid(instance, 1_000), Term.NONE, ttl, Optional.empty(), now())
+                instanceof TermResponse.Granted) {
             throw new InvariantViolation(
                     Invariant.RELEASE_ALWAYS_HAPPENS, instance + " was granted a term after its bids were released");
         }
@@ -173,11 +175,11 @@ final class SimulatedStores {
                 found.alive().stream().collect(Collectors.toMap(Function.identity(), workTables::failuresOf)));
     }
 
-    TermResponse claim(Bid bid, Term highest, Duration ttl) {
+    TermResponse claim(Bid bid, Term highest, Duration ttl, Optional<Continuity> continuity) {
         fenceLock.requireFree(simulation.parameters().timing().callTimeout().dividedBy(2));
         var timeBeforeClaim = now() - 1;
         boolean mayClaim = leadershipStore.mayClaim(bid);
-        var response = leadershipStore.claim(bid, highest, ttl, now());
+        var response = leadershipStore.claim(bid, highest, ttl, continuity, now());
         if (response instanceof TermResponse.Granted(var record)) {
             peers.onClaimed(record);
         }
@@ -211,8 +213,8 @@ final class SimulatedStores {
         return !idCollision || simulation.parameters().reusedIds();
     }
 
-    TermResponse renew(Bid bid, Term term, Duration ttl) {
-        return leadershipStore.renew(bid, term, ttl, now());
+    TermResponse renew(Bid bid, Term term, Duration ttl, Optional<Continuity> continuity) {
+        return leadershipStore.renew(bid, term, ttl, continuity, now());
     }
 
     /**
@@ -335,13 +337,18 @@ final class SimulatedStores {
         simulation.scheduler().after(lag.toNanos(), () -> {
             if (!simulation.healed()) {
                 recordRedisFault(CoverageScenario.REDIS_RESTORED_WHILE_LEADING);
-                simulation.log("redis", "fails over to a stale replica");
-                lease.failOver();
-                simulation.checker().consentAssumption().onLeaseLost();
-                lease.holder().ifPresent(regrantedBids::add);
-                lastReleasedBids.remove(Store.REDIS);
+                rollBackRedis(lease::failOver);
             }
         });
+    }
+
+    /** Applies a fault in which Redis returns to an earlier state. */
+    void rollBackRedis(Runnable fault) {
+        simulation.log("redis", "loses its latest writes");
+        fault.run();
+        simulation.checker().consentAssumption().onLeaseLost();
+        lease.holder().ifPresent(regrantedBids::add);
+        lastReleasedBids.remove(Store.REDIS);
     }
 
     /**
@@ -398,9 +405,14 @@ final class SimulatedStores {
         return databaseClockSetBackAt;
     }
 
-    /** Returns whether PostgreSQL has lost commits, or its clock has jumped ahead, within the given time. */
-    boolean lostRenewalWithin(Duration time) {
-        return renewalLostAt >= 0 && now() - renewalLostAt <= time.toNanos();
+    /**
+     * Returns whether PostgreSQL has lost commits, or its clock has jumped ahead, within the given time, and has not
+     * renewed the leader's term since.
+     */
+    boolean lacksRenewal(LeaderRecord leader, Duration time) {
+        boolean renewed =
+                leadershipStore.holds(leader.bid(), leader.term()) && leadershipStore.grantedAt() > renewalLostAt;
+        return renewalLostAt >= 0 && now() - renewalLostAt <= time.toNanos() && !renewed;
     }
 
     long leaseReleasedAt(Store store) {

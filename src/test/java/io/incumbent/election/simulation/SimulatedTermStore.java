@@ -3,6 +3,7 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.TermResponse;
@@ -60,7 +61,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     }
 
     @Override
-    public TermResponse claim(Bid bid, Term highest) {
+    public TermResponse claim(Bid bid, Term highest, Continuity continuity) {
         requireWritableRow();
         self.database().peers().writeReport(self);
         self.database().statusEvidence().recordHeartbeat(self);
@@ -70,7 +71,7 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
                     .capTermExpiry(Duration.ZERO, simulation.scheduler().now());
         }
         var ttl = self.timing().ttl();
-        var response = self.database().claim(bid, highest, ttl);
+        var response = self.database().claim(bid, highest, ttl, ifLeaseInRedis(continuity));
         boolean eligible = self.eligibility().forSuccession().isEmpty();
         self.database().leadershipStore().confirmStandby(self.toString(), eligible, ttl);
         return response;
@@ -86,16 +87,27 @@ record SimulatedTermStore(Simulation simulation, SimulatedInstance self) impleme
     }
 
     @Override
-    public TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension) {
+    public TermResponse renew(Bid bid, Term term, Optional<Duration> sinceExtension, Continuity continuity) {
         requireWritableRow();
-        return self.database().renew(bid, term, self.timing().ttl());
+        boolean sentWhileTrusted = sinceExtension
+                .filter(age -> age.compareTo(self.timing().trust()) < 0)
+                .isPresent();
+        var request =
+                sentWhileTrusted && simulation.parameters().bug() == PlantedBug.RENEWAL_SENT_BEFORE_PROMOTION_COUNTS
+                        ? self.database().leadershipStore().timeline().confirming(continuity)
+                        : continuity;
+        return self.database().renew(bid, term, self.timing().ttl(), ifLeaseInRedis(request));
+    }
+
+    private Optional<Continuity> ifLeaseInRedis(Continuity continuity) {
+        return self.leaseStore() == SimulatedNetwork.Store.REDIS ? Optional.of(continuity) : Optional.empty();
     }
 
     @Override
     public ReadResponse read() {
         if (simulation.parameters().bug() == PlantedBug.RENEWS_PAST_TRUST
                 && self.role() instanceof Role.Leader leader) {
-            renew(leader.bid(), leader.record().term(), Optional.empty());
+            renew(leader.bid(), leader.record().term(), Optional.empty(), leader.continuity());
         }
         return self.database()
                 .leadershipStore()

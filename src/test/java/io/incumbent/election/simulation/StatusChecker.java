@@ -128,10 +128,10 @@ final class StatusChecker {
                         .hasPassed(leader.now() + leader.timing().margin().toNanos());
         boolean namesNobody = status.state() == State.NO_LEADER;
         var sinceLoss = ridesThrough ? leader.timing().databaseOutageLimit().orElseThrow() : parameters.longestTtl();
+        boolean lost = simulation.stores().lacksRenewal(leader.verifiedRecord().orElseThrow(), sinceLoss);
         return simulation.excuses(Exemption.STATUS_DURING_RIDE_THROUGH, namesNobody && ridesThrough)
-                || simulation.excuses(Exemption.STATUS_WITHIN_MARGIN, namesNobody && aboutToExpire)
-                || simulation.excuses(
-                        Exemption.STATUS_AFTER_LOST_RENEWAL, simulation.stores().lostRenewalWithin(sinceLoss));
+                || simulation.excuses(Exemption.STATUS_AFTER_LOST_RENEWAL, lost)
+                || simulation.excuses(Exemption.STATUS_WITHIN_MARGIN, namesNobody && aboutToExpire);
     }
 
     private void checkCrashedInstances(GroupStatus status) {

@@ -52,7 +52,7 @@ final class ZoneScripts {
         }
         simulation.runFor(duration);
         if (!synchronous) {
-            stopOldPostgres();
+            zones.stopIsolatedPostgres();
         }
         zones.failOverPostgres();
         requireRecovery();
@@ -61,7 +61,19 @@ final class ZoneScripts {
     /** The leader is cut off with both primaries, and forgets the standbys before its PostgreSQL stops. */
     void forgetStandbys() {
         isolateLeaderWithPrimaries();
-        stopOldPostgres();
+        failOverPostgres();
+        requireRecovery();
+    }
+
+    /** A standby is cut off with both primaries, and is elected in a term that both stores then lose. */
+    void electIsolatedStandby() {
+        var zone = otherZone(leaderZone, 1);
+        place(zone, zone, false);
+        zones.cutOff(zone);
+        simulation.scheduler().after(upTo(ttl.multipliedBy(3)).toNanos(), zones::failOverRedis);
+        simulation.runFor(ttl.multipliedBy(4));
+        zones.stopIsolatedPostgres();
+        simulation.runFor(random.nextBoolean() ? ttl : Duration.ZERO); // A wait alone lets the older term resume.
         zones.failOverPostgres();
         requireRecovery();
     }
@@ -71,19 +83,23 @@ final class ZoneScripts {
         isolateLeaderWithPrimaries();
         recovery.runningInstances().stream().filter(zones::isIsolated).forEach(it -> restart(it, random.nextBoolean()));
         simulation.runFor(ttl.multipliedBy(5));
-        stopOldPostgres();
-        zones.failOverPostgres();
+        failOverPostgres();
         requireRecovery();
     }
 
-    /** An instance returns with the memory of terms that both stores have lost. It must still consent. */
+    /**
+     * An instance returns with the memory of terms that are higher than the current one. It must still consent. This
+     * needs a server that hides its timeline, where only the time until the promotion lets the leader's trust end.
+     */
     void returnWithLostTerms() {
+        simulation.stores().leadershipStore().timeline().hide();
         isolateLeaderWithPrimaries();
         for (int i = 0; i < 2; i++) {
             recovery.leader().handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN));
             simulation.runFor(ttl);
         }
-        stopOldPostgres();
+        zones.stopIsolatedPostgres();
+        simulation.runFor(ttl);
         zones.failOverPostgres();
         requireRecovery();
         simulation.runFor(ttl.multipliedBy(2));
@@ -157,15 +173,14 @@ final class ZoneScripts {
         var outlook = StatusEvaluator.evaluate(
                         simulation.stores().statusEvidence().collect(Optional.empty()))
                 .rideThrough();
-        if (outlook == null || outlook.available() != available) {
+        if (leader.timing().ridesThroughDatabaseOutage() && (outlook == null || outlook.available() != available)) {
             throw new InvariantViolation(Invariant.STATUS_PREDICTS_RIDE_THROUGH, "the status reports " + outlook);
         }
     }
 
-    /** If both stores lose the latest renewals, only the time until the promotion lets the leader's trust end. */
-    private void stopOldPostgres() {
+    private void failOverPostgres() {
         zones.stopIsolatedPostgres();
-        simulation.runFor(ttl);
+        zones.failOverPostgres();
     }
 
     private void restart(SimulatedInstance instance, boolean gracefully) {

@@ -96,6 +96,7 @@ final class Zones {
                     .findFirst()
                     .orElseThrow();
             redisReplicas.set(redisReplicas.indexOf(redisPrimary), isolated);
+            simulation.stores().lease(Store.REDIS).changeServerId();
             simulation.log("redis", () -> "promotes the replica in zone " + redisPrimary);
             simulation.recordCoverage(CoverageScenario.REDIS_PROMOTED_IN_OTHER_ZONE);
         }
@@ -109,7 +110,9 @@ final class Zones {
             simulation
                     .stores()
                     .promotePostgresReplica(synchronous ? simulation.scheduler().now() : isolatedAt);
-            simulation.checker().forgetLostTerms();
+            if (simulation.stores().leadershipStore().timeline().isHidden()) {
+                simulation.checker().forgetLostTerms();
+            }
         }
     }
 

@@ -449,7 +449,8 @@ class StatusEvaluatorTest {
                 Optional.of(TTL),
                 Optional.empty(),
                 Optional.empty(),
-                pause);
+                pause,
+                false);
     }
 
     private InstanceRow instance(String id, double heartbeatAge) {

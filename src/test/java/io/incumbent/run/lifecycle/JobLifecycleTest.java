@@ -79,7 +79,7 @@ class JobLifecycleTest {
 
     private void start() {
         assertThat(on(LEADER, LEADER, RECORDED, LEADER))
-                .containsExactly(new RecordRun(), new BlockRelease(), new Start(TRUST));
+                .containsExactly(new RecordRun(Duration.ZERO), new BlockRelease(), new Start(TRUST));
     }
 
     private void assertEndsWith(List<ProgramCommand> commands, RunResult result) {
@@ -127,7 +127,7 @@ class JobLifecycleTest {
 
         assertThat(on(new CheckFailed("outage"), running, running)).isEmpty();
         sleep();
-        assertThat(on(LEADER)).containsExactly(new RecordRun());
+        assertThat(on(LEADER)).containsExactly(new RecordRun(Duration.ZERO));
 
         now += JobLifecycle.RESULT_TIMEOUT.toNanos();
         assertThat(on(running))
@@ -193,9 +193,9 @@ class JobLifecycleTest {
 
     @Test
     void repeatsAFailedCheckAndNeverStartsWithoutConfirmation() {
-        assertThat(on(LEADER, new CheckFailed("timeout"), LEADER)).containsExactly(new RecordRun());
+        assertThat(on(LEADER, new CheckFailed("timeout"), LEADER)).containsExactly(new RecordRun(Duration.ZERO));
         assertThat(sleep()).isEqualTo(JobLifecycle.CHECK_INTERVAL);
-        assertThat(on(LEADER)).containsExactly(new RecordRun());
+        assertThat(on(LEADER)).containsExactly(new RecordRun(Duration.ZERO));
         sleep();
 
         assertThat(on(LEADER, RECORDED, LEADER))
@@ -251,6 +251,29 @@ class JobLifecycleTest {
 
         assertThat(sleep()).isEqualTo(ofSeconds(seconds));
         assertThat(on(NO_LEADER)).containsExactly(new EndJob(new JobEnding.NoLeader(ofSeconds(seconds))));
+    }
+
+    @Test
+    void waitAfterPromotionDoesNotCountAgainstTheStartDeadline() {
+        useOptions(false, ofSeconds(5));
+        now += ofSeconds(4).toNanos();
+        for (int i = 0; i < 30; i++) {
+            assertThat(on(new ProgramEvent.Observed(Optional.empty(), false, true)))
+                    .isEmpty();
+            now += ofSeconds(1).toNanos();
+        }
+
+        assertThat(on(LEADER)).containsExactly(new RecordRun(ofSeconds(30)));
+        assertThat(sleep()).isEqualTo(ofSeconds(1));
+    }
+
+    @Test
+    void pauseOfTheProcessDuringThatWaitCounts() {
+        useOptions(false, ofSeconds(5));
+        on(new ProgramEvent.Observed(Optional.empty(), false, true));
+        now += Duration.ofHours(1).toNanos();
+
+        assertThat(on(NO_LEADER)).containsExactly(new EndJob(new JobEnding.NoLeader(ofSeconds(5))));
     }
 
     @Test

@@ -1,0 +1,59 @@
+package io.incumbent.election.protocol;
+
+import io.incumbent.platform.time.Deadline;
+import java.util.Optional;
+
+/**
+ * What a bid knows about promotions of PostgreSQL. Its claims and renewals include the witness and the timeline.
+ *
+ * @param witness the value from the latest grant of the lease, which PostgreSQL stores with the term
+ * @param timeline the timeline for which this bid has ruled out that a leader of a lost term exists, or zero
+ * @param unconfirmed the latest promotion for which it has not ruled that out
+ */
+public record Continuity(Optional<String> witness, long timeline, Optional<Promotion> unconfirmed) {
+
+    public static final Continuity NONE = new Continuity(Optional.empty(), 0, Optional.empty());
+
+    /**
+     * A promotion that PostgreSQL has reported.
+     *
+     * @param storedWitness the witness in the inherited row
+     * @param seenAt when the report arrived, which is after the promotion
+     */
+    public record Promotion(long timeline, Optional<String> storedWitness, Deadline seenAt) {}
+
+    Continuity withWitness(Optional<String> latest) {
+        return new Continuity(latest, timeline, unconfirmed);
+    }
+
+    boolean knowsOf(TermResponse.Inherited response) {
+        return timeline == response.timeline()
+                || unconfirmed
+                        .filter(it -> it.timeline() == response.timeline())
+                        .isPresent();
+    }
+
+    Continuity withPromotion(TermResponse.Inherited response, long now) {
+        var promotion = new Promotion(response.timeline(), response.witness(), new Deadline(now));
+        return knowsOf(response) ? this : new Continuity(witness, timeline, Optional.of(promotion));
+    }
+
+    /** Returns whether a request was sent after the unconfirmed promotion. Only then does its witness count. */
+    boolean followsPromotion(long sentAt) {
+        return unconfirmed.filter(it -> it.seenAt().hasPassed(sentAt)).isPresent();
+    }
+
+    /** Returns whether the latest witness is the one in the inherited row. */
+    public boolean witnessMatches() {
+        return witness.isPresent() && witness.equals(unconfirmed.flatMap(Promotion::storedWitness));
+    }
+
+    /** Returns whether the latest grant of the lease, requested at the given time, shows that no term is unknown. */
+    boolean isVouchedFor(long sentAt) {
+        return followsPromotion(sentAt) && witnessMatches();
+    }
+
+    Continuity confirmed() {
+        return new Continuity(witness, unconfirmed.orElseThrow().timeline(), Optional.empty());
+    }
+}

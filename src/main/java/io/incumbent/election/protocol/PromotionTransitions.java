@@ -1,0 +1,69 @@
+package io.incumbent.election.protocol;
+
+import io.incumbent.election.EndReason;
+import io.incumbent.election.protocol.Command.AcquireLease;
+import io.incumbent.election.protocol.Role.Leader;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The transitions of a leader whose row a promoted PostgreSQL replica has inherited. The former primary may have issued
+ * later terms, so the leader keeps its term only if it can rule that out. These transitions are applied after
+ * {@link LeaderTransitions}, so they see the trust that a response has extended.
+ */
+record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransitions stepDownTransitions) {
+
+    /** Completes the regular step of a leader. */
+    Step after(Step step, Event event, long now) {
+        if (!(step.role() instanceof Leader leader)) {
+            return step;
+        }
+        var next =
+                switch (event) {
+                    case Event.TermResponded(var bid, var _, TermResponse.Inherited response)
+                    when bid.equals(leader.bid()) && leader.renewals().term().isPending() ->
+                        onInherited(leader, response, now);
+                    case Event.LeaseResponded(var bid, var sentAt, LeaseResponse.Granted granted)
+                    when bid.equals(leader.bid()) -> onLeaseGranted(leader, granted.witness(), sentAt, now);
+                    case Event _ -> Step.to(leader);
+                };
+        return new Step(
+                next.role(),
+                Stream.concat(step.commands().stream(), next.commands().stream())
+                        .toList());
+    }
+
+    /** The follow-up requests are exempt from the rate limit, because they are sent only once per promotion. */
+    private Step onInherited(Leader role, TermResponse.Inherited response, long now) {
+        if (role.continuity().knowsOf(response)) {
+            return Step.to(role);
+        }
+        var next = role.withContinuity(role.continuity().withPromotion(response, now));
+        if (isTrusted(role, now)) {
+            return confirm(next, now);
+        }
+        var timeout = leaderTransitions.callTimeout(role, now);
+        return Step.to(next, new AcquireLease(role.bid(), Optional.of(role.record()), timeout));
+    }
+
+    private Step onLeaseGranted(Leader role, Optional<String> witness, long sentAt, long now) {
+        var continuity = role.continuity().withWitness(witness);
+        var next = role.withContinuity(continuity);
+        if (continuity.isVouchedFor(sentAt) || (continuity.unconfirmed().isPresent() && isTrusted(role, now))) {
+            return confirm(next, now);
+        }
+        return continuity.followsPromotion(sentAt)
+                ? stepDownTransitions.stepDown(role, EndReason.EXPIRED, false, now)
+                : Step.to(next);
+    }
+
+    /** A leader that may still act after the promotion cannot have been replaced before it. */
+    private static boolean isTrusted(Leader role, long now) {
+        return role.verifiedRecord(now).isPresent();
+    }
+
+    private Step confirm(Leader role, long now) {
+        var confirmed = role.withContinuity(role.continuity().confirmed());
+        return Step.to(confirmed, leaderTransitions.renewTerm(confirmed, now));
+    }
+}
