@@ -71,13 +71,15 @@ SELECT pg_is_in_recovery() AS standby, l.term, l.instance, l.released_at IS NOT 
 --
 -- A gap is idle if it follows a term in which a job ran. An invocation that skips the job leaves a short term without a
 -- run, so the nearest earlier term of any other kind decides. If the retention has deleted it, the next one decides.
+-- The search is limited to a number of rows, because term numbers are not consecutive.
 --
 -- The newer columns are read through JSON, because the CLI also runs this before a migration has added them.
-WITH decisive AS NOT MATERIALIZED (
-    SELECT term, run_started_at IS NOT NULL AS has_run FROM leadership_history
-     WHERE group_name = :group_name
-       AND (run_started_at IS NULL AND lost_reason IN ('shutdown', 'unverified')
-            AND lost_at - gained_at < interval '1 minute') IS NOT TRUE)
+WITH terms AS NOT MATERIALIZED (
+    SELECT term, run_started_at IS NOT NULL AS has_run,
+           (run_started_at IS NULL AND lost_reason IN ('shutdown', 'unverified')
+            AND lost_at - gained_at < interval '1 minute') IS NOT TRUE AS decisive
+      FROM leadership_history
+     WHERE group_name = :group_name)
 SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, lost_reason, cause, cause_detail,
        seen_by, renewed_at, lost_detail, run_started_at, run_ended_at, run_outcome, run_exit_code,
        to_jsonb(history_row) @> '{"work_overran": true}' AS work_overran,
@@ -87,10 +89,12 @@ SELECT e.kind, e.term, e.instance, hostname, began_at, ended_at, gained_reason, 
        e.term IN (SELECT l.term FROM leadership l WHERE l.group_name = :group_name AND l.released_at IS NULL
                      AND l.expires_at > statement_timestamp()) AS is_live,
        follows_term AND coalesce(
-           (SELECT has_run FROM decisive d WHERE d.term BETWEEN e.term - :searched_terms AND e.term
-             ORDER BY d.term DESC LIMIT 1),
-           (SELECT has_run FROM decisive d WHERE d.term BETWEEN e.term AND e.term + :searched_terms
-             ORDER BY d.term LIMIT 1),
+           (SELECT has_run
+              FROM (SELECT * FROM terms t WHERE t.term <= e.term ORDER BY t.term DESC LIMIT :searched_terms) earlier
+             WHERE decisive ORDER BY earlier.term DESC LIMIT 1),
+           (SELECT has_run
+              FROM (SELECT * FROM terms t WHERE t.term >= e.term ORDER BY t.term LIMIT :searched_terms) later
+             WHERE decisive ORDER BY later.term LIMIT 1),
            false) AS idle,
        (SELECT h.lost_reason FROM leadership_history h LEFT JOIN instance_metadata i USING (instance)
          WHERE e.kind = 'gap' AND h.group_name = :group_name AND h.term = e.term
@@ -168,9 +172,9 @@ SELECT term, instance, hostname, run_started_at, run_ended_at, run_outcome, run_
        statement_timestamp() AS now,
        h.term IN (SELECT l.term FROM leadership l WHERE l.group_name = :group_name AND l.released_at IS NULL
                      AND l.expires_at > statement_timestamp()) AS is_live
-  FROM leadership_history h
- WHERE group_name = :group_name AND term BETWEEN :last_term::bigint - :searched_terms AND :last_term
-   AND run_started_at IS NOT NULL
+  FROM (SELECT * FROM leadership_history WHERE group_name = :group_name AND term <= :last_term::bigint
+         ORDER BY term DESC LIMIT :searched_terms) h
+ WHERE run_started_at IS NOT NULL
    AND term > (SELECT coalesce(max(term), 0) FROM leadership_orders
                 WHERE group_name = :group_name AND action = 'retire')
  ORDER BY term DESC LIMIT :limit;

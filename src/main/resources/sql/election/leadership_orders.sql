@@ -59,9 +59,9 @@ UPDATE instance_metadata m SET candidacy = CASE WHEN o.action = 'cordon' THEN 'c
 SELECT l.released_at IS NULL AND l.expires_at <= clock_timestamp() AS expired
   FROM leadership l
  WHERE l.group_name = :group_name
-   AND (SELECT h.run_started_at IS NOT NULL FROM leadership_history h
-         WHERE h.group_name = l.group_name AND h.term >= l.term - 1000
-           AND h.term > (SELECT coalesce(max(term), 0) FROM leadership_orders
+   AND (SELECT h.run_started_at IS NOT NULL
+          FROM (SELECT * FROM leadership_history WHERE group_name = :group_name ORDER BY term DESC LIMIT 1000) h
+         WHERE h.term > (SELECT coalesce(max(term), 0) FROM leadership_orders
                           WHERE group_name = :group_name AND action = 'retire')
            AND (h.run_started_at IS NULL AND h.lost_reason IN ('shutdown', 'unverified')
                 AND h.lost_at - h.gained_at < interval '1 minute') IS NOT TRUE

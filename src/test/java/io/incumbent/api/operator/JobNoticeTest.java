@@ -72,6 +72,14 @@ class JobNoticeTest {
     }
 
     @Test
+    void appearsAcrossSkippedTermNumbers() throws Exception {
+        instance.execute("UPDATE leadership SET term = term + 1000000");
+        addTermWithoutRun("1 s");
+
+        assertThat(commandsWithNotice()).containsExactly("pause", "cordon");
+    }
+
+    @Test
     void isOmittedForAPauseAfterACrash() throws Exception {
         instance.execute("UPDATE leadership SET expires_at = now()");
 

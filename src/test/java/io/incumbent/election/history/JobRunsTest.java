@@ -89,6 +89,20 @@ class JobRunsTest {
         assertThat(gaps()).isEqualTo(gaps);
     }
 
+    @ParameterizedTest
+    @CsvSource({"success skip skip, idle idle idle", "skip success, idle idle", "daemonExit success, outage idle"})
+    void findsRunsAcrossSkippedTermNumbers(String terms, String gaps) {
+        insertTerms(terms, 1_000_000_000_005L);
+        insertInstance("i2", "draining", "1 s");
+
+        assertThat(gaps()).isEqualTo(gaps);
+        assertThat(status().state()).isEqualTo(State.IDLE);
+        assertThat(status().runs()).hasSize(1);
+        assertThat(GroupList.read(runner).groups())
+                .extracting(GroupList.Entry::state)
+                .containsExactly(State.IDLE);
+    }
+
     @Test
     void statusAndHistoryListSameRuns() {
         insertTerms("success success failure skip timeout interrupted killed");
@@ -321,16 +335,20 @@ class JobRunsTest {
                 """.formatted(instance, uptime, candidacy));
     }
 
-    /** Inserts one term per hour, starting a day ago, with a gap after each. */
     private void insertTerms(String kinds) {
+        insertTerms(kinds, 1);
+    }
+
+    /** Inserts one term per hour, starting a day ago, with a gap after each. The numbers are {@code step} apart. */
+    private void insertTerms(String kinds, long step) {
         PostgresServer.execute(url, """
                 INSERT INTO leadership_history
                     (group_name, term, bid, instance, hostname, gained_at, gained_reason, lost_at, lost_reason,
                      run_started_at, run_command_digest, run_ended_at, run_outcome, run_exit_code)
-                SELECT 'orders', n, 'i' || n || '/1', 'i' || n, 'host-' || n, at, 'elected', at + held::interval,
+                SELECT 'orders', n * %2$d, 'i' || n || '/1', 'i' || n, 'host-' || n, at, 'elected', at + held::interval,
                        reason, CASE WHEN ran THEN at END, CASE WHEN ran THEN 'secret' END,
                        CASE WHEN outcome IS NOT NULL THEN at + interval '1.5 s' END, outcome, exit_code
-                  FROM unnest(string_to_array('%s', ' ')) WITH ORDINALITY terms (kind, n)
+                  FROM unnest(string_to_array('%1$s', ' ')) WITH ORDINALITY terms (kind, n)
                   JOIN (VALUES ('success', '2 s', 'exited', true, 'exited', 0),
                                ('failure', '2 s', 'exited', true, 'exited', 3),
                                ('timeout', '2 s', 'exited', true, 'timed_out', 124),
@@ -346,7 +364,7 @@ class JobRunsTest {
                 INSERT INTO leadership_gap
                 SELECT 'orders', h.term, h.lost_at, later.gained_at, later.term, h.instance, h.hostname, h.gained_at,
                        'not_running'
-                  FROM leadership_history h JOIN leadership_history later ON later.term = h.term + 1;
+                  FROM leadership_history h JOIN leadership_history later ON later.term = h.term + %2$d;
                 INSERT INTO leadership
                     (group_name, term, bid, instance, hostname, elected_at, renewed_at, expires_at, released_at, ttl)
                 SELECT 'orders', term, bid, instance, hostname, gained_at, gained_at, gained_at + interval '1 h',
@@ -354,6 +372,6 @@ class JobRunsTest {
                   FROM leadership_history ORDER BY term DESC LIMIT 1;
                 UPDATE leadership_history SET lost_at = NULL, lost_reason = NULL
                  WHERE lost_reason = 'expired' AND term = (SELECT term FROM leadership)
-                """.formatted(kinds));
+                """.formatted(kinds, step));
     }
 }
