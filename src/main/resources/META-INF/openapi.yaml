@@ -2412,7 +2412,7 @@ components:
       properties:
         reason: {type: string, minLength: 1, maxLength: 500, examples: [kernel upgrade],
           description: "A one-line reason, which is recorded with the command."}
-        term: {type: integer, format: int32, minimum: 1, maximum: 2147483647, examples: [7],
+        term: {type: integer, format: int64, minimum: 1, maximum: 999999999999999999, examples: [7],
           description: "The term to end. Include it to make the request safe to retry, because the request has no
             effect once that term has ended."}
         forSeconds: {type: integer, format: int32, minimum: 0, maximum: 86400, examples: [600],
@@ -2426,7 +2426,7 @@ components:
           description: The ID of the instance that should become the leader.}
         reason: {type: string, minLength: 1, maxLength: 500, examples: [kernel upgrade],
           description: "A one-line reason, which is recorded with the command."}
-        term: {type: integer, format: int32, minimum: 1, maximum: 2147483647, examples: [7],
+        term: {type: integer, format: int64, minimum: 1, maximum: 999999999999999999, examples: [7],
           description: "The term to end. Include it to make the request safe to retry."}
     Pause:
       description: Details of an operator's pause of automatic failover (maintenance mode).

@@ -64,7 +64,7 @@ record OperatorCommands(Invocation invocation, ElectionSource source) {
     private ObjectNode body() {
         var body = JsonNodeFactory.instance.objectNode();
         invocation.option(Options.REASON, String.class).ifPresent(reason -> body.put("reason", reason));
-        invocation.option(Options.TERM, Integer.class).ifPresent(term -> body.put("term", term));
+        invocation.option(Options.TERM, Long.class).ifPresent(term -> body.put("term", term));
         invocation
                 .option(Options.FOR, Duration.class)
                 .ifPresent(cooldown -> body.put("forSeconds", Math.ceilDiv(cooldown.toMillis(), 1000)));

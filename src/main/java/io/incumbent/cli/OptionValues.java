@@ -67,10 +67,14 @@ final class OptionValues {
     }
 
     static int integer(String text, int min, int max) {
-        if (!text.matches("\\d{1,10}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
+        return Math.toIntExact(longInteger(text, min, max));
+    }
+
+    static long longInteger(String text, long min, long max) {
+        if (!text.matches("\\d{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
             throw invalid(text, "an integer from %d to %d".formatted(min, max));
         }
-        return Integer.parseInt(text);
+        return Long.parseLong(text);
     }
 
     /** Returns the choice that equals the text, ignoring case. */

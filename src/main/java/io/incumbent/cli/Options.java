@@ -1,6 +1,7 @@
 package io.incumbent.cli;
 
 import io.incumbent.cli.http.InstanceTls;
+import io.incumbent.election.Term;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -179,8 +180,9 @@ final class Options {
     }
 
     private static OptionSpec term() {
-        return integer(TERM, "TERM", 1, Integer.MAX_VALUE, """
-                Do nothing if this term has already ended. This makes the command safe to repeat.""");
+        return option(TERM, "TERM", Long.class, text -> OptionValues.longInteger(text, 1, Term.MAX_NUMBER))
+                .description("Do nothing if this term has already ended. This makes the command safe to repeat.")
+                .build();
     }
 
     static OptionSpec limit() {

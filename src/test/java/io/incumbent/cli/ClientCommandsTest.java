@@ -35,6 +35,7 @@ class ClientCommandsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             step-down --for 10m --term 7       | POST /leadership/step-down {"term":7,"forSeconds":600}
+            step-down --term 1000000000005     | POST /leadership/step-down {"term":1000000000005}
             step-down --for=1500ms             | POST /leadership/step-down {"forSeconds":2}
             pause --reason @pom.xml            | POST /leadership/pause {"reason":"@pom.xml"}
             signals --status dead --source a   | GET /signals?limit=20&status=DEAD&source=a

@@ -27,6 +27,13 @@ final class IntentionalChanges {
             "migrate.databaseUrl pattern=^(jdbc:postgresql:.*)?$",
             "stores.databaseUrl pattern=^(jdbc:postgresql:.*)?$",
             "incumbent run --expect-every Duration", // It now accepts a cron expression as well.
+            // These now accept every term, including those that do not fit into 32 bits.
+            "incumbent step-down --term Integer",
+            "incumbent transfer --term Integer",
+            "StepDown.term format=int32",
+            "StepDown.term maximum=2147483647",
+            "Transfer.term format=int32",
+            "Transfer.term maximum=2147483647",
             // Request fields may become optional. The "requires" entries of their schemas replace these.
             "Completed.token required",
             "Extended.leaseSeconds required",

@@ -31,9 +31,14 @@ public final class JsonField {
      * integers that way.
      */
     public Optional<Integer> asInteger(int min, int max) {
+        return asLong(min, max).map(Long::intValue);
+    }
+
+    /** Like {@link #asInteger}, for 64-bit values. */
+    public Optional<Long> asLong(long min, long max) {
         return convert("an integer from " + min + " to " + max, node -> Optional.of(node)
-                .filter(number -> number.canConvertToExactIntegral() && number.canConvertToInt())
-                .map(JsonNode::intValue)
+                .filter(number -> number.canConvertToExactIntegral() && number.canConvertToLong())
+                .map(JsonNode::longValue)
                 .filter(number -> number >= min && number <= max));
     }
 

@@ -3,6 +3,7 @@ package io.incumbent.api.operator;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.incumbent.api.http.JsonField;
+import io.incumbent.election.Term;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,6 +69,6 @@ final class OperatorRequests {
     }
 
     private static Optional<Long> parseTerm(JsonField term) {
-        return term.asInteger(1, Integer.MAX_VALUE).map(Integer::longValue);
+        return term.asLong(1, Term.MAX_NUMBER);
     }
 }
