@@ -91,13 +91,15 @@ groups:
           runbook_url: docs/runbooks.md#incumbentsplitbrain
 
       # Uses both the counters and the term, because the term also reflects changes on instances that no longer exist.
+      # Terms are not consecutive, so the second clause counts the distinct ones.
       # The 5-minute wait is needed because increase() is imprecise on a series that has just started.
       - alert: IncumbentLeadershipUnstable
         expr: |
           round(sum by (cluster, namespace, group) (increase(incumbent_leadership_changes_total{direction="gained"}[1h]))) > 3
           or
-          max by (cluster, namespace, group) (max_over_time(incumbent_term[1h]))
-            - min by (cluster, namespace, group) (min_over_time((incumbent_term > 0)[1h:30s])) > 3
+          count by (cluster, namespace, group) (
+            count_over_time(count_values by (cluster, namespace, group) ("term", incumbent_term > 0)[1h:15s])
+          ) - 1 > 3
         for: 5m
         labels:
           severity: warning

@@ -65,6 +65,30 @@ tests:
           - labels: '{alertname="IncumbentLeadershipUnstable",group="g"}'
             value: 1
 
+  - name: A term that skips numbers is one change, and four such changes fire
+    interval: 30s
+    input_series:
+      - series: incumbent_term{group="once",instance="a"}
+        values: 7x20 0x100
+      - series: incumbent_term{group="once",instance="b"}
+        values: 0x20 1000008x100
+      - series: incumbent_term{group="often",instance="a"}
+        values: 7x10 1000008x10 3000009x10 1000000000005x10 1000000000006x80
+    alert_rule_test:
+      - alertname: IncumbentLeadershipUnstable
+        eval_time: 20m
+        exp_alerts: []
+      - alertname: IncumbentLeadershipUnstable
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              group: often
+            exp_annotations:
+              summary: Leadership of group often is flapping.
+              description: Leadership changed 4 times in the last hour.
+              runbook_url: docs/runbooks.md#incumbentleadershipunstable
+
   - name: Split brain counted by an existing instance and by a new instance
     interval: 30s
     input_series:
