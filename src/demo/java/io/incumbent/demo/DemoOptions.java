@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * The options of the demo, which are read from environment variables.
  *
  * @param instances the number of instances to start
- * @param ttl how long the lease and the term last without a renewal. All other election timings are derived from it.
+ * @param ttl how long the lease and the term last without a renewal
  * @param duration how long to run once a leader is elected, or empty to run until the demo is stopped
  * @param ports the ports to listen on
  */
@@ -49,31 +49,21 @@ record DemoOptions(int instances, Duration ttl, Optional<Duration> duration, Dem
         return Duration.ofSeconds(ttl.toSeconds() + 6);
     }
 
-    /** Returns the election settings, with timings that are scaled to the TTL. */
+    /** Returns the election settings. */
     Map<String, String> electionEnvironment() {
-        // Below the default TTL, earlier renewals leave time for two call timeouts and the consent.
-        var renewInterval = ttl.dividedBy(ridesThroughDatabaseOutage() && ttl.compareTo(DEFAULT_TTL) < 0 ? 6 : 3);
-        var callTimeout = min(renewInterval, Duration.ofSeconds(1));
-        var drainTimeout = min(ttl.dividedBy(2), Duration.ofSeconds(2)).toString();
+        if (ridesThroughDatabaseOutage()) {
+            return Map.of(
+                    "INCUMBENT_ELECTION_DATABASE_OUTAGE", "ride-through", "INCUMBENT_ELECTION_TTL", ttl.toString());
+        }
+        // Incumbent does not derive timings from a TTL this short.
         return Map.of(
-                "INCUMBENT_ELECTION_DATABASE_OUTAGE",
-                ridesThroughDatabaseOutage() ? "ride-through" : "step-down",
-                "INCUMBENT_ELECTION_TTL",
-                ttl.toString(),
-                "INCUMBENT_ELECTION_RENEW_INTERVAL",
-                renewInterval.toString(),
-                "INCUMBENT_ELECTION_MARGIN",
-                ttl.dividedBy(9).toString(),
-                "INCUMBENT_ELECTION_CALL_TIMEOUT",
-                callTimeout.toString(),
-                "INCUMBENT_ELECTION_DRAIN_TIMEOUT",
-                drainTimeout,
-                "INCUMBENT_FENCE_LIMIT",
-                drainTimeout);
-    }
-
-    private static Duration min(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? a : b;
+                "INCUMBENT_ELECTION_DATABASE_OUTAGE", "step-down",
+                "INCUMBENT_ELECTION_TTL", ttl.toString(),
+                "INCUMBENT_ELECTION_RENEW_INTERVAL", ttl.dividedBy(3).toString(),
+                "INCUMBENT_ELECTION_MARGIN", ttl.dividedBy(9).toString(),
+                "INCUMBENT_ELECTION_CALL_TIMEOUT", ttl.dividedBy(3).toString(),
+                "INCUMBENT_ELECTION_DRAIN_TIMEOUT", ttl.dividedBy(2).toString(),
+                "INCUMBENT_FENCE_LIMIT", ttl.dividedBy(2).toString());
     }
 
     /** Reads a variable. An empty value counts as unset, because make passes unset variables as empty strings. */

@@ -7,6 +7,7 @@ import io.incumbent.check.Report;
 import io.incumbent.check.Result;
 import io.incumbent.check.Setting;
 import io.incumbent.check.StartupWarnings;
+import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.config.ConfigFiles;
 import io.incumbent.platform.config.RunMode;
 import io.quarkus.runtime.Quarkus;
@@ -25,9 +26,11 @@ import org.eclipse.microprofile.config.ConfigProvider;
 public class CheckCommand implements QuarkusApplication {
 
     private final Checklist checklist;
+    private final Timing timing;
 
-    CheckCommand(Checklist checklist) {
+    CheckCommand(Checklist checklist, Timing timing) {
         this.checklist = checklist;
+        this.timing = timing;
     }
 
     /**
@@ -61,7 +64,10 @@ public class CheckCommand implements QuarkusApplication {
         var results = new ArrayList<>(ConfigChecks.validSettings(StartupWarnings.collected()));
         var enabledServers = RunMode.parameters(arguments).stream().skip(2).toList();
         results.addAll(checklist.run(enabledServers));
-        return print(Setting.listAll(ConfigProvider.getConfig()), results, arguments);
+        var settings = Setting.listAll(ConfigProvider.getConfig()).stream()
+                .map(setting -> setting.withDerivedValue(timing))
+                .toList();
+        return print(settings, results, arguments);
     }
 
     private static int printStartupFailure(Throwable cause, String... arguments) {

@@ -3,7 +3,7 @@ package io.incumbent.check;
 import io.incumbent.api.access.AccessConfig;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.eligibility.HealthSettings;
-import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.platform.probe.Probe;
 import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
@@ -27,12 +27,12 @@ public class Checklist {
             RuntimeDirectoryCheck runtimeDirectory,
             ApplicationConfig application,
             AccessConfig access,
-            Timing timing,
+            ElectionConfig election,
             Vertx vertx) {
         this.ports = ports;
         checks.addAll(stores.checks());
         checks.addAll(targets.checks());
-        checks.add(HealthSettings.of(application, timing.renewInterval(), Optional.empty(), vertx)
+        checks.add(HealthSettings.of(application, election.renewInterval(), Optional.empty(), vertx)
                 .map(health -> EndpointChecks.application(health.probe(Probe.Kind.LIVENESS)))
                 .orElseGet(() -> SingleCheck.skipped("application", "No health URL is configured.")));
         application.socket().map(SocketCheck::new).ifPresent(checks::add);

@@ -1,9 +1,12 @@
 package io.incumbent.check;
 
+import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.config.ConfigKeys;
+import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.SettingNames;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -16,7 +19,7 @@ import org.eclipse.microprofile.config.ConfigValue;
  * The effective value of a setting.
  *
  * @param value the value without secrets, or empty if the setting is unset
- * @param origin {@code environment}, {@code system property}, {@code default}, or the path of a file
+ * @param origin {@code environment}, {@code system property}, {@code default}, {@code derived}, or the path of a file
  * @param isDefault whether the value equals the default, wherever it was set
  */
 public record Setting(String key, Optional<String> value, String origin, boolean isDefault) {
@@ -51,6 +54,18 @@ public record Setting(String key, Optional<String> value, String origin, boolean
         return Stream.concat(incumbent, quarkus.values().stream())
                 .sorted(Comparator.comparing(Setting::key))
                 .toList();
+    }
+
+    /** Returns this setting with the value in effect, if the timing was derived and differs from the default. */
+    public Setting withDerivedValue(Timing timing) {
+        var effective = Map.of(
+                "incumbent.election.renew-interval", timing.renewInterval(),
+                "incumbent.election.margin", timing.margin(),
+                "incumbent.election.call-timeout", timing.callTimeout());
+        var text = Optional.ofNullable(effective.get(key)).map(ConfigRules::formatDuration);
+        return origin.equals(DEFAULT) && text.isPresent() && !text.equals(value)
+                ? new Setting(key, text, "derived", false)
+                : this;
     }
 
     private static Stream<String> keysOfSameScheduleOrSource(String name) {

@@ -5,9 +5,9 @@ import io.incumbent.election.LeadershipState;
 import io.incumbent.election.LeadershipState.Application;
 import io.incumbent.election.LeadershipState.PublicRole;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.wiring.ElectionConfig;
-import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.platform.database.connection.PoolStates;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;
@@ -38,10 +38,10 @@ class StateMeters {
             DatabaseReadiness database,
             PoolStates pools,
             ElectionConfig election,
+            Timing timing,
             @ConfigProperty(name = "quarkus.application.version") String version) {
         this.registry = registry;
         this.leadership = leadership;
-        var timing = ElectionSettings.timing(election);
         booleanGauge("incumbent.leader", state -> Optional.of(state.role() == PublicRole.LEADER));
         booleanGauge("incumbent.paused", state -> Optional.of(state.pause().isPresent()));
         booleanGauge(

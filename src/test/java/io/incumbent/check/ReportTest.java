@@ -6,7 +6,10 @@ import static io.incumbent.check.Result.Status.WARNING;
 import static io.incumbent.check.ResultAssertions.assertResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.wiring.ElectionConfig;
+import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.platform.config.ConfigFiles;
+import io.incumbent.platform.config.TestConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,6 +48,20 @@ class ReportTest {
             """)
     void redactsSettings(String key, String value, String expected) {
         assertThat(Redaction.value(key, value)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3s, default, 300ms, derived",
+        "300ms, default, 300ms, default",
+        "PT0.3S, environment, PT0.3S, environment"
+    })
+    void showsDerivedTimingInsteadOfDefault(String value, String origin, String shownValue, String shownOrigin) {
+        var timing = ElectionSettings.timing(TestConfig.of(ElectionConfig.class, TestConfig.QUICK));
+        var key = "incumbent.election.renew-interval";
+
+        assertThat(new Setting(key, Optional.of(value), origin, origin.equals("default")).withDerivedValue(timing))
+                .isEqualTo(new Setting(key, Optional.of(shownValue), shownOrigin, shownOrigin.equals("default")));
     }
 
     @Test

@@ -69,20 +69,11 @@ class DemoOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3s", "5s", "6s", "8999ms", "9s", "60s"})
-    void ridesThroughDatabaseOutageWithTimeForConsent(String ttl) throws DemoException {
-        var options = DemoOptions.from(Map.of("TTL", ttl));
-        var settings = options.electionEnvironment();
-
-        assertThat(settings)
-                .doesNotContainKey("INCUMBENT_ELECTION_REDIS_OUTAGE")
+    @ValueSource(strings = {"3s", "9s", "60s"})
+    void ridesThroughDatabaseOutageAndSetsNoTimingButTheTtl(String ttl) throws DemoException {
+        assertThat(DemoOptions.from(Map.of("TTL", ttl)).electionEnvironment())
+                .containsOnlyKeys("INCUMBENT_ELECTION_DATABASE_OUTAGE", "INCUMBENT_ELECTION_TTL")
                 .containsEntry("INCUMBENT_ELECTION_DATABASE_OUTAGE", "ride-through");
-        var validity = options.ttl().minus(Duration.parse(settings.get("INCUMBENT_ELECTION_MARGIN")));
-        var requested = Duration.parse(settings.get("INCUMBENT_ELECTION_CALL_TIMEOUT"))
-                .multipliedBy(2)
-                .plus(Duration.parse(settings.get("INCUMBENT_ELECTION_RENEW_INTERVAL")));
-        assertThat(requested.plusMillis(400))
-                .isLessThan(validity.multipliedBy(3).dividedBy(4));
     }
 
     @Test
@@ -106,8 +97,8 @@ class DemoOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1s", "1500ms", "3s", "9s", "10s", "60s", "1m"})
-    void derivesValidTimingFromAnyTtl(String ttl) throws DemoException {
+    @ValueSource(strings = {"1s", "1500ms", "2999ms"})
+    void derivesValidTimingFromVeryShortTtl(String ttl) throws DemoException {
         var timing = DemoOptions.from(Map.of("TTL", ttl)).electionEnvironment();
 
         var validated = new Timing(

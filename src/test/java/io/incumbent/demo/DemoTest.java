@@ -38,7 +38,7 @@ class DemoTest {
     @Test
     void demoRunsEndToEnd() throws Exception {
         var ports = DemoPorts.consecutive(Ports.free(DemoPorts.COUNT));
-        var demo = start(Map.of("TTL", "8s", "INSTANCES", "2", "FIRST_PORT", Integer.toString(ports.postgres())));
+        var demo = start(Map.of("TTL", "7s", "INSTANCES", "2", "FIRST_PORT", Integer.toString(ports.postgres())));
         var reader = Thread.ofVirtual().start(() -> demo.inputReader().lines().forEach(lines::add));
         try {
             var directory = Path.of(

@@ -104,7 +104,7 @@ public final class TestCoordinator implements AutoCloseable {
         var heartbeatConfig = TestConfig.of(InstanceHeartbeatConfig.class, settings);
         var poolConfig = TestConfig.of(PoolConfig.class, settings);
         var beans = new CoordinatorBeans(config);
-        var timing = beans.timing();
+        var timing = ElectionSettings.timing(config);
         Ticker ticker = System::nanoTime;
         identity = beans.identity(instance, "1.2.3", random);
         electionPool = pool(databaseUrl, DataSourceImplementation.AGROAL, 3);
@@ -163,6 +163,7 @@ public final class TestCoordinator implements AutoCloseable {
         election = ElectionFactory.create(
                 beans.settings(
                         identity,
+                        timing,
                         TestConfig.of(ApplicationConfig.class, settings),
                         heartbeatConfig,
                         TestConfig.of(LeadershipLogConfig.class, settings)),

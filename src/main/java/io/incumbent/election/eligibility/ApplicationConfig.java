@@ -14,10 +14,13 @@ public interface ApplicationConfig {
     /** The URL of your application's health check, such as {@code http://localhost:8081/health}. */
     Optional<URI> healthUrl();
 
-    /** The time between health checks. Defaults to the renew interval. */
+    /** The time between health checks. Defaults to the renew interval if you set that, and otherwise to 3 s. */
     Optional<Duration> healthInterval();
 
-    /** How long a health check may take before it has failed. Defaults to the renew interval. */
+    /**
+     * How long a health check may take before it has failed. Defaults to the renew interval if you set that, and
+     * otherwise to 3 s.
+     */
     Optional<Duration> healthTimeout();
 
     /** How many health checks in a row must fail before the application is unhealthy. */

@@ -23,6 +23,7 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.restart.LockedFile;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.Threads;
+import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.Log;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Creates the production environment of the election, and exposes the parts that other beans use. */
@@ -58,8 +60,9 @@ final class CoordinatorBeans {
 
     @Produces
     @Singleton
-    Timing timing() {
-        return ElectionSettings.timing(config);
+    Timing timing(Config sources) {
+        return TimingDerivation.of(config, key -> ConfigKeys.isSetByUser(sources.getConfigValue(key)))
+                .timing();
     }
 
     @Produces
@@ -111,10 +114,11 @@ final class CoordinatorBeans {
     @Singleton
     ElectionSettings settings(
             InstanceIdentity identity,
+            Timing timing,
             ApplicationConfig application,
             InstanceHeartbeatConfig heartbeat,
             LeadershipLogConfig log) {
-        return ElectionSettings.of(identity, config, application, heartbeat, log);
+        return ElectionSettings.of(identity, config, timing, application, heartbeat, log);
     }
 
     @Produces
@@ -129,6 +133,7 @@ final class CoordinatorBeans {
                 Duration.ofSeconds(10));
         return new Environment.Host(
                 () -> LockedFile.open(instance.runtimeDirectory()),
+                // A derived renew interval is not used here, because a short TTL does not make the application faster.
                 HealthSettings.of(application, config.renewInterval(), program, vertx),
                 application.socket().map(_ -> application.stopTimeout()));
     }

@@ -32,19 +32,28 @@ public interface ElectionConfig {
     @WithDefault("redis")
     LeaseStoreType leaseStore();
 
-    /** The time to live (TTL) of the lease and the term. */
+    /** The time to live (TTL) of the lease and the term. Down to 3 s, it requires no other timing setting. */
     @WithDefault("9s")
     Duration ttl();
 
-    /** The interval between lease renewals. A shorter one allows more attempts per TTL, but loads the stores more. */
+    /**
+     * The interval between lease renewals. A shorter one allows more attempts per TTL, but loads the stores more. With
+     * a short TTL, the default is derived from it.
+     */
     @WithDefault("3s")
     Duration renewInterval();
 
-    /** The safety margin for clock drift. It must be greater than zero. */
+    /**
+     * The safety margin for clock drift. It must be greater than zero. With a short TTL, the default is derived from
+     * it.
+     */
     @WithDefault("1s")
     Duration margin();
 
-    /** The timeout for a single election request to Redis or PostgreSQL. */
+    /**
+     * The timeout for a single election request to Redis or PostgreSQL. The default is shortened if the other timings
+     * require it.
+     */
     @WithDefault("1s")
     Duration callTimeout();
 

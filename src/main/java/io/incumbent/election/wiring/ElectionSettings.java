@@ -37,6 +37,7 @@ public record ElectionSettings(
     static ElectionSettings of(
             InstanceIdentity identity,
             ElectionConfig config,
+            Timing timing,
             ApplicationConfig application,
             InstanceHeartbeatConfig heartbeat,
             LeadershipLogConfig log) {
@@ -51,21 +52,25 @@ public record ElectionSettings(
                         Duration.ofMinutes(5)));
         return new ElectionSettings(
                 identity,
-                timing(config),
+                timing,
                 config.leaseStore(),
                 config.failbackDelay(),
                 application.healthBackoff(),
                 heartbeat.heartbeatInterval(),
-                config.renewInterval().multipliedBy(renewalsPerCheck),
+                timing.renewInterval().multipliedBy(renewalsPerCheck),
                 log.leadershipLevel());
     }
 
     /**
-     * Returns the configured timing.
+     * Returns the timing as configured, without the {@linkplain TimingDerivation derivation} of unset values.
      *
      * @throws ConfigurationException if the timing settings are out of range or inconsistent
      */
     public static Timing timing(ElectionConfig config) {
+        return timing(config, config.renewInterval(), config.margin(), config.callTimeout());
+    }
+
+    static Timing timing(ElectionConfig config, Duration renewInterval, Duration margin, Duration callTimeout) {
         boolean ridesThrough = config.databaseOutage() == ElectionConfig.DatabaseOutage.RIDE_THROUGH;
         if (ridesThrough && config.leaseStore() == LeaseStoreType.POSTGRESQL) {
             throw new ConfigurationException("incumbent.election.database-outage=ride-through requires Redis, because"
@@ -75,9 +80,9 @@ public record ElectionSettings(
         try {
             var timing = new Timing(
                     config.ttl(),
-                    config.renewInterval(),
-                    config.margin(),
-                    config.callTimeout(),
+                    renewInterval,
+                    margin,
+                    callTimeout,
                     config.drainTimeout(),
                     config.leaseStore() == LeaseStoreType.REDIS ? config.redisOutage() : Timing.RedisOutage.STEP_DOWN);
             return ridesThrough ? timing.withDatabaseRideThrough(config.databaseOutageLimit()) : timing;
