@@ -1,0 +1,39 @@
+package io.incumbent.election.monitoring;
+
+import io.incumbent.election.EndReason;
+import io.incumbent.election.loop.TransitionListener;
+import io.incumbent.election.protocol.Event;
+import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.Step;
+import io.incumbent.election.protocol.TermResponse;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+
+/** Logs why a promotion of PostgreSQL ends a term or delays the election. It is silent if Redis vouches. */
+public final class PromotionLog implements TransitionListener {
+
+    private static final Log LOG = Log.of(PromotionLog.class);
+
+    private static final String CAUSE = "PostgreSQL has been promoted, and Redis cannot rule out that a term was lost";
+
+    private long loggedTimeline;
+
+    @Override
+    public void onTransition(Role before, Event event, Step step, long now) {
+        if (before instanceof Role.Leader leader
+                && step.role() instanceof Role.SteppingDown steppingDown
+                && steppingDown.reason() == EndReason.EXPIRED) {
+            LOG.info(LogMessage.of(CAUSE + "; this term cannot resume")
+                    .with("term", leader.record().term()));
+        }
+        if (event instanceof Event.TermResponded(var _, var _, TermResponse.Inherited response)
+                && step.role() instanceof Role.Claiming claiming
+                && !claiming.continuity().witnessMatches()
+                && response.timeline() != loggedTimeline) {
+            loggedTimeline = response.timeline();
+            LOG.info(LogMessage.of(CAUSE + "; waiting before the next term")
+                    .with("timeline", response.timeline())
+                    .with("waitMs", response.remaining().toMillis()));
+        }
+    }
+}
