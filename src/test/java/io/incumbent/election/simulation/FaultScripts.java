@@ -151,6 +151,7 @@ final class FaultScripts {
     /** A replaced leader resumes when the lease is free and PostgreSQL has lost the term of its successor. */
     void restoreTermOfPausedLeader() {
         var leader = awaitLeader();
+        simulation.runFor(ttl); // Redis can vouch only once a renewal has stored its witness.
         long beforeTakeover = now();
         leader.pause();
         var successor = awaitSuccessorOf(leader);
