@@ -96,7 +96,7 @@ public record OpenApiCall(String method, String path, String status, JsonObject 
     /** Returns the boundary values of a schema, each with the expected status code. */
     static Map<Object, Integer> boundaryCases(JsonObject schema) {
         var limits = new HashMap<Object, Integer>();
-        var maximum = schema.getInteger("maximum");
+        var maximum = schema.getLong("maximum");
         if (maximum != null) {
             limits.putAll(Map.of(maximum, 200, maximum + 1, 400, schema.getInteger("minimum") - 1, 400));
         }
