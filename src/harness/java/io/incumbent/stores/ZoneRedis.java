@@ -12,48 +12,64 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.core.ConditionFactory;
 
-/** A Redis server and a Sentinel in each zone of a {@link ZoneNetwork}. The Sentinels perform all failovers. */
+/** A Redis server and a Sentinel in each of three zones. The Sentinels perform all failovers. */
 public final class ZoneRedis implements AutoCloseable {
 
     private static final String MASTER_NAME = "primary";
 
-    /**
-     * The short timeout makes a partitioned primary drop its replicas during a fault. The user has the permissions that
-     * earlier releases documented, which do not include WAIT.
-     */
-    private static final String SERVER_SETTINGS = """
-            save ""
+    /** How quickly the servers and the Sentinels detect a failure. */
+    public enum Timings {
+        /** Those of Redis. A failover begins after 30 seconds. */
+        DEFAULT,
+        /** A failover begins after five seconds, and a partitioned primary drops its replicas during a fault. */
+        SHORT
+    }
+
+    private static final String SHORT_SERVER_TIMINGS = """
             repl-ping-replica-period 1
             repl-timeout 8
             repl-diskless-sync-delay 0
+            """;
+
+    private static final String SHORT_SENTINEL_TIMINGS = """
+            sentinel down-after-milliseconds %1$s 5000
+            sentinel failover-timeout %1$s 10000
+            """.formatted(MASTER_NAME);
+
+    /** The user has the permissions that earlier releases documented, which do not include WAIT. */
+    private static final String SERVER_SETTINGS = """
+            save ""
             user app on >secret resetkeys ~incumbent:* resetchannels &incumbent:* +eval +get +set +type +pttl +del \
             +hget +hset +hmget +publish +subscribe +hello +info +select +asking
             """;
 
-    private final ZoneNetwork network;
+    private final List<Zone> zones;
+    private final Duration timeout;
     private final Map<Zone, ZoneRedisProcess> servers = new HashMap<>();
     private final Map<Zone, ZoneRedisProcess> sentinels = new HashMap<>();
 
     /** Starts with the primary in the first zone. The processes are killed when the process group closes. */
-    public ZoneRedis(ProcessGroup processes, ZoneNetwork network) throws IOException {
-        this.network = network;
+    public ZoneRedis(ProcessGroup processes, List<Zone> zones, Timings timings) throws IOException {
+        this.zones = List.copyOf(zones);
+        // By default, Sentinels whose votes were split try again only after six minutes.
+        this.timeout = Duration.ofMinutes(timings == Timings.SHORT ? 3 : 8);
+        var serverSettings = SERVER_SETTINGS + (timings == Timings.SHORT ? SHORT_SERVER_TIMINGS : "");
         var executable = RedisServer.extractExecutable(processes.directory());
-        var first = network.zones().getFirst();
-        servers.put(first, new ZoneRedisProcess(processes, first, executable, SERVER_SETTINGS));
+        var first = zones.getFirst();
+        servers.put(first, new ZoneRedisProcess(processes, first, executable, serverSettings));
         var primary = first.address() + " " + server(first).port();
-        for (var zone : network.others(first)) {
+        for (var zone : others(first)) {
             servers.put(
-                    zone, new ZoneRedisProcess(processes, zone, executable, SERVER_SETTINGS + "replicaof " + primary));
+                    zone, new ZoneRedisProcess(processes, zone, executable, serverSettings + "replicaof " + primary));
         }
         // Sentinel looks for replicas when it starts, and then only every ten seconds.
         eventually("Redis replicates").untilAsserted(() -> assertReplicating(first));
         var settings = """
                 user app on >secret +hello +sentinel
-                sentinel monitor %1$s %2$s 2
-                sentinel down-after-milliseconds %1$s 5000
-                sentinel failover-timeout %1$s 10000
-                """.formatted(MASTER_NAME, primary);
-        for (var zone : network.zones()) {
+                sentinel monitor %s %s 2
+                %s
+                """.formatted(MASTER_NAME, primary, timings == Timings.SHORT ? SHORT_SENTINEL_TIMINGS : "");
+        for (var zone : zones) {
             sentinels.put(zone, new ZoneRedisProcess(processes, zone, executable, settings, "--sentinel"));
         }
     }
@@ -72,7 +88,7 @@ public final class ZoneRedis implements AutoCloseable {
     }
 
     private Map<String, String> environment(String credentials) {
-        var hosts = network.zones().stream()
+        var hosts = zones.stream()
                 .map(zone -> "redis://" + credentials + zone.address() + ":"
                         + sentinel(zone).port())
                 .collect(joining(","));
@@ -85,7 +101,7 @@ public final class ZoneRedis implements AutoCloseable {
     /** Waits until both replicas are online and every Sentinel could fail over, and returns the primary's zone. */
     public Zone awaitHealthy() {
         eventually("Redis and the Sentinels are healthy").untilAsserted(() -> {
-            assertReplicating(primaryAccordingTo(network.zones()));
+            assertReplicating(primaryAccordingTo(zones));
             for (var sentinel : sentinels.values()) {
                 var replicas = sentinel.withClient(client -> client.sentinelReplicas(MASTER_NAME));
                 assertThat(replicas)
@@ -95,7 +111,7 @@ public final class ZoneRedis implements AutoCloseable {
                 assertThat(peers).extracting(peer -> peer.get("flags")).containsExactly("sentinel", "sentinel");
             }
         });
-        return primaryAccordingTo(network.zones());
+        return primaryAccordingTo(zones);
     }
 
     /** Makes the next failover promote the replica in this zone. Otherwise, random run IDs would decide. */
@@ -105,10 +121,10 @@ public final class ZoneRedis implements AutoCloseable {
     }
 
     /** Waits until the Sentinels of the zones agree on a primary among them, and that primary accepts writes. */
-    public void awaitWritable(List<Zone> zones) {
-        eventually("Redis is writable in " + zones).untilAsserted(() -> {
-            var primary = primaryAccordingTo(zones);
-            assertThat(primary).isIn(zones);
+    public void awaitWritable(List<Zone> survivors) {
+        eventually("Redis is writable in " + survivors).untilAsserted(() -> {
+            var primary = primaryAccordingTo(survivors);
+            assertThat(primary).isIn(survivors);
             server(primary).withClient(client -> client.set("writable", "yes"));
         });
     }
@@ -129,15 +145,15 @@ public final class ZoneRedis implements AutoCloseable {
         sentinel(zone).startAgain();
     }
 
-    private Zone primaryAccordingTo(List<Zone> zones) {
-        var addresses = zones.stream()
+    private Zone primaryAccordingTo(List<Zone> observers) {
+        var addresses = observers.stream()
                 .map(zone -> sentinel(zone)
                         .withClient(client -> client.sentinelGetMasterAddrByName(MASTER_NAME))
                         .getFirst())
                 .distinct()
                 .toList();
         assertThat(addresses).as("the primaries that the Sentinels name").hasSize(1);
-        return network.zones().stream()
+        return zones.stream()
                 .filter(zone -> addresses.contains(zone.address()))
                 .findFirst()
                 .orElseThrow();
@@ -145,9 +161,13 @@ public final class ZoneRedis implements AutoCloseable {
 
     private void assertReplicating(Zone primary) {
         var replication = replication(primary);
-        for (var zone : network.others(primary)) {
+        for (var zone : others(primary)) {
             assertThat(replication).contains("port=" + server(zone).port() + ",state=online");
         }
+    }
+
+    private List<Zone> others(Zone excluded) {
+        return zones.stream().filter(zone -> !zone.equals(excluded)).toList();
     }
 
     private String replication(Zone zone) {
@@ -162,9 +182,9 @@ public final class ZoneRedis implements AutoCloseable {
         return requireNonNull(sentinels.get(zone));
     }
 
-    private static ConditionFactory eventually(String condition) {
+    private ConditionFactory eventually(String condition) {
         return await(condition)
-                .atMost(Duration.ofMinutes(3))
+                .atMost(timeout)
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptions();
     }

@@ -49,7 +49,7 @@ class ZoneChaosTest {
     void workFailsOverWithoutOverlap() throws Exception {
         try (var processes = ProcessGroup.named("incumbent-zones").open()) {
             var network = new ZoneNetwork(processes, 3);
-            try (var redis = new ZoneRedis(processes, network);
+            try (var redis = new ZoneRedis(processes, network.zones(), ZoneRedis.Timings.SHORT);
                     var postgres = new ZonePostgres(processes, network);
                     var program = new ZoneGroup(
                             processes, network.zones(), Work.PROGRAM, settings(Work.PROGRAM, postgres, redis));
