@@ -67,7 +67,7 @@ test-all: check $(BUILT) ## Run make check, make test and make test-extended, wi
 	@SLICE=all scripts/test all
 test-repeat: $(BUILT) ## Look for flaky tests: repeat TESTS beside starting processes until one fails. ROUNDS=20
 	@scripts/test repeat
-test-release: ## Run the release tests: mvn verify, other third-party versions, packages and older upgrades
+test-release: ## Run the release tests: mvn verify, other third-party versions, packages, older upgrades and Patroni
 	@scripts/test-release
 test-native: $(BUILT) ## Run all process tests against the native binary, building it if necessary
 	@scripts/test native
@@ -81,6 +81,8 @@ test-packages: $(BUILT) ## Build the clients' packages, and run the first exampl
 	@scripts/test packages
 test-socket-io: $(BUILT) ## Test step-downs under load with Express and socket.io behind the proxy. Requires Node.js
 	@scripts/test socket-io
+test-patroni: $(BUILT) ## Partition the zone of both primaries, under Patroni and Sentinel. Requires root
+	@scripts/test patroni
 test-browser: $(BUILT) ## Test the web UI in Chromium. CHROMIUM=path SHOTS=directory
 	@scripts/test browser
 test-upgrades: $(BUILT) ## Test upgrades from and rollbacks to earlier releases

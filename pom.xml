@@ -68,7 +68,7 @@
     <!-- The tests that `make test` leaves out. scripts/test has a suite for each of these tags. -->
     <test.tags/>
     <test.tags.excluded>
-      extended | programs | images | helm | kube | browser | upgrades | smoke | packages | socket-io
+      extended | programs | images | helm | kube | browser | upgrades | smoke | packages | socket-io | patroni
     </test.tags.excluded>
 
     <!-- Configured here because a junit-platform.properties file would shadow the one that Quarkus provides. The

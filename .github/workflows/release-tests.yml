@@ -20,14 +20,16 @@ jobs:
       - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # The upgrade tests build earlier releases.
-      - uses: actions/setup-java@v5
+      # The Patroni test builds the native binary.
+      - uses: graalvm/setup-graalvm@v1
         with:
-          distribution: temurin
+          distribution: mandrel
           java-version: "25"
-          cache: maven
+          github-token: ${{ github.token }}
       - uses: mamba-org/setup-micromamba@v2
-      - run: .ci/install-packages tests platforms
-      - run: make test-release SLICE=all
+      - run: .ci/install-packages tests native platforms patroni
+      # The Patroni test creates network namespaces, which requires root.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" make test-release SLICE=all
       - uses: actions/upload-artifact@v6
         if: failure()
         with:

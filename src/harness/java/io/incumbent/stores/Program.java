@@ -26,8 +26,12 @@ public enum Program {
     REDIS_SERVER("redis-server"),
     REDIS_CLI("redis-cli"),
     CADDY("caddy"),
+    ETCD("etcd"),
     HAPROXY("haproxy"),
     NGINX("nginx"),
+    PATRONI("patroni"),
+    /** Part of a complete PostgreSQL installation. The embedded one lacks pg_basebackup and pg_rewind. */
+    PG_CTL("pg_ctl"),
     PROMETHEUS("prometheus"),
     PROMTOOL("promtool"),
     PSQL("psql"),

@@ -31,7 +31,12 @@ final class ZoneGroup implements AutoCloseable {
     private final List<ZoneMember> members = new ArrayList<>();
 
     ZoneGroup(ProcessGroup processes, List<Zone> zones, Work work, Map<String, String> settings) throws IOException {
-        this.name = work.name().toLowerCase(Locale.ROOT);
+        this(work.name().toLowerCase(Locale.ROOT), processes, zones, work, settings);
+    }
+
+    ZoneGroup(String name, ProcessGroup processes, List<Zone> zones, Work work, Map<String, String> settings)
+            throws IOException {
+        this.name = name;
         var groupSettings = InstanceCluster.withOverrides(settings, Map.of("INCUMBENT_ELECTION_GROUP", name));
         for (var zone : zones) {
             members.add(new ZoneMember(processes, zone, work, groupSettings));
@@ -100,6 +105,12 @@ final class ZoneGroup implements AutoCloseable {
             resumed = step;
         }
         return resumed.isAfter(since) ? Duration.between(since, resumed) : Duration.ZERO;
+    }
+
+    void awaitIdle(Zone zone) {
+        eventually("no work in " + zone)
+                .untilAsserted(
+                        () -> assertThat(isWorking(zone)).as(this::describe).isFalse());
     }
 
     boolean isWorking(Zone zone) {

@@ -9,6 +9,7 @@ import io.incumbent.stores.Zone;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,16 +48,21 @@ final class ZoneMember implements AutoCloseable {
 
     /** Starts the instance, and the application unless it is still running. */
     void start() throws IOException {
-        instances.add(work == Work.SESSION ? startWithSession() : startWithProgram());
+        start(Duration.ofSeconds(1));
+    }
+
+    /** Like {@link #start()}, with the time for which a program may keep working after SIGTERM. */
+    void start(Duration stopTimeout) throws IOException {
+        instances.add(work == Work.SESSION ? startWithSession() : startWithProgram(stopTimeout));
         forwards.add(zone.forward(instance().httpPort()));
     }
 
-    private InstanceProcess startWithProgram() throws IOException {
+    private InstanceProcess startWithProgram(Duration stopTimeout) throws IOException {
         return cluster.run(
                 Map.of("WORK_LOG", workLog.toString()),
                 "run",
                 "--http",
-                "--stop-timeout=1s",
+                "--stop-timeout=" + stopTimeout.toSeconds() + "s",
                 "--",
                 "sh",
                 "-c",
