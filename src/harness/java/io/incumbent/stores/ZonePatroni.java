@@ -19,10 +19,14 @@ import org.awaitility.core.ConditionFactory;
 public final class ZonePatroni implements AutoCloseable {
 
     /** When the former primary stopped accepting connections, and when its successor began to accept writes. */
-    public record Failover(Instant demoted, Instant promoted) {}
+    public record Failover(Instant demoted, boolean byWatchdog, Instant promoted) {}
+
+    /** Patroni's default: the lock's TTL minus a safety margin of five seconds. */
+    private static final Duration WATCHDOG_TIMEOUT = Duration.ofSeconds(25);
 
     private final List<ZonePatroniMember> members = new ArrayList<>();
     private ZonePatroniMember primary;
+    private Instant lockRenewed = Instant.now();
 
     /** Starts with the primary in the first zone. The servers are stopped when the process group closes. */
     public ZonePatroni(ProcessGroup processes, List<Zone> zones) throws IOException {
@@ -63,13 +67,23 @@ public final class ZonePatroni implements AutoCloseable {
         eventually("Patroni renews its lock")
                 .untilAsserted(() ->
                         assertThat(primary.lockRenewals()).as(this::describe).isGreaterThan(renewals));
+        lockRenewed = Instant.now();
     }
 
-    /** Waits until Patroni has replaced a partitioned primary, and verifies that it stopped that primary first. */
+    /**
+     * Waits until Patroni has replaced a primary that was partitioned after {@link #awaitLockRenewal}.
+     *
+     * <p>A busy Patroni can postpone the demotion by a whole cycle, until after the promotion. Its watchdog prevents
+     * that by resetting the host. The zones have no watchdog device, so this method stops PostgreSQL in its place.
+     */
     public Failover awaitFailover() {
-        eventually("Patroni demotes the primary")
-                .untilAsserted(() ->
-                        assertThat(primary.isWritable()).as(this::describe).isFalse());
+        var watchdogExpiry = lockRenewed.plus(WATCHDOG_TIMEOUT);
+        eventually("Patroni demotes the primary, or its watchdog expires")
+                .until(() -> !primary.isWritable() || Instant.now().isAfter(watchdogExpiry));
+        boolean byWatchdog = primary.isWritable();
+        if (byWatchdog) {
+            primary.crash();
+        }
         var demoted = Instant.now();
         assertThat(writable())
                 .as(() -> "the guarantees assume that the former primary stops before the promotion\n" + describe())
@@ -77,7 +91,7 @@ public final class ZonePatroni implements AutoCloseable {
         eventually("Patroni promotes a replica")
                 .untilAsserted(() -> assertThat(writable()).as(this::describe).hasSize(1));
         primary = writable().getFirst();
-        return new Failover(demoted, Instant.now());
+        return new Failover(demoted, byWatchdog, Instant.now());
     }
 
     private List<ZonePatroniMember> writable() {

@@ -10,7 +10,7 @@ import java.util.Map;
 /** Patroni and its PostgreSQL server in one zone. */
 final class ZonePatroniMember implements AutoCloseable {
 
-    /** Sets no timing. The watchdog is off, because it would reset the host if Patroni were killed. */
+    /** Sets no timing. The watchdog is off, because it would reset the host that runs the test. */
     private static final String CONFIGURATION = """
             scope: incumbent
             name: %1$s
@@ -42,10 +42,12 @@ final class ZonePatroniMember implements AutoCloseable {
               parameters:
                 unix_socket_directories: ""
                 fsync: "off"
+                logging_collector: "on"
             """;
 
     private final Zone zone;
     private final TcpProxy forward;
+    private final Path data;
     private final Path log;
 
     /** Starts Patroni. It is killed, and PostgreSQL is stopped, when the process group closes. */
@@ -55,7 +57,7 @@ final class ZonePatroniMember implements AutoCloseable {
         this.zone = zone;
         this.forward = zone.forward(Ports.free());
         // The process group looks for postmaster.pid only in its immediate subdirectories.
-        var data = processes.directory().resolve("patroni-" + zone);
+        this.data = processes.directory().resolve("patroni-" + zone);
         this.log = Path.of(data + ".log");
         var configuration = Files.writeString(
                 Path.of(data + ".yaml"),
@@ -86,6 +88,11 @@ final class ZonePatroniMember implements AutoCloseable {
         } catch (IllegalStateException _) {
             return false; // The server is not accepting connections.
         }
+    }
+
+    /** Stops PostgreSQL without a checkpoint. Patroni keeps running. */
+    void crash() {
+        PostgresDataDirectory.of(data).stop("immediate");
     }
 
     /** Returns how often Patroni has renewed the leader lock, which it does once per {@code loop_wait}. */

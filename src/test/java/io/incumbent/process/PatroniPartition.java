@@ -46,7 +46,7 @@ final class PatroniPartition implements AutoCloseable {
 
     /** Starts a group with one instance in the zone of the primaries, and two outside it. */
     void startGroup(boolean leaderInside, OutageSettings outage, Duration ttl) throws IOException {
-        // A partitioned primary runs for at most 20 seconds. For a standby to be elected there, a longer TTL must have
+        // A partitioned primary runs for about 20 seconds. For a standby to be elected there, a longer TTL must have
         // begun to run out before the partition.
         var outside = leaderInside || ttl.toSeconds() < 20 ? replicaZones : earlyZones;
         var zones = List.of(isolated, outside.getFirst(), outside.getLast());
@@ -106,8 +106,8 @@ final class PatroniPartition implements AutoCloseable {
 
         var failover = patroni.awaitFailover();
         redis.awaitWritable(replicaZones);
-        System.out.println("chaos demotedMs=" + millisUntil(failover.demoted()) + " promotedMs="
-                + millisUntil(failover.promoted()) + " bothWritableMs=" + millisUntil(Instant.now()));
+        System.out.println("chaos demotedMs=" + millisUntil(failover.demoted()) + " byWatchdog=" + failover.byWatchdog()
+                + " promotedMs=" + millisUntil(failover.promoted()) + " bothWritableMs=" + millisUntil(Instant.now()));
         placements.forEach(placement -> assertWorkedInIsolation(placement, arranged));
         groups().forEach(group -> awaitWorkInHealthyZone(group, failover.promoted()));
     }
