@@ -21,6 +21,7 @@ final class ZoneEtcd {
                     .wrap(
                             Program.ETCD.path(),
                             "--name=" + zone,
+                            "--enable-v2",
                             "--data-dir=" + files,
                             "--initial-cluster=" + cluster,
                             "--listen-peer-urls=" + peerUrl(zone),

@@ -10,14 +10,19 @@ import java.util.Map;
 /** Patroni and its PostgreSQL server in one zone. */
 final class ZonePatroniMember implements AutoCloseable {
 
-    /** Sets no timing. The watchdog is off, because it would reset the host that runs the test. */
+    /**
+     * Sets no timing. The watchdog is off, because it would reset the host that runs the test.
+     *
+     * <p>It uses version 2 of etcd's API. With version 3, Patroni 3.0 renews its lock without checking the owner, so a
+     * former primary can take the lock from its successor when the partition ends.
+     */
     private static final String CONFIGURATION = """
             scope: incumbent
             name: %1$s
             restapi:
               listen: %2$s:8008
               connect_address: %2$s:8008
-            etcd3:
+            etcd:
               hosts: %3$s
             watchdog:
               mode: "off"
