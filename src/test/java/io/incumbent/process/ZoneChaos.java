@@ -108,12 +108,6 @@ record ZoneChaos(ZoneNetwork network, ZonePostgres postgres, ZoneRedis redis, Li
         var stopped = Instant.now();
         restart(fault, Phase.OUTAGE, zone);
         sleepUntil(stopped.plus(fault.outage()));
-        if (fault.isolatesBothPrimaries()) {
-            // Both stores are about to lose acknowledged writes, which the guarantees do not cover. The last renewal
-            // must therefore expire before the promotion, and the terms of the partitioned zone may be issued again.
-            sleepUntil(stopped.plus(TTL));
-            auditAndClearWorkLogs();
-        }
         postgres.promoteReplica();
     }
 

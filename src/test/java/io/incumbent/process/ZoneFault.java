@@ -30,9 +30,12 @@ record ZoneFault(
 
     static final int FAILING = 0;
 
-    /** The leader keeps both primaries until it has forgotten the standbys, and then loses PostgreSQL. */
+    /**
+     * The leader keeps both primaries until it has forgotten the standbys, and then loses PostgreSQL. The replica is
+     * promoted immediately, while the leader's last renewal is still valid.
+     */
     static final ZoneFault ISOLATED_LEADER =
-            new ZoneFault(Kind.PARTITION, FAILING, FAILING, 1, FAILING, ttls(2.9), ttls(1), List.of());
+            new ZoneFault(Kind.PARTITION, FAILING, FAILING, 1, FAILING, ttls(2.9), Duration.ZERO, List.of());
 
     enum Kind {
         /** The zone keeps running, but cannot reach the others. */
@@ -114,11 +117,6 @@ record ZoneFault(
 
     private static Duration ttls(double count) {
         return Duration.ofMillis(Math.round(count * ZoneChaos.TTL.toMillis()));
-    }
-
-    /** Returns whether both primaries keep acknowledging writes that the failover then discards. */
-    boolean isolatesBothPrimaries() {
-        return kind == Kind.PARTITION && postgres == FAILING && redis == FAILING;
     }
 
     List<Restart> restartsIn(Phase phase) {
