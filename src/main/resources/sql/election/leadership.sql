@@ -60,7 +60,8 @@ UPDATE leadership l
 --
 -- An inherited row is claimed after its wait, unless the witness matches, in which case the candidate can confirm the
 -- timeline instead. The skip counts from the row, not from the term in Redis, which may itself include a skip.
--- Otherwise, a later promotion that finds only the row could issue a lower term.
+-- Otherwise, a later promotion that finds only the row could issue a lower term. In maintenance mode, the holder of an
+-- inherited row may claim it, because it would have resumed its term if there had been no promotion.
 WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
 server AS MATERIALIZED (SELECT CASE WHEN :reads_timeline THEN incumbent_timeline() END AS current_timeline),
 cordon AS MATERIALIZED (
@@ -99,7 +100,8 @@ claimed AS (
                 WHEN l.released_at IS NOT NULL AND NOT coalesce(
                          l.successor <> excluded.instance AND l.reservation < interval '1 minute'
                          AND clock_timestamp() BETWEEN l.released_at AND l.released_at + l.reservation, false)
-                  OR l.paused_by IS NULL AND l.expires_at <= excluded.elected_at
+                  OR (l.paused_by IS NULL OR l.instance = excluded.instance AND l.timeline <> excluded.timeline)
+                     AND l.expires_at <= excluded.elected_at
                 THEN pg_try_advisory_xact_lock(hashtextextended(l.group_name, 'leadership'::regclass::oid::bigint)) END
     RETURNING l.*),
 closed AS (
@@ -119,6 +121,7 @@ gap AS (
     INSERT INTO leadership_gap (group_name, term, began_at, ended_at, ended_by, instance, hostname, renewed_at, cause)
     SELECT c.group_name, b.term, over.at, c.elected_at, c.term, b.instance, b.hostname, b.renewed_at,
            CASE WHEN alive.since - greatest(over.at, alive.until) > (c.elected_at - over.at) / 2 THEN 'not_running'
+                WHEN b.timeline <> nullif(c.timeline, :confirmed_timeline) THEN 'promotion'
                 ELSE coalesce((SELECT h.lost_reason FROM leadership_history h
                                 WHERE h.group_name = b.group_name AND h.term = b.term), 'expired') END
       FROM claimed c JOIN before b USING (group_name),
@@ -240,11 +243,8 @@ SELECT CASE WHEN EXISTS (SELECT FROM leader) THEN 'HELD'
             THEN 'INHERITED' ELSE 'FREE' END AS state;
 
 -- name: release
--- Releases the term that the bid holds. It follows the upsert that marks the bid as released. A term that
--- cannot resume after a promotion ended when it expired.
-WITH clock AS MATERIALIZED (
-    SELECT least(clock_timestamp(), (SELECT expires_at FROM leadership
-                                      WHERE group_name = :group_name AND bid = :bid AND :reason = 'expired')) AS at),
+-- Releases the term that the bid holds. It follows the upsert that marks the bid as released.
+WITH clock AS MATERIALIZED (SELECT clock_timestamp() AS at),
 released AS (
     UPDATE leadership l
        SET released_at = clock.at, successor = nullif(:successor, ''), reservation = :reservation_ms * interval '1 ms'

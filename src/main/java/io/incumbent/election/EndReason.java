@@ -20,10 +20,7 @@ public enum EndReason {
     FAILED,
     /** The application session that the term belonged to ended, or no session was ready to take the term. */
     DETACHED,
-    /**
-     * The term expired because it was not renewed. The next leader records this reason, or the leader itself if it
-     * cannot resume after a promotion of PostgreSQL.
-     */
+    /** The term expired because it was not renewed. The next leader records this reason. */
     EXPIRED,
     /** Another instance holds a higher term. */
     SUPERSEDED,

@@ -110,7 +110,9 @@ record LeadershipTable(
             if (successor != null && !successor.equals(identity.instance())) {
                 return new TermResponse.Reserved(Duration.ofMillis(result.getLong("reserved_millis")));
             }
-            if (successor == null && result.getBoolean("paused") && !row.get().released()) {
+            boolean continues =
+                    isInherited(result) && row.get().record().instance().equals(identity.instance());
+            if (successor == null && result.getBoolean("paused") && !row.get().released() && !continues) {
                 return new TermResponse.Reserved(PAUSED_RETRY_DELAY);
             }
             if (isInherited(result)) {

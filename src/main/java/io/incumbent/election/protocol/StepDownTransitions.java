@@ -138,7 +138,14 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
 
     private Step advance(SteppingDown role, long now) {
         return switch (role.phase()) {
-            case DRAINING -> enter(role, StepDownPhase.RELEASING_TERM, now);
+            // An expired term is not released, because that would allow a failover in maintenance mode.
+            case DRAINING ->
+                enter(
+                        role,
+                        role.reason() == EndReason.EXPIRED
+                                ? StepDownPhase.RELEASING_LEASE
+                                : StepDownPhase.RELEASING_TERM,
+                        now);
             case RELEASING_TERM -> enter(role, StepDownPhase.RELEASING_LEASE, now);
             case RELEASING_LEASE -> role.stopping() ? Step.to(new Stopped(role.bid())) : Step.to(toStandby(role, now));
         };

@@ -156,15 +156,15 @@
  * <ul>
  *   <li>The leader is still trusted, so it has not been replaced.
  *   <li>Or Redis <em>vouches</em>: it grants the lease with the witness that is stored in the row. The witness consists
- *       of the server's replication ID, an epoch that changes when the copy of the term is lost, and the number of
- *       replicas. A primary that has been replaced keeps its ID, so there is no witness while a replica is missing. A
+ *       of the server's replication ID and an epoch that changes when the copy of the term is lost. A primary that has
+ *       been replaced keeps its ID, so there is no witness while a replica is missing, and a new one when it returns. A
  *       leader with {@link Timing.RedisOutage#RIDE_THROUGH} can act without the lease, so it clears the epoch.
  * </ul>
  *
- * <p>Without evidence, a leader steps down, and a candidate keeps the lease and repeats its claim. PostgreSQL grants
- * that claim one TTL after the timeline was first seen, even if the row is released. It uses the longest TTL in the
- * group, and adds one million to the row's term for each timeline in between. A leader does not hand over while its row
- * is inherited, because the successor could have to wait.
+ * <p>Without evidence, a leader steps down without releasing its term, and a candidate keeps the lease and repeats its
+ * claim. PostgreSQL grants that claim one TTL after the timeline was first seen, even if the row is released. It uses
+ * the longest TTL that it knows in the group, and adds one million to the row's term for each timeline in between. A
+ * leader does not hand over while its row is inherited, because the successor could have to wait.
  *
  * <p>Nothing is inherited if the row or the server has no timeline, or if the lease is in PostgreSQL.
  *

@@ -22,6 +22,7 @@ record LeaseReply(List<String> fields) {
     private static final int RESERVATION_MILLIS = 9;
     private static final int REPLICATION = 10;
     private static final int EPOCH = 11;
+    private static final int SYNCHRONIZATIONS = 12;
 
     /** What PTTL returns for a key that does not exist. */
     private static final int PTTL_KEY_MISSING = -2;
@@ -92,6 +93,11 @@ record LeaseReply(List<String> fields) {
     /** Returns a value that has stayed the same for as long as the cached term has been complete, if there is one. */
     Optional<String> epoch() {
         return Optional.of(fields.get(EPOCH)).filter(epoch -> !epoch.isEmpty());
+    }
+
+    /** Returns how often replicas have connected, or an empty string if that was not requested or is unknown. */
+    String synchronizations() {
+        return fields.get(SYNCHRONIZATIONS);
     }
 
     /**

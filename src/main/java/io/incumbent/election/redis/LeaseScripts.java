@@ -122,12 +122,19 @@ final class LeaseScripts {
             """
             local reports_replicas = false
 
+            local function synchronizations()
+              local stats = reports_replicas and redis.pcall('INFO', 'stats')
+              if type(stats) ~= 'string' then return '' end
+              local full, partial = string.match(stats, 'sync_full:(%d+)'), string.match(stats, 'sync_partial_ok:(%d+)')
+              return full and partial and full .. '+' .. partial or ''
+            end
+
             local function describe(granted, publish_error, reservation)
               local value = read_lease()
               local copy = read_copy()
               return {granted, string.sub(value or '', 1, ${maxLength}), lease_pttl(),
                   copy.term, copy.bid, copy.hostname, copy.since, copy.problem, publish_error or '', reservation or 0,
-                  reports_replicas and replication() or '', copy.epoch}
+                  reports_replicas and replication() or '', copy.epoch, synchronizations()}
             end
             """.replace("${maxLength}", Integer.toString(LeaseValue.MAX_LENGTH));
 

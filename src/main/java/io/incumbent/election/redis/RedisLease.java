@@ -113,7 +113,9 @@ public final class RedisLease implements LeaseStore {
         }
         var state = toLeaseState(reply);
         if (reply.isGranted()) {
-            var witness = reply.epoch().flatMap(epoch -> counter.flatMap(it -> it.witness(reply.replication(), epoch)));
+            var witness = reply.epoch()
+                    .flatMap(epoch ->
+                            counter.flatMap(it -> it.witness(reply.replication(), reply.synchronizations(), epoch)));
             return new LeaseResponse.Granted(state.highestTerm(), witness);
         }
         if (reply.reservation().isPositive()) {

@@ -84,10 +84,10 @@ public final class ReplicaCounter {
     }
 
     /** Returns the witness for a grant of the lease, after {@link #onReport} has evaluated the same report. */
-    public Optional<String> witness(String report, String epoch) {
+    public Optional<String> witness(String report, String synchronizations, String epoch) {
         return ReplicationInfo.parse(report)
-                .filter(ReplicationInfo::identifiesServer)
-                .flatMap(info -> replicas.witness(info.id(), epoch, info.respondingReplicas()));
+                .filter(info -> info.identifiesServer() && !synchronizations.isEmpty())
+                .flatMap(info -> replicas.witness(info.id(), epoch, synchronizations, info.respondingReplicas()));
     }
 
     /** Waits for one more replica than is known. WAIT returns as soon as there is one, or else at its timeout. */

@@ -74,6 +74,6 @@ enum Blocker {
 
     /** Returns whether this condition also prevents a running leader from renewing its term. */
     boolean preventsRenewal() {
-        return this == REDIS_UNREACHABLE || this == DATABASE_UNREACHABLE;
+        return this == REDIS_UNREACHABLE || this == DATABASE_UNREACHABLE || this == PROMOTION;
     }
 }

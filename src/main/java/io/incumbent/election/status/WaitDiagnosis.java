@@ -183,6 +183,12 @@ public final class WaitDiagnosis implements TransitionListener {
     }
 
     private Optional<Wait> waitWhilePaused() {
+        // Only the former leader gets this rejection in maintenance mode, and it is elected after the wait.
+        if (lastRejection
+                .filter(rejection -> rejection.code() == Code.PROMOTION)
+                .isPresent()) {
+            return Optional.empty();
+        }
         return pause.get()
                 .flatMap(current -> indefiniteWait(
                         Code.PAUSED,

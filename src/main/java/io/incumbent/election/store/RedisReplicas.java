@@ -68,10 +68,12 @@ public final class RedisReplicas {
      *
      * @param serverId changes whenever Redis restarts or fails over
      * @param epoch changes whenever Redis loses its copy of the term
+     * @param synchronizations changes whenever a replica connects, which may have been a primary in the meantime
      */
-    public synchronized Optional<String> witness(String serverId, String epoch, int responding) {
+    public synchronized Optional<String> witness(
+            String serverId, String epoch, String synchronizations, int responding) {
         return responding >= expected().orElse(0)
-                ? Optional.of(serverId + " " + epoch + " " + responding)
+                ? Optional.of(String.join(" ", serverId, epoch, synchronizations, Integer.toString(responding)))
                 : Optional.empty();
     }
 

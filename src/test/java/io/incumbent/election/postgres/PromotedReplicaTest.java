@@ -83,6 +83,18 @@ class PromotedReplicaTest {
     }
 
     @Test
+    void historyNamesPromotionAsCauseOfGap() {
+        var database = inheritedFrom(2);
+        database.instance("b").writeHeartbeat();
+        database.instance("b").read();
+        database.advanceTime("1 minute");
+
+        database.instance("b").claimOrFail(1);
+
+        assertThat(database.rows("SELECT cause FROM leadership_gap")).containsExactly("promotion");
+    }
+
+    @Test
     void waitCoversLongestTtlOfInstancesThatMayHaveLed() {
         var database = inheritedFrom(2);
         withTtl(database, "long-gone", Duration.ofMinutes(30)).writeHeartbeat();
@@ -94,17 +106,6 @@ class PromotedReplicaTest {
 
         withTtl(database, "slower", Duration.ofMinutes(20)).read();
         assertThat(database.rows("SELECT promotion_wait FROM leadership")).containsExactly("00:20:00");
-    }
-
-    @Test
-    void outageOfTermThatCannotResumeBeginsAtItsExpiry() {
-        var database = inheritedFrom(2);
-        database.advanceTime("1 minute");
-
-        database.instance("a").release(1, EndReason.EXPIRED);
-
-        assertThat(database.rows("SELECT released_at = expires_at FROM leadership"))
-                .containsExactly("t");
     }
 
     private static LeadershipStoreFixture inheritedFrom(int timeline) {

@@ -1,6 +1,7 @@
 package io.incumbent.election.postgres;
 
 import static io.incumbent.election.postgres.LeadershipStoreContract.OUR_BID;
+import static io.incumbent.election.postgres.LeadershipStoreContract.OUR_NEXT_BID;
 import static io.incumbent.election.postgres.LeadershipStoreContract.THEIR_BID;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -90,6 +91,18 @@ public interface PromotionContract {
     @Test
     default void repeatedClaimDoesNotReviveInheritedTerm() {
         assertThat(storeAfterWait().claim(OUR_BID, Term.NONE)).isInstanceOf(Inherited.class);
+    }
+
+    @Test
+    default void onlyHolderOfInheritedRowMayClaimInMaintenanceMode() {
+        var store = promotedStore();
+        store.setPaused(true);
+        store.advanceTime(store.ttl());
+        assertThat(store.claim(OUR_NEXT_BID, Term.NONE)).isInstanceOf(Inherited.class);
+        store.advanceTime(store.ttl());
+
+        assertThat(store.claim(THEIR_BID, Term.NONE)).isInstanceOf(TermResponse.Reserved.class);
+        assertThat(term(store.claim(OUR_NEXT_BID, Term.NONE))).isEqualTo(1_000_001);
     }
 
     @Test

@@ -159,14 +159,17 @@ class ReplicatedRedisTest {
     }
 
     @Test
-    void formerPrimaryHasNoWitnessAfterItsReplicaIsPromoted() {
+    void formerPrimaryHasNoWitnessUntilItsPromotedReplicaReturnsAndThenAnother() {
         try (var replica = startReplica()) {
             var leader = new Leader("+wait", OptionalInt.empty());
-            await().until(() -> leader.renew().isPresent() && leader.replicas.mostSeen() == 1);
+            leader.renewUntil(() -> leader.replicas.mostSeen() == 1);
+            var before = await().until(leader::renew, Optional::isPresent);
 
             replica.withClient(Jedis::slaveofNoOne);
-
             await().until(() -> leader.renew().isEmpty());
+
+            replica.withClient(redis -> redis.slaveof("127.0.0.1", primary.port()));
+            assertThat(await().until(leader::renew, Optional::isPresent)).isNotEqualTo(before);
         }
     }
 

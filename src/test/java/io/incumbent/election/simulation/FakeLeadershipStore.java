@@ -134,7 +134,9 @@ final class FakeLeadershipStore {
                     : new TermResponse.Reserved(reservationRemaining.get());
         }
         long pauseReadTime = bug == PlantedBug.PAUSE_READ_BEFORE_A_WAIT ? realTime - 1_000_000_000 : realTime;
-        boolean blockedByPause = bug == PlantedBug.PAUSE_BLOCKS_ALL_CLAIMS ? !isReservedFor(bid) : hasUnreleasedTerm();
+        boolean blockedByPause = bug == PlantedBug.PAUSE_BLOCKS_ALL_CLAIMS
+                ? !isReservedFor(bid)
+                : hasUnreleasedTerm() && !holdsInheritedRow(bid);
         if (blockedByPause && pausedAt.filter(at -> pauseReadTime - at >= 0).isPresent()) {
             return new TermResponse.Reserved(Duration.ofSeconds(1));
         }
@@ -170,7 +172,14 @@ final class FakeLeadershipStore {
      * unreleased term.
      */
     boolean mayClaim(Bid bid) {
-        return pausedAt.isEmpty() || !hasUnreleasedTerm() || (row != null && row.isHeldBy(bid));
+        return pausedAt.isEmpty()
+                || !hasUnreleasedTerm()
+                || (row != null && row.isHeldBy(bid))
+                || holdsInheritedRow(bid);
+    }
+
+    private boolean holdsInheritedRow(Bid bid) {
+        return row != null && row.record.instance().equals(bid.instance()) && timeline.isInherited(row.lineage);
     }
 
     boolean hasUnreleasedTerm() {

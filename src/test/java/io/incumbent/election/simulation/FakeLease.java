@@ -28,6 +28,7 @@ final class FakeLease {
     private Keys replica = Keys.NONE;
     private long grantCount;
     private String serverId = "1";
+    private int synchronizations;
 
     FakeLease(Ticker clock, PlantedBug bug) {
         this.clock = clock;
@@ -111,6 +112,14 @@ final class FakeLease {
 
     String serverId() {
         return serverId;
+    }
+
+    String synchronizations() {
+        return Integer.toString(synchronizations);
+    }
+
+    void onReplicaConnected() {
+        synchronizations++;
     }
 
     Optional<String> epoch() {

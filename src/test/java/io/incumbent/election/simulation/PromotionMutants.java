@@ -40,21 +40,34 @@ final class PromotionMutants {
             new CoreMutant(
                     "lets a Redis primary vouch without its replicas",
                     "store/RedisReplicas",
-                    "responding >= expected().orElse(0) ? Optional.of(serverId + \" \" + epoch + \" \" + responding)",
-                    "true ? Optional.of(serverId + epoch)",
+                    "responding >= expected().orElse(0) ? Optional.of(String.join(\" \", serverId, epoch,"
+                            + " synchronizations, Integer.toString(responding)))",
+                    "true ? Optional.of(serverId + epoch + synchronizations)",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "lets a Redis primary vouch after its replicas have returned",
+                    "store/RedisReplicas",
+                    "serverId, epoch, synchronizations,",
+                    "serverId, epoch,",
                     Invariant.P1_AT_MOST_ONE_LEADER),
             new CoreMutant(
                     "lets Redis vouch after it has lost its copy of the term",
                     "store/RedisReplicas",
-                    "serverId + \" \" + epoch + \" \" + responding",
-                    "serverId + responding",
+                    "serverId, epoch, synchronizations,",
+                    "serverId, synchronizations,",
                     Invariant.P1_AT_MOST_ONE_LEADER),
             new CoreMutant(
                     "lets Redis vouch after a failover",
                     "store/RedisReplicas",
-                    "serverId + \" \" + epoch + \" \" + responding",
-                    "epoch + responding",
-                    Invariant.P1_AT_MOST_ONE_LEADER));
+                    "serverId, epoch, synchronizations,",
+                    "epoch, synchronizations,",
+                    Invariant.P1_AT_MOST_ONE_LEADER),
+            new CoreMutant(
+                    "releases a term that cannot resume, even in maintenance mode",
+                    "protocol/StepDownTransitions",
+                    "role.reason() == EndReason.EXPIRED",
+                    "false",
+                    Invariant.NO_FAILOVER_WHILE_PAUSED));
 
     private PromotionMutants() {}
 }

@@ -104,7 +104,7 @@ final class PromotionScripts {
         requireRecoveryFrom(former);
     }
 
-    /** The partition moves, so a Redis primary that has been replaced is used again, without its replicas. */
+    /** The partition moves, so a Redis primary that has been replaced is used again. Its replicas may return. */
     void returnToReplacedRedis() {
         simulation.zones().placeRedis(0, List.of(1, 2));
         var leader = settle();
@@ -113,8 +113,12 @@ final class PromotionScripts {
         leader.pause();
         redis.changeServerId();
         var successor = isolateNextLeader(leader);
-        simulation.zones().placeRedis(0, List.of());
         stores.rollBackRedis(() -> redis.become(formerPrimary));
+        if (random.nextBoolean()) {
+            redis.onReplicaConnected();
+        } else {
+            simulation.zones().placeRedis(0, List.of());
+        }
         stores.promotePostgresReplica(replicatedAt);
         leader.resume(true);
         requireRecoveryFrom(successor);
@@ -171,6 +175,19 @@ final class PromotionScripts {
         simulation.runUntil(
                 now() + 6 * ttl.toNanos(), () -> !leader.verifiedRecord().equals(record));
         require(leader.verifiedRecord().equals(record), Invariant.P11_WORK_CONTINUES, leader + " was interrupted");
+    }
+
+    /** In maintenance mode, only the leader whose term cannot resume may start the next one. */
+    void promoteInMaintenanceMode() {
+        var leader = settle();
+        stores.leadershipStore().setPaused(true, now());
+        simulation.runFor(ROUND_TRIP);
+        redis.changeServerId();
+        leader.setPartitioned(Store.REDIS, true);
+        promoteAfterOutage();
+        leader.setPartitioned(Store.REDIS, false);
+        simulation.runUntil(now() + 30 * ttl.toNanos(), this::hasLeader);
+        require(recovery.leader() == leader, Invariant.NO_FAILOVER_WHILE_PAUSED, leader + " was replaced");
     }
 
     /** A handover that begins before the leader has noticed the promotion does not make the successor wait. */

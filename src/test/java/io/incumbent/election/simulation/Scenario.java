@@ -163,7 +163,7 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             promotion("promotion-repeated", 16, new Drawn(PLAIN, false), PromotionScripts::promoteRepeatedly),
             promotion(
                     "promotion-replaced-redis",
-                    4,
+                    8,
                     new Drawn(NEEDS_LEASE, false),
                     PromotionScripts::returnToReplacedRedis),
             promotion(
@@ -175,6 +175,7 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             promotion("promotion-claim", 6, new Drawn(NEEDS_LEASE, false), PromotionScripts::claimWhileRedisVouches),
             promotion(
                     "promotion-ride-through", 4, new Drawn(PLAIN, false, true), PromotionScripts::rideThroughPromotion),
+            promotion("promotion-paused", 4, new Drawn(PLAIN, false), PromotionScripts::promoteInMaintenanceMode),
             promotion("promotion-handover", 4, new Drawn(PLAIN, false), PromotionScripts::handOverAfterPromotion),
             work(
                     "work-swarm",
