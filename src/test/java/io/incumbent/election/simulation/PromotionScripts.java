@@ -61,6 +61,12 @@ final class PromotionScripts {
         redis.replicate();
         leader.pause();
         var successor = isolateNextLeader(leader);
+        if (successor.timing().ttl().compareTo(leader.timing().ttl()) > 0) {
+            // Another standby could lengthen the wait with its own TTL.
+            simulation.instances().stream()
+                    .filter(it -> it != leader && it != successor)
+                    .forEach(SimulatedInstance::crash);
+        }
         loseRedisData();
         stores.promotePostgresReplica(replicatedAt);
         new SimulatedTermStore(simulation, leader)

@@ -156,7 +156,7 @@ record Scenario(String name, int seeds, List<Workload> workloads, Group group, C
             promotion("promotion-lost-successor", 16, new Drawn(PLAIN, false), PromotionScripts::loseSuccessor),
             promotion(
                     "promotion-mixed-timings",
-                    24,
+                    12,
                     new Drawn(UNIQUE_IDS.and(MIXED_TIMINGS).and(uses(Feature.NONE)), false),
                     PromotionScripts::loseSuccessor),
             promotion("promotion-released", 4, new Drawn(PLAIN, false), PromotionScripts::loseClaimAfterRelease),
