@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatObject;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.process.OutageGroup.Work;
 import io.incumbent.stores.ProcessGroup;
 import io.incumbent.stores.Zone;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import org.awaitility.core.ConditionFactory;
 
@@ -59,9 +61,19 @@ final class ZoneGroup implements AutoCloseable {
         for (var member : members) {
             eventually("all instances take part").untilAsserted(() -> assertThatObject(member.status())
                     .as(this::describe)
-                    .matches(status -> status.path("state").asText().equals("healthy"), "healthy")
+                    .matches(
+                            status -> status.path("state").asText().equals("healthy") || reportsOnlyCrashes(status),
+                            "healthy")
                     .matches(status -> status.path("standbys").asInt() == members.size() - 1, "all standbys"));
         }
+    }
+
+    /** After the test has killed three leaders in a row, the group is degraded for up to ten minutes. */
+    private static boolean reportsOnlyCrashes(JsonNode status) {
+        return status.path("problems").toString().equals("[\"work_failing\"]")
+                && status.at("/work/state").asText().equals("running")
+                && Set.copyOf(status.at("/work/failures").findValuesAsText("cause"))
+                        .equals(Set.of("crashed"));
     }
 
     void moveLeader(Zone zone) {
