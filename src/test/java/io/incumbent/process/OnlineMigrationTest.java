@@ -48,6 +48,7 @@ class OnlineMigrationTest {
                     "ALTER TABLE leadership_jobs SET SCHEMA aside",
                     "ALTER TABLE signal_requests SET SCHEMA aside",
                     "ALTER VIEW instance_failures SET SCHEMA aside",
+                    "ALTER FUNCTION incumbent_timeline SET SCHEMA aside",
                     "DELETE FROM incumbent_schema_history WHERE version::int >= 6");
             reader.setAutoCommit(false);
             reader.createStatement().execute("SELECT FROM leadership");
