@@ -48,6 +48,8 @@ class HealthCommandTest {
                     .until(() -> given(at(instance.httpPort())).get("/leadership"), response -> response.jsonPath()
                             .getBoolean("work.failing"));
             assertThat(status.asString()).contains("exit code 3").doesNotContain("MISCONF");
+            // The status comes from memory, and the next heartbeat saves the failure.
+            group.cluster.awaitRows("SELECT cause FROM work_failures", "unhealthy");
             assertThat(group.rows("SELECT m::text FROM instance_metadata m UNION SELECT f::text FROM work_failures f"))
                     .hasSize(2)
                     .noneMatch(row -> row.contains("MISCONF"));

@@ -165,8 +165,8 @@ class ProgramHealthTest {
             Files.createFile(directory.resolve("hung"));
 
             instance.awaitLog("(?s)no result within 500 ms.*began");
+            group.cluster.awaitRows("SELECT cause FROM work_failures", "unhealthy");
             awaitRunning(group);
-            assertThat(group.rows("SELECT cause FROM work_failures")).containsExactly("unhealthy");
             assertThat(group.endReasons()).containsExactly("null");
             assertThat(group.cluster.execute(Map.of(), 2, "groups", "--check")).contains("degraded");
         }
