@@ -70,10 +70,10 @@ final class ZoneGroup implements AutoCloseable {
 
     /** After the test has killed three leaders in a row, the group is degraded for up to ten minutes. */
     private static boolean reportsOnlyCrashes(JsonNode status) {
+        var work = status.path("work");
         return status.path("problems").toString().equals("[\"work_failing\"]")
-                && status.at("/work/state").asText().equals("running")
-                && Set.copyOf(status.at("/work/failures").findValuesAsText("cause"))
-                        .equals(Set.of("crashed"));
+                && work.path("state").asText().equals("running")
+                && Set.copyOf(work.path("failures").findValuesAsText("cause")).equals(Set.of("crashed"));
     }
 
     void moveLeader(Zone zone) {
