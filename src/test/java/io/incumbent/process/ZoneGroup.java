@@ -63,7 +63,7 @@ final class ZoneGroup implements AutoCloseable {
                     .as(this::describe)
                     .matches(
                             status -> status.path("state").asText().equals("healthy") || reportsOnlyCrashes(status),
-                            "healthy")
+                            "healthy, or degraded only by crashes")
                     .matches(status -> status.path("standbys").asInt() == members.size() - 1, "all standbys"));
         }
     }
