@@ -7,6 +7,7 @@ import io.incumbent.platform.probe.CommandOutput;
 import io.incumbent.platform.probe.Probe;
 import io.incumbent.platform.probe.ProgramProbes;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.run.process.ProcessTree;
 import io.incumbent.run.process.ProgramEnvironment;
 import io.quarkus.runtime.annotations.CommandLineArguments;
 import io.vertx.core.Vertx;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Runs the commands of {@code --health-cmd} and of exec probes with the program's environment. */
 @Singleton
@@ -119,9 +121,7 @@ final class HealthCommandRunner {
                     !child.info().startInstant().orElse(Instant.MIN).isBefore(checkStartedAt)
                             && Processes.sessionOf(child.pid()).equals(Processes.sessionOf(self.pid()));
             if (belongsToCheck) {
-                var descendants = child.descendants().toList();
-                child.destroyForcibly();
-                descendants.forEach(ProcessHandle::destroyForcibly);
+                var _ = ProcessTree.kill(Stream.concat(Stream.of(child), child.descendants()));
             }
             var _ = Processes.reap(child.pid());
         }

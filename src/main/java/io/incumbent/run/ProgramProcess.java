@@ -214,7 +214,7 @@ final class ProgramProcess {
         hadOrphans |= !orphans.isEmpty();
         for (var orphan : orphans) {
             // Include the descendants, which are never reparented if their parent cannot be killed.
-            withDescendants(orphan).forEach(ProcessHandle::destroyForcibly);
+            var _ = ProcessTree.kill(withDescendants(orphan));
             var _ = Processes.reap(orphan.pid());
         }
         return !orphans.isEmpty() || hasHiddenChildren();

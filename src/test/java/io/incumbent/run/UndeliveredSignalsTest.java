@@ -19,9 +19,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a program that changes its user, under an Incumbent that has CAP_SETUID but not CAP_KILL. */
+/** Tests a program that changes its user, under an Incumbent without CAP_KILL. */
 @NeedsProcesses
 @Extended
 @EnabledOnOs(OS.LINUX)
@@ -40,17 +41,30 @@ class UndeliveredSignalsTest {
         assumeTrue(System.getProperty("user.name").equals("root"), "requires root to switch users");
     }
 
+    /** The script can change its user with {@code $FOLDER/setpriv}, which needs no capability. */
     private SupervisedProgram start(String option, String script) throws IOException {
-        var wrapper = List.of(
-                "env",
-                option,
-                "setpriv",
-                "--reuid=54325",
-                "--regid=54325",
-                "--clear-groups",
-                "--inh-caps=+setuid",
-                "--ambient-caps=+setuid");
+        var setpriv = Files.copy(Path.of("/usr/bin/setpriv"), directory.resolve("setpriv"));
+        Files.setAttribute(setpriv, "unix:uid", 54326);
+        Files.setAttribute(setpriv, "unix:mode", 04755);
+        var wrapper = List.of("env", option, "setpriv", "--reuid=54325", "--regid=54325", "--clear-groups");
         return SupervisedProgram.start(directory, wrapper, LONG_TIMEOUT, LONG_TIMEOUT, script);
+    }
+
+    /** These are the capabilities of a container whose entrypoint drops its privileges, as with gosu. */
+    @ParameterizedTest
+    @CsvSource({"DEFAULT=1, 15, 7", "MIXED=1, 15, 7", "MIXED=1, 1, 8", "MIXED=1, 0, 137"})
+    void deliversSignalsWithOnlyCapSetuid(String killMode, int command, int exitCode) throws Exception {
+        var wrapper = List.of("env", killMode, "setpriv", "--inh-caps=-all", "--bounding-set=-all,+setuid");
+        var script = """
+                exec setpriv --reuid=54326 "$SH" -c \\
+                  'trap "exit 7" TERM; trap "exit 8" HUP; echo began; while :; do sleep 0.1; done'
+                """;
+        try (var program = SupervisedProgram.start(directory, wrapper, LONG_TIMEOUT, LONG_TIMEOUT, script)) {
+            program.awaitOutput("began").sendCommand(command);
+
+            assertThat(program.awaitExitStatus()).isEqualTo(exitCode);
+            assertThat(program.output()).doesNotContain("cannot send");
+        }
     }
 
     @ParameterizedTest
@@ -58,7 +72,7 @@ class UndeliveredSignalsTest {
     void reportsEachSignalOnce(String killMode) throws Exception {
         var script = """
                 mkfifo -m 666 "$FOLDER/fifo"
-                exec setpriv --reuid=54326 "$SH" -c 'echo began; read -r never <>"$FOLDER/fifo"'
+                exec "$FOLDER/setpriv" --reuid=54326 "$SH" -c 'echo began; read -r never <>"$FOLDER/fifo"'
                 """;
         try (var program = start(killMode, script)) {
             var process = program.awaitOutput("began")
@@ -88,7 +102,7 @@ class UndeliveredSignalsTest {
     @Test
     void ignoresProcessThatHasExited() throws Exception {
         var script = """
-                setpriv --reuid=54326 "$SH" -c 'until grep -q sleep /proc/$PPID/comm; do sleep 0.1; done' &
+                "$FOLDER/setpriv" --reuid=54326 "$SH" -c 'until grep -q sleep /proc/$PPID/comm; do sleep 0.1; done' &
                 echo began; exec sleep 9999
                 """;
         try (var program = start("DEFAULT=1", script)) {

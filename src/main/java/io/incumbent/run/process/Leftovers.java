@@ -40,9 +40,7 @@ public final class Leftovers {
     }
 
     public void kill() {
-        for (var process : processes) {
-            process.destroyForcibly();
-        }
+        var _ = ProcessTree.kill(processes.stream());
     }
 
     /** Returns the line to log, or empty if there are no processes other than idle helpers. */

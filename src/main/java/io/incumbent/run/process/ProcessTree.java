@@ -3,6 +3,7 @@ package io.incumbent.run.process;
 import static java.util.stream.Collectors.joining;
 
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.platform.os.ProcessOwner;
 import io.incumbent.platform.os.Processes;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Operations on all descendants of the supervisor. A signal cannot be sent to a process that has just exited or belongs
- * to another user. The methods that send one return those processes, for {@link UndeliveredSignals}.
+ * Operations on all descendants of the supervisor. A signal cannot be sent to a process that has just exited, or that
+ * belongs to a user whom the supervisor cannot act as. The methods that send one return those processes, for
+ * {@link UndeliveredSignals}.
  */
 public final class ProcessTree {
 
@@ -47,7 +49,11 @@ public final class ProcessTree {
     }
 
     public static List<ProcessHandle> killAll() {
-        return send(ProcessHandle.current().descendants(), ProcessHandle::destroyForcibly);
+        return kill(ProcessHandle.current().descendants());
+    }
+
+    public static List<ProcessHandle> kill(Stream<ProcessHandle> processes) {
+        return send(processes, ProcessHandle::destroyForcibly);
     }
 
     public static List<ProcessHandle> signalChildren(int signal) {
@@ -67,7 +73,7 @@ public final class ProcessTree {
     private static List<ProcessHandle> send(Stream<ProcessHandle> processes, Predicate<ProcessHandle> sender) {
         var failed = new ArrayList<ProcessHandle>();
         for (var process : processes.toList()) {
-            if (!sender.test(process)) {
+            if (!sender.test(process) && !ProcessOwner.sendAsOwner(process.pid(), () -> sender.test(process))) {
                 failed.add(process);
             }
         }
