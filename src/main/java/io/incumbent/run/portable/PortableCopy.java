@@ -30,13 +30,7 @@ public final class PortableCopy {
 
     private static final Pattern LISTED_LIBRARY = Pattern.compile("\\s(lib\\S+) => (/.+) \\(0x");
 
-    /**
-     * The strings with which glibc finds the preloaded libraries and name service modules of an image. It has no option
-     * to skip them, so they are overwritten with a name that cannot exist. The hosts file and DNS need no module.
-     * Each replacement has the same length, so that no address in the library changes.
-     */
-    private static final Map<String, String> FOREIGN_CODE =
-            Map.of("/etc/ld.so.preload\0", "/dev/null/.preload\0", "libnss_%s.so", "/dev/null/%s");
+    private static final String LIBC = "libc.so.6";
 
     private PortableCopy() {}
 
@@ -54,12 +48,18 @@ public final class PortableCopy {
         if (copy.libraries().toString().matches("(?s).*[:;$].*")) {
             throw new IOException("libraries cannot be loaded from a path with :, ; or $. Specify another directory.");
         }
+        var isolatedLibc = LibraryIsolation.isolateLibc(libraries.getOrDefault(LIBC, loader));
+        var isolatedLoader = LibraryIsolation.isolateLoader(loader);
         try {
             createDirectories(copy.libraries());
             for (var library : libraries.entrySet()) {
-                install(withoutForeignCode(library.getValue()), copy.libraries().resolve(library.getKey()));
+                install(
+                        library.getKey().equals(LIBC)
+                                ? new ByteArrayInputStream(isolatedLibc)
+                                : Files.newInputStream(library.getValue()),
+                        copy.libraries().resolve(library.getKey()));
             }
-            install(withoutForeignCode(loader), copy.loader());
+            install(new ByteArrayInputStream(isolatedLoader), copy.loader());
             install(Files.newInputStream(binary), copy.binary());
             install(new ByteArrayInputStream(entryPoint), copy.entryPoint());
         } catch (IOException e) {
@@ -92,14 +92,6 @@ public final class PortableCopy {
                 .matcher(output)
                 .results()
                 .collect(Collectors.toMap(match -> match.group(1), match -> Path.of(match.group(2))));
-    }
-
-    private static InputStream withoutForeignCode(Path library) throws IOException {
-        var bytes = Files.readString(library, StandardCharsets.ISO_8859_1);
-        for (var change : FOREIGN_CODE.entrySet()) {
-            bytes = bytes.replace(change.getKey(), change.getValue());
-        }
-        return new ByteArrayInputStream(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private static void createDirectories(Path directory) throws IOException {
