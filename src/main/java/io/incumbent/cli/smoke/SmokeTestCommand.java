@@ -93,18 +93,21 @@ public final class SmokeTestCommand {
         };
     }
 
-    /** Verifies that the Service routes to exactly one pod, and that this pod is the verified leader. */
+    /** Verifies that the Service routes to exactly one pod, the verified leader, and that its work is running. */
     private String testOneEndpoint(KubernetesApi kubernetes, Retry retry) throws SmokeTestFailure {
         var service = settings.service();
+        var work = new RunningWork(settings.timeout(), System::nanoTime);
         return retry.untilDeadline(() -> {
             var ready = kubernetes.readyEndpoints(service);
             if (ready.size() != 1) {
                 throw new IOException("the Service " + service + " has " + ready.size() + " ready endpoints " + ready
                         + (ready.isEmpty() ? ". Check waitingFor in GET /leadership on any instance." : ""));
             }
+            var leader = get("leader");
+            work.require(leader);
             return "the Service " + service + " has one ready endpoint, "
                     + ready.iterator().next() + ", and GET /leader returns HTTP 200 with term "
-                    + get("leader").path("term").asText();
+                    + leader.path("term").asText();
         });
     }
 

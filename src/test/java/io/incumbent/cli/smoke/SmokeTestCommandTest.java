@@ -25,12 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests {@code incumbent smoke-test} against a fake Helm release and a fake Kubernetes API, in both healthy and faulty
@@ -165,6 +168,26 @@ class SmokeTestCommandTest {
         assertThat(run("failover", Map.of()))
                 .matches("(?s)0 passed: failover: deleted pod web-0 \\(term 1\\);"
                         + " web-1-0a1b2c3d \\(term 2\\) became the leader after .+\\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "running, 0, 0 passed",
+        "running, 1, has not run for",
+        "stopped, 0, the leader's work is stopped",
+        "starting, 0, the leader's work is starting",
+        "failed, 0, the leader's work is failed"
+    })
+    void endpointCheckRequiresWorkThatKeepsRunning(String state, int failuresPerPoll, String expected) {
+        responder = _ -> endpointSliceResponse("[{\"endpoints\": [{\"addresses\": [\"10.0.0.1\"]}]}]");
+        var failures = new AtomicInteger();
+        fakeRelease.respondWith(_ -> {
+            var work = new JsonObject().put("state", state).put("failureCount", failures.addAndGet(failuresPerPoll));
+            return json(200, new JsonObject().put("term", 1).put("work", work));
+        });
+
+        assertThat(run("one-endpoint", expected.contains("passed") ? Map.of() : SHORT_TIMEOUT))
+                .contains(expected);
     }
 
     @Test
