@@ -29,6 +29,7 @@ final class ClientConnection {
     private boolean advancing;
     private boolean changed;
     private @Nullable Deadline closeBy;
+    private boolean shedding;
     private boolean closed;
 
     ClientConnection(
@@ -206,7 +207,11 @@ final class ClientConnection {
 
     /** Returns whether the next response has to be the last one. */
     boolean isShedding() {
-        return connections.isShedding();
+        return shedding || connections.isShedding();
+    }
+
+    void shed() {
+        shedding = true;
     }
 
     /** A request does not count as activity if its client may have left. */

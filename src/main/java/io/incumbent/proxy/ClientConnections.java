@@ -1,6 +1,7 @@
 package io.incumbent.proxy;
 
 import io.incumbent.platform.network.ServerAddress;
+import io.incumbent.platform.time.Deadline;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Accepts connections, and keeps them within the {@link Limits}. */
@@ -29,6 +31,9 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
     /** A half-close looks like a client that has left, and some applications never react to either. */
     private static final Duration HALF_CLOSED_IDLE_TIME = Duration.ofMinutes(1);
 
+    /** How long a Service or load balancer may keep sending new connections to a former leader. */
+    private static final Duration REROUTING_TIME = Duration.ofSeconds(10);
+
     private final Channel listener = new NioServerSocketChannel();
     private final Set<ClientConnection> open = new HashSet<>();
     private final EventLoop loop;
@@ -37,6 +42,7 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
     private final ProxyMemory memory;
     private final Exchange.Listener exchanges;
     private boolean stopping;
+    private Optional<Deadline> routedUntil = Optional.empty();
 
     ClientConnections(EventLoop loop, Limits limits, ProxyMemory memory, Exchange.Listener exchanges) {
         this.loop = loop;
@@ -92,6 +98,18 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
 
     boolean isShedding() {
         return stopping || open.size() > limits.requests();
+    }
+
+    /**
+     * Makes the clients of a former leader reconnect after their next response. If only the leader receives new
+     * connections, these clients would otherwise depend on a standby's host for as long as they stay connected.
+     */
+    void followLeadership(boolean isLeader, long now) {
+        if (isLeader) {
+            routedUntil = Optional.of(Deadline.after(REROUTING_TIME, now));
+        } else if (routedUntil.filter(until -> !until.hasPassed(now)).isPresent()) {
+            open.forEach(ClientConnection::shed);
+        }
     }
 
     void closeIdle(long now) {

@@ -105,6 +105,7 @@ final class ProxyServer {
                 drain.abortOverdue(now);
             }
             sent.enforceTimeouts(now);
+            connections.followLeadership(routes.isLeader(), now);
             connections.closeIdle(now);
         } catch (RuntimeException e) { // Netty would silently cancel all further sweeps.
             exchanges.onError(e);

@@ -65,6 +65,23 @@ class ProxyRoutingTest {
     }
 
     @Test
+    void formerLeaderMakesItsClientsReconnect() throws Exception {
+        var keepAlive = "HTTP/1.1 204 No Content\n\n";
+        var former = group.leader();
+        var next = group.standby();
+        var client = former.request(GET);
+        assertThat(former.respond(client, keepAlive)).doesNotContainIgnoringCase("close");
+        former.proxy.onLeadershipChanged();
+        former.proxy.awaitOpenRequests();
+
+        former.stepDown();
+        next.elect(8);
+        former.proxy.onLeadershipChanged();
+
+        assertThat(next.respond(client.send(GET), keepAlive)).containsIgnoringCase("Connection: close");
+    }
+
+    @Test
     void keepsForwardingWhileDatabaseIsDown() throws IOException {
         var leader = group.leader();
         var standby = group.standby();
