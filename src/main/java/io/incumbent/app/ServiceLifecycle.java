@@ -4,6 +4,7 @@ import io.incumbent.api.connection.ServerConnections;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.election.postgres.LockWatch;
 import io.incumbent.election.redis.RedisStartupCheck;
+import io.incumbent.election.routing.InstanceHealth;
 import io.incumbent.election.routing.Routing;
 import io.incumbent.election.wiring.Coordinator;
 import io.incumbent.election.wiring.SessionService;
@@ -76,6 +77,7 @@ class ServiceLifecycle {
     private final ScheduledSignalsLoop schedules;
     private final Sampler sampler;
     private final Routing routing;
+    private final InstanceHealth health;
     private final DatabaseSetup database;
     private final ShutdownConfig shutdown;
     private final ConnectionPool trafficPool;
@@ -102,6 +104,7 @@ class ServiceLifecycle {
             ScheduledSignalsLoop schedules,
             Sampler sampler,
             Routing routing,
+            InstanceHealth health,
             DatabaseSetup database,
             ShutdownConfig shutdown,
             ConnectionPool trafficPool,
@@ -124,6 +127,7 @@ class ServiceLifecycle {
         this.schedules = schedules;
         this.sampler = sampler;
         this.routing = routing;
+        this.health = health;
         this.database = database;
         this.shutdown = shutdown;
         this.trafficPool = trafficPool;
@@ -230,8 +234,7 @@ class ServiceLifecycle {
             }
             proxy.beginShutdown();
             boolean wasLeader = handover.shutDown(shutdown.stepDownDelay(), shutdown.awaitSuccessor());
-            // Keep serving until traffic is routed to the successor.
-            routing.drain(wasLeader ? shutdown.drainDelay() : Duration.ZERO);
+            awaitRouting(wasLeader);
             proxy.finishRequests();
             // Finish the webhook requests that are still in progress.
             intake.drain();
@@ -239,6 +242,18 @@ class ServiceLifecycle {
             if (!developmentMode) {
                 connections.drain();
             }
+        }
+    }
+
+    /** Keeps serving until traffic is routed to the successor. */
+    private void awaitRouting(boolean wasLeader) throws InterruptedException {
+        var failure = program.flatMap(ProgramLoop::failureExit);
+        if (failure.isEmpty()) {
+            routing.drain(wasLeader ? shutdown.drainDelay() : Duration.ZERO);
+        } else if (failure.get().termEnded()) { // Without a successor, waiting would only delay the restart.
+            routing.drain(Duration.ZERO);
+            health.leaveServices(); // Not earlier, because a Service for the leader would be left without an endpoint.
+            Thread.sleep(shutdown.drainDelay());
         }
     }
 

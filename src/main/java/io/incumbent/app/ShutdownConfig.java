@@ -26,8 +26,9 @@ public interface ShutdownConfig {
 
     /**
      * How long a leader that is shutting down keeps serving requests after it steps down. Before it steps down, the
-     * leader also waits up to this long for its successor to pass a readiness probe. This key applies only when
-     * {@code incumbent.routing} is {@code readiness}.
+     * leader also waits up to this long for its successor to pass a readiness probe. Both apply only when
+     * {@code incumbent.routing} is {@code readiness}. With {@code incumbent run --exit-on-failure}, an instance also
+     * fails its readiness probe for this long before it stops serving.
      */
     @WithDefault("0s")
     Duration drainDelay();

@@ -13,6 +13,7 @@ import io.incumbent.run.DaemonOptions;
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.lifecycle.ExitZero;
+import io.incumbent.run.lifecycle.RestartMode;
 import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Model.ArgSpec;
 final class RunOptions {
 
     private static final String RESTART = "--restart";
+    private static final String EXIT_ON_FAILURE = "--exit-on-failure";
     private static final String EXIT_ZERO = "--exit-zero";
     private static final String HEALTH_CMD = "--health-cmd";
     private static final String STOP_TIMEOUT = "--stop-timeout";
@@ -52,6 +54,9 @@ final class RunOptions {
                         Restart the program on this instance when it exits or is unhealthy, or hand over to a \
                         standby if it keeps failing. A job is restarted only after a failure. By default, Incumbent \
                         steps down and exits with the program's exit code."""),
+                flag(EXIT_ON_FAILURE, """
+                        With --restart, hand over and exit when the program fails or is unhealthy, so that a container \
+                        runtime restarts it. While no leader could be elected, it is still restarted in place."""),
                 choice(
                                 EXIT_ZERO,
                                 "MEANING",
@@ -115,17 +120,27 @@ final class RunOptions {
                 List.copyOf(invocation.arguments()),
                 invocation.option(STOP_TIMEOUT, Duration.class),
                 mixed ? KillMode.MIXED : KillMode.CONTROL_GROUP,
-                invocation.has(RESTART),
+                readRestartMode(invocation),
                 invocation.has(HTTP),
                 readJob(invocation),
                 invocation.has(PASS_SETTINGS),
                 readDaemon(invocation));
     }
 
+    private static RestartMode readRestartMode(Invocation invocation) {
+        if (!invocation.has(EXIT_ON_FAILURE)) {
+            return invocation.has(RESTART) ? RestartMode.IN_PLACE : RestartMode.NEVER;
+        }
+        if (!invocation.has(RESTART) && !invocation.has(ONCE)) {
+            throw invocation.usageError("--exit-on-failure changes what --restart does. Add --restart.");
+        }
+        return RestartMode.EXIT_ON_FAILURE;
+    }
+
     private static DaemonOptions readDaemon(Invocation invocation) {
         var probeOptions = Stream.of(Kind.values()).map(ContainerProbe::optionName);
-        for (var option :
-                Stream.concat(Stream.of(EXIT_ZERO, HEALTH_CMD), probeOptions).toList()) {
+        for (var option : Stream.concat(Stream.of(EXIT_ON_FAILURE, EXIT_ZERO, HEALTH_CMD), probeOptions)
+                .toList()) {
             if (invocation.has(ONCE) && invocation.has(option)) {
                 throw invocation.usageError(option + " applies only to a long-running program. Remove it or --once.");
             }

@@ -26,6 +26,15 @@ public interface WorkMonitor {
      */
     void reportFailure(WorkFailure failure, boolean restarts);
 
+    /** Makes the leader hand over because of the failure that was just reported, even if it is the first one. */
+    void requestHandover();
+
+    /** Returns whether the latest run has failed, and the handover that this started has not been rejected. */
+    boolean awaitsHandover();
+
+    /** Returns the term of the latest run if that run is unhealthy. */
+    Optional<Term> unhealthyTerm();
+
     /** Returns whether the work, or an application that has only a health check, has failed but not ended. */
     boolean hasFailed();
 

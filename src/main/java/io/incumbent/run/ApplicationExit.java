@@ -34,7 +34,6 @@ record ApplicationExit(
 
     @Override
     public void programExited(Term term, int exitCode) {
-        LOG.warn(LogMessage.of("program exited; stepping down").with("status", exitCode));
         stepDownAndExit(term, exitCode, () -> {});
     }
 

@@ -37,6 +37,15 @@ final class ProgramLog {
                 LOG.warn(LogMessage.of("program exited; restarting it after a delay")
                         .with("status", exitCode)
                         .with("pauseMs", delay.toMillis()));
+            case ProgramCommand.StepDownAndExit(var _, int exitCode) ->
+                LOG.warn(LogMessage.of("program exited; stepping down").with("status", exitCode));
+            case ProgramCommand.RequestHandover(int exitCode) ->
+                LOG.warn(LogMessage.of("program exited; looking for a standby").with("status", exitCode));
+            case ProgramCommand.ExitAfterFailure failure ->
+                LOG.warn(LogMessage.of("exiting because the program has failed").with("status", failure.exitCode()));
+            case ProgramCommand.ReportRestartInPlace _ ->
+                LOG.warn("restarting the program in place, because a store outage, maintenance mode or a cordon could"
+                        + " prevent an election");
             case ProgramCommand.ReportHistoryTimeout(var waited) ->
                 LOG.warn("PostgreSQL did not return the program's exit history within " + DurationText.of(waited)
                         + "; starting the program anyway");

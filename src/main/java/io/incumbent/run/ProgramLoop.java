@@ -73,6 +73,8 @@ public final class ProgramLoop {
     /** The supervisor of the current run, once it has been told to start the program. */
     private volatile Optional<ProgramProcess> process = Optional.empty();
 
+    private volatile Optional<ProgramCommand.ExitAfterFailure> failureExit = Optional.empty();
+
     private Optional<ProgramProcess> preparedProcess = Optional.empty();
     private ProgramState state;
 
@@ -121,6 +123,11 @@ public final class ProgramLoop {
     /** Returns whether the program is still running, but fails its health check. */
     public boolean isUnhealthy() {
         return records.work().state().equals(Optional.of(WorkState.FAILED));
+    }
+
+    /** Returns the failure because of which this process is exiting under {@code --exit-on-failure}. */
+    public Optional<ProgramCommand.ExitAfterFailure> failureExit() {
+        return failureExit;
     }
 
     public Duration stopTimeout() {
@@ -190,6 +197,9 @@ public final class ProgramLoop {
             apply(new ProgramEvent.Unhealthy());
         }
         apply(observe());
+        if (state.phase() instanceof ProgramState.Failed) {
+            ProgramEvent.NoSuccessor.of(records.work(), leadership.state()).ifPresent(this::apply);
+        }
         if (state.isWaiting()) {
             prepareProcess();
         }
@@ -221,6 +231,9 @@ public final class ProgramLoop {
             discardedInput.flush();
             process = Optional.empty();
             apply(exited);
+            records.work()
+                    .unhealthyTerm()
+                    .ifPresent(term -> apply(new ProgramEvent.StoppedUnhealthy(term, exited.exitCode())));
         }
     }
 
@@ -260,6 +273,7 @@ public final class ProgramLoop {
             }
             case ProgramCommand.ReportFailure(var failure, boolean restarts) ->
                 records.work().reportFailure(failure, restarts);
+            case ProgramCommand.RequestHandover _ -> records.work().requestHandover();
             case ProgramCommand.ReportOverrun(var term) -> records.work().reportOverrun(term);
             case ProgramCommand.RecordRun(var extension) ->
                 query(() -> records.runs().recordRun(extension));
@@ -273,8 +287,14 @@ public final class ProgramLoop {
             case ProgramCommand.Terminate _ -> process.ifPresent(program -> program.signal(Kernel.SIGTERM));
             case ProgramCommand.Kill _ -> process.ifPresent(ProgramProcess::kill);
             case ProgramCommand.ReportRestart restart -> records.recordRestart(restart.exitCode());
-            case ProgramCommand.ReportDelayedStart _, ProgramCommand.ReportHistoryTimeout _ -> {}
+            case ProgramCommand.ReportDelayedStart _,
+                    ProgramCommand.ReportHistoryTimeout _,
+                    ProgramCommand.ReportRestartInPlace _ -> {}
             case ProgramCommand.StepDownAndExit(var term, int exitCode) -> exit.programExited(term, exitCode);
+            case ProgramCommand.ExitAfterFailure failure -> {
+                failureExit = Optional.of(failure);
+                exit.programExited(failure.term(), failure.exitCode());
+            }
             case ProgramCommand.ReportUnknownOutcome(var run) -> exit.reportUnknownOutcome(run);
             case ProgramCommand.EndJob(var ending) -> {
                 records.recordEnding(ending);

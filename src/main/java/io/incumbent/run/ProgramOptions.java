@@ -1,6 +1,7 @@
 package io.incumbent.run;
 
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.run.lifecycle.RestartMode;
 import io.incumbent.run.process.StandardInput;
 import io.incumbent.run.protocol.KillMode;
 import io.quarkus.runtime.ImageMode;
@@ -17,7 +18,6 @@ import java.util.stream.Stream;
  * @param command the program and its arguments
  * @param explicitStopTimeout the value of {@code --stop-timeout}, if it is set
  * @param killMode which processes receive SIGTERM
- * @param restart whether to restart the program on this instance when it exits on its own
  * @param http whether this instance serves HTTP
  * @param job the options of {@code --once}, or empty if the program is a daemon
  * @param passSettings whether to keep Incumbent's settings in the program's environment
@@ -26,7 +26,7 @@ public record ProgramOptions(
         List<String> command,
         Optional<Duration> explicitStopTimeout,
         KillMode killMode,
-        boolean restart,
+        RestartMode restart,
         boolean http,
         Optional<JobOptions> job,
         boolean passSettings,
@@ -40,7 +40,7 @@ public record ProgramOptions(
                 command,
                 Optional.empty(),
                 KillMode.CONTROL_GROUP,
-                false,
+                RestartMode.NEVER,
                 false,
                 Optional.empty(),
                 false,
@@ -81,7 +81,7 @@ public record ProgramOptions(
                 values.subList(7, values.size()),
                 Optional.of(values.get(0)).filter(text -> !text.isEmpty()).map(Duration::parse),
                 KillMode.valueOf(values.get(1)),
-                Boolean.parseBoolean(values.get(2)),
+                RestartMode.valueOf(values.get(2)),
                 Boolean.parseBoolean(values.get(3)),
                 Optional.of(values.get(4)).filter(text -> !text.isEmpty()).map(JobOptions::decode),
                 Boolean.parseBoolean(values.get(5)),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.run.DaemonOptions;
 import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
+import io.incumbent.run.lifecycle.RestartMode;
 import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,7 @@ class ReleasedCommandLinesTest {
                         List.of(command.split(" ")),
                         Optional.of(stopTimeout).filter(it -> !it.equals(Duration.ofSeconds(10))),
                         KillMode.CONTROL_GROUP,
-                        flags.contains("restart"),
+                        flags.contains("restart") ? RestartMode.IN_PLACE : RestartMode.NEVER,
                         flags.contains("http"),
                         flags.contains("once") ? Optional.of(defaultJob) : Optional.empty(),
                         flags.contains("pass"),

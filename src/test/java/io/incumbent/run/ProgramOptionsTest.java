@@ -7,6 +7,7 @@ import io.incumbent.cli.TestCli;
 import io.incumbent.platform.probe.Probe;
 import io.incumbent.platform.time.Recurrence;
 import io.incumbent.run.lifecycle.ExitZero;
+import io.incumbent.run.lifecycle.RestartMode;
 import io.incumbent.run.protocol.KillMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ class ProgramOptionsTest {
                         List.of("sleep", "--http"),
                         Optional.of(Duration.ofMinutes(1)),
                         KillMode.CONTROL_GROUP,
-                        true,
+                        RestartMode.IN_PLACE,
                         true,
                         Optional.empty(),
                         false,
@@ -47,7 +48,7 @@ class ProgramOptionsTest {
                         List.of("sleep", "--", "1"),
                         Optional.empty(),
                         KillMode.CONTROL_GROUP,
-                        false,
+                        RestartMode.NEVER,
                         false,
                         Optional.of(new JobOptions(
                                 Duration.ofSeconds(30), Optional.empty(), Optional.empty(), Optional.empty(), false)),
@@ -129,6 +130,8 @@ class ProgramOptionsTest {
             run --restart --            | No command specified. Example: incumbent run -- python3 bot.py
             run --timeout 1h a          | --timeout applies only to a job. Add --once.
             run --once --window 0s a    | '--window': '0s'. Specify a duration from 100
+            run --exit-on-failure a     | --exit-on-failure changes what --restart does. Add --restart.
+            run --once --exit-on-failure a | --exit-on-failure applies only to a long-running program
             run --once --stdin --restart a | --stdin cannot be used with --restart
             run --restrat sleep 1       | Unknown option: '--restrat'. Did you mean --restart or --readiness-probe?
             run --stop-timeout=ten a    | '--stop-timeout': 'ten'. Specify a number and a unit, such as 500ms, 10s

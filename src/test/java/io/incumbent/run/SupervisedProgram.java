@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.probe.Probe;
 import io.incumbent.run.lifecycle.ExitZero;
+import io.incumbent.run.lifecycle.RestartMode;
 import io.incumbent.run.process.DiscardedInput;
 import io.incumbent.run.protocol.KillMode;
 import io.incumbent.run.protocol.Supervision;
@@ -193,7 +194,14 @@ final class SupervisedProgram implements AutoCloseable {
                             new JobOptions(Duration.ZERO, Optional.empty(), Optional.empty(), Optional.empty(), stdin));
             var killMode = System.getenv("MIXED") == null ? KillMode.CONTROL_GROUP : KillMode.MIXED;
             return new ProgramOptions(
-                    List.of(), Optional.of(stopTimeout), killMode, false, false, job, false, DaemonOptions.DEFAULT);
+                    List.of(),
+                    Optional.of(stopTimeout),
+                    killMode,
+                    RestartMode.NEVER,
+                    false,
+                    job,
+                    false,
+                    DaemonOptions.DEFAULT);
         }
 
         private static long deadlineAfter(Duration time) {

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Hands over a term in which the work is unhealthy or keeps failing. The leader has the most recent failure, so every
+ * Hands over a term in which the work is unhealthy or failing. The leader has the most recent failure, so every
  * eligible standby ranks above it. Without a standby, the leader keeps its term.
  */
 public final class FailingLeader implements TransitionListener, PollListener {
@@ -73,9 +73,11 @@ public final class FailingLeader implements TransitionListener, PollListener {
 
     private void handOver(FailedTerm failed, boolean first) {
         boolean unhealthy = failed.reason() == EndReason.UNHEALTHY;
-        boolean checksProgram = eligibility.work().current().checksProgram();
+        var work = eligibility.work().current();
+        boolean checksProgram = work.checksProgram();
+        boolean repeated = work.failedInEarlierTerm() || work.failuresInTerm().count() > 1;
         var subject = unhealthy && !checksProgram ? "the application" : "the program";
-        var problem = subject + (unhealthy ? " is unhealthy" : " keeps failing");
+        var problem = subject + (unhealthy ? " is unhealthy" : repeated ? " keeps failing" : " has failed");
         handover.stepDown(StepDownRequest.failing(failed.term(), failed.reason()), reply -> {
             inProgress = false;
             if (reply.failure().isEmpty()) {

@@ -27,6 +27,7 @@ public class InstanceHealth {
     private final Loops loops;
     private final DatabaseReadiness database;
     private final Timing timing;
+    private volatile boolean leavingServices;
 
     InstanceHealth(LoopHealth loopHealth, Loops loops, DatabaseReadiness database, Timing timing) {
         this.loopHealth = loopHealth;
@@ -74,6 +75,18 @@ public class InstanceHealth {
     /** Returns whether this instance is a standby that could take over. */
     public boolean isStandby(LeadershipState state) {
         return isHealthy(state) && state.allowedByOperator() && state.term().isEmpty();
+    }
+
+    /**
+     * Makes the readiness probe fail from now on. Nothing else removes a pod that is not being deleted from the
+     * Services that include standbys.
+     */
+    public void leaveServices() {
+        leavingServices = true;
+    }
+
+    boolean isLeavingServices() {
+        return leavingServices;
     }
 
     private static boolean isParticipating(LeadershipState.PublicRole role) {

@@ -24,6 +24,9 @@ public sealed interface WorkEvent {
     /** The work has a health check, which it has not passed yet. */
     record ChecksEnabled(HealthPolicy policy) implements WorkEvent {}
 
+    /** The failure that was just reported makes the leader hand over. */
+    record HandoverRequested() implements WorkEvent {}
+
     /** No standby has taken over the term. */
     record HandoverRejected(FailedTerm term) implements WorkEvent {}
 }

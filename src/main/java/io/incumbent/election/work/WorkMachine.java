@@ -103,6 +103,11 @@ public record WorkMachine(
         return run.reported().isActive() && run.verdict() == WorkRun.Verdict.UNHEALTHY_WITHOUT_STANDBY;
     }
 
+    boolean awaitsHandover() {
+        return failedTerm.filter(it -> it.run() == run.number()).isPresent()
+                && (run.verdict() == WorkRun.Verdict.ENDING || run.verdict() == WorkRun.Verdict.UNHEALTHY);
+    }
+
     public boolean acceptsRequests(Term term) {
         return run.term().equals(term) && run.acceptsTraffic();
     }

@@ -32,6 +32,8 @@ public record WorkRun(
         RECYCLED_WHILE_STARTING,
         /** The work has failed, and is ending on its own. */
         ENDING,
+        /** The work has ended with a failure, and no standby has taken over. */
+        ENDED_WITHOUT_STANDBY,
         /** The work has failed its health checks, and the leader is looking for a standby. */
         UNHEALTHY,
         /** The work has failed its health checks, and no standby has taken over. */

@@ -100,6 +100,22 @@ public final class WorkTracker implements WorkMonitor {
     }
 
     @Override
+    public void requestHandover() {
+        apply(new WorkEvent.HandoverRequested());
+        onChange.run();
+    }
+
+    @Override
+    public boolean awaitsHandover() {
+        return machine.awaitsHandover();
+    }
+
+    @Override
+    public Optional<Term> unhealthyTerm() {
+        return Optional.of(machine.run()).filter(WorkRun::isUnhealthy).map(WorkRun::term);
+    }
+
+    @Override
     public boolean needsRestart() {
         return machine.needsRestart();
     }

@@ -62,9 +62,16 @@ final class WorkTransition {
                     onPassedCheck(WorkRun.Stage.NOT_READY);
                 }
             }
+            case WorkEvent.HandoverRequested _ -> {
+                if (run.verdict() == WorkRun.Verdict.ENDING) {
+                    failedTerm = Optional.of(new FailedTerm(run.term(), EndReason.FAILED, run.number()));
+                }
+            }
             case WorkEvent.HandoverRejected(var rejected) -> {
                 if (rejected.run() == run.number() && run.isUnhealthy()) {
                     run = run.with(WorkRun.Verdict.UNHEALTHY_WITHOUT_STANDBY);
+                } else if (rejected.run() == run.number() && run.verdict() == WorkRun.Verdict.ENDING) {
+                    run = run.with(WorkRun.Verdict.ENDED_WITHOUT_STANDBY);
                 }
             }
         }

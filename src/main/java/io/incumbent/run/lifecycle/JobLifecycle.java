@@ -115,8 +115,11 @@ public final class JobLifecycle implements Lifecycle {
             case ProgramEvent.RunsChecked(RunDecision.TooLate _) ->
                 end(goal, new JobEnding.Unconfirmed(maxWait, "PostgreSQL responded only after the deadline"));
             case ProgramEvent.CheckFailed(var cause) -> to(waiting.withCheck(nextCheck, Optional.of(cause)), goal);
-            case ProgramEvent.Requested _, ProgramEvent.FailuresCounted _, ProgramEvent.Unhealthy _ ->
-                to(waiting, goal);
+            case ProgramEvent.Requested _,
+                    ProgramEvent.FailuresCounted _,
+                    ProgramEvent.Unhealthy _,
+                    ProgramEvent.StoppedUnhealthy _,
+                    ProgramEvent.NoSuccessor _ -> to(waiting, goal);
             case ProgramEvent.Exited _, ProgramEvent.ResultRecorded _ -> to(waiting, goal);
         };
     }
@@ -194,8 +197,11 @@ public final class JobLifecycle implements Lifecycle {
                 stay(run, goal, step, run.timeoutAt(), Optional.of(stopReason));
             case ProgramState.Abandoned abandoned -> new Step(new ProgramState(abandoned, goal), step.commands());
             // A daemon would wait for its next start here. Its commands are dropped, so the release stays blocked.
-            case ProgramState.Idle _, ProgramState.ReadingHistory _, ProgramState.Finished _, JobPhase _ ->
-                recordResult(run, result, step, goal, now);
+            case ProgramState.Idle _,
+                    ProgramState.ReadingHistory _,
+                    ProgramState.Failed _,
+                    ProgramState.Finished _,
+                    JobPhase _ -> recordResult(run, result, step, goal, now);
         };
     }
 

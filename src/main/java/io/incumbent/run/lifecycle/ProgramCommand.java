@@ -52,6 +52,12 @@ public sealed interface ProgramCommand {
     /** @param restarts whether the program will be restarted in the same term, unless the leader hands over first */
     record ReportFailure(WorkFailure failure, boolean restarts) implements ProgramCommand {}
 
+    /** Asks the leader to hand over because of the failure that was just reported. */
+    record RequestHandover(int exitCode) implements ProgramCommand {}
+
+    /** Reports that a failed program is restarted in place, because no other leader could be elected. */
+    record ReportRestartInPlace() implements ProgramCommand {}
+
     /** Reports that the program did not exit within the stop timeout. */
     record ReportOverrun(Term term) implements ProgramCommand {}
 
@@ -63,6 +69,13 @@ public sealed interface ProgramCommand {
 
     /** Records the program's exit code, steps down, and exits with that code. */
     record StepDownAndExit(Term term, int exitCode) implements ProgramCommand {}
+
+    /**
+     * Like {@link StepDownAndExit}, after the search for a standby has ended.
+     *
+     * @param termEnded whether the term is already over, which usually means that a standby has taken over
+     */
+    record ExitAfterFailure(Term term, int exitCode, boolean termEnded) implements ProgramCommand {}
 
     /** Reports why a {@code --once} invocation ends, and exits with the matching code. */
     record EndJob(JobEnding ending) implements ProgramCommand {}

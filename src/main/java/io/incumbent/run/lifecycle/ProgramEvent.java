@@ -1,7 +1,9 @@
 package io.incumbent.run.lifecycle;
 
+import io.incumbent.election.LeadershipState;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkMonitor;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,6 +41,23 @@ public sealed interface ProgramEvent {
 
     /** The running program is unhealthy, and no standby has taken over. */
     record Unhealthy() implements ProgramEvent {}
+
+    /** Follows {@link Exited} if the program was unhealthy at the time. */
+    record StoppedUnhealthy(Term term, int exitCode) implements ProgramEvent {}
+
+    /**
+     * No standby is about to take over from a failed program.
+     *
+     * @param canElect whether the group could elect a leader if this instance exited
+     */
+    record NoSuccessor(boolean canElect) implements ProgramEvent {
+
+        /** Returns the event, or empty while a handover may still succeed. */
+        public static Optional<NoSuccessor> of(WorkMonitor work, LeadershipState leadership) {
+            boolean canElect = leadership.allowsElection();
+            return canElect && work.awaitsHandover() ? Optional.empty() : Optional.of(new NoSuccessor(canElect));
+        }
+    }
 
     /** The response to {@link ProgramCommand.CountFailures}. */
     record FailuresCounted(Term term, RecentFailures failures) implements ProgramEvent {}

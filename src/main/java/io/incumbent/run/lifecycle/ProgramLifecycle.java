@@ -12,6 +12,7 @@ import io.incumbent.run.lifecycle.ProgramEvent.Trust;
 import io.incumbent.run.lifecycle.ProgramState.Abandoned;
 import io.incumbent.run.lifecycle.ProgramState.Active;
 import io.incumbent.run.lifecycle.ProgramState.BackingOff;
+import io.incumbent.run.lifecycle.ProgramState.Failed;
 import io.incumbent.run.lifecycle.ProgramState.Finished;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import io.incumbent.run.lifecycle.ProgramState.Idle;
@@ -38,6 +39,9 @@ public final class ProgramLifecycle implements Lifecycle {
         }
     }
 
+    /** Replaces the exit code 0 of an unhealthy program, which a container runtime would take for a success. */
+    private static final int UNHEALTHY_EXIT_CODE = 1;
+
     private final ProgramPolicy policy;
 
     public ProgramLifecycle(ProgramPolicy policy) {
@@ -60,6 +64,14 @@ public final class ProgramLifecycle implements Lifecycle {
                         phase instanceof Running running && policy.restart()
                                 ? to(terminating(running, now), new ProgramCommand.Terminate(false))
                                 : to(phase);
+                    case ProgramEvent.StoppedUnhealthy(var term, int exitCode) ->
+                        policy.exitsOnFailure() && (phase instanceof Idle || phase instanceof BackingOff)
+                                ? to(new Failed(term, exitCode == 0 ? UNHEALTHY_EXIT_CODE : exitCode, phase))
+                                : to(phase);
+                    case ProgramEvent.NoSuccessor(boolean canElect) ->
+                        phase instanceof Failed failed && goal == Goal.RUN
+                                ? onNoSuccessor(failed, canElect)
+                                : to(phase);
                     case Observed observed -> onObserved(phase, goal, observed, now);
                     case FailuresCounted(var term, var failures) ->
                         isReadingHistory(phase, term) ? startAfterBackoff(term, failures, now) : to(phase);
@@ -79,7 +91,7 @@ public final class ProgramLifecycle implements Lifecycle {
             case Running running -> Optional.of(running.terminateAt());
             case Terminating terminating -> Optional.of(terminating.killAt());
             case Killing killing -> Optional.of(killing.retryAt());
-            case Idle _, Finished _, Abandoned _, JobPhase _ -> Optional.empty();
+            case Idle _, Failed _, Finished _, Abandoned _, JobPhase _ -> Optional.empty();
         };
     }
 
@@ -115,8 +127,18 @@ public final class ProgramLifecycle implements Lifecycle {
                         .map(trust -> to(phase, new ProgramCommand.ExtendDeadline(trust.until())))
                         .orElseGet(() -> kill(1, now));
             case Killing(int attempts, var retryAt) -> retryAt.hasPassed(now) ? kill(attempts + 1, now) : to(phase);
+            case Failed _ when goal.isPermanent() -> to(new Finished());
+            case Failed failed -> observed.trustIn(failed.term()).isEmpty() ? exit(failed, true) : to(phase);
             case Finished _, Abandoned _, JobPhase _ -> to(phase);
         };
+    }
+
+    private static Transition onNoSuccessor(Failed failed, boolean canElect) {
+        return canElect ? exit(failed, false) : to(failed.restart(), new ProgramCommand.ReportRestartInPlace());
+    }
+
+    private static Transition exit(Failed failed, boolean termEnded) {
+        return to(new Finished(), new ProgramCommand.ExitAfterFailure(failed.term(), failed.exitCode(), termEnded));
     }
 
     private static boolean isIn(Term term, Optional<Trust> trust) {
@@ -220,9 +242,11 @@ public final class ProgramLifecycle implements Lifecycle {
         boolean resetsCount = running.stableAt().hasPassed(now) || isExpected(exitCode);
         var failures = (resetsCount ? RecentFailures.NONE : running.failures()).plus(Duration.ZERO, true);
         var delay = failures.restartDelay();
-        return to(
-                new BackingOff(running.term(), failures, Deadline.after(delay, now)),
-                new ProgramCommand.ReportRestart(exitCode, delay));
+        var restart = new BackingOff(running.term(), failures, Deadline.after(delay, now));
+        boolean failed = exitCode != 0 || policy.exitZero() == ExitZero.FAILURE;
+        return failed && policy.exitsOnFailure()
+                ? to(new Failed(running.term(), exitCode, restart), new ProgramCommand.RequestHandover(exitCode))
+                : to(restart, new ProgramCommand.ReportRestart(exitCode, delay));
     }
 
     private static Transition to(Phase phase, ProgramCommand... commands) {

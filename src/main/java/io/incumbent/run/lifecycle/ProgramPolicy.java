@@ -6,13 +6,16 @@ import java.util.Optional;
 /**
  * The options and time limits that govern the program's lifecycle.
  *
- * @param restart whether to restart the program on this instance when it exits on its own
  * @param stopTimeout how long the program has to exit after SIGTERM
  * @param trustPeriod the full length of the leadership validity period
  * @param worstCaseFailover the longest time without a leader after a crash
  */
 public record ProgramPolicy(
-        boolean restart, ExitZero exitZero, Duration stopTimeout, Duration trustPeriod, Duration worstCaseFailover) {
+        RestartMode restartMode,
+        ExitZero exitZero,
+        Duration stopTimeout,
+        Duration trustPeriod,
+        Duration worstCaseFailover) {
 
     static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(30);
     static final Duration KILL_RETRY_INTERVAL = Duration.ofMillis(300);
@@ -27,6 +30,15 @@ public record ProgramPolicy(
 
     /** The time allowed for connecting to the stores and joining the election. */
     private static final Duration JOIN_ALLOWANCE = Duration.ofSeconds(10);
+
+    /** Returns whether the program may be restarted on this instance. */
+    boolean restart() {
+        return restartMode != RestartMode.NEVER;
+    }
+
+    boolean exitsOnFailure() {
+        return restartMode == RestartMode.EXIT_ON_FAILURE;
+    }
 
     /** Returns the longest time from a request to stop until the program is gone or has been abandoned. */
     public Duration maxStopTime() {

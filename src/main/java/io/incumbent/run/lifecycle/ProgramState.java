@@ -37,7 +37,7 @@ public record ProgramState(Phase phase, Goal goal) {
     }
 
     public sealed interface Phase
-            permits Idle, ReadingHistory, BackingOff, Starting, Active, Finished, Abandoned, JobPhase {}
+            permits Idle, ReadingHistory, BackingOff, Starting, Active, Failed, Finished, Abandoned, JobPhase {}
 
     /** A phase in which processes of the program may exist. */
     public sealed interface Active extends Phase {}
@@ -74,6 +74,13 @@ public record ProgramState(Phase phase, Goal goal) {
      *     this process is not mistaken for a program that cannot be killed.
      */
     public record Killing(int attempts, Deadline retryAt) implements Active {}
+
+    /**
+     * The program has failed, and Incumbent exits once the leader has handed over or has found no standby.
+     *
+     * @param restart the phase to continue with if the program has to be restarted in place after all
+     */
+    public record Failed(Term term, int exitCode, Phase restart) implements Phase {}
 
     /** The program is gone and will not start again. */
     public record Finished() implements Phase {}

@@ -11,6 +11,7 @@ import io.incumbent.run.lifecycle.ProgramLifecycle;
 import io.incumbent.run.lifecycle.ProgramPolicy;
 import io.incumbent.run.lifecycle.ProgramState;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
+import io.incumbent.run.lifecycle.RestartMode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ final class SimulatedProgram {
 
     private static final int TERMINATED = 143;
     private static final Duration STOP_TIME = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final Simulation simulation;
     private final SimulatedInstance instance;
@@ -49,7 +51,11 @@ final class SimulatedProgram {
     private ProgramLifecycle lifecycle() {
         var timing = instance.timing();
         return new ProgramLifecycle(new ProgramPolicy(
-                simulation.workload() != Workload.PROGRAM,
+                switch (simulation.workload()) {
+                    case PROGRAM -> RestartMode.NEVER;
+                    case CONTAINER_PROGRAM -> RestartMode.EXIT_ON_FAILURE;
+                    default -> RestartMode.IN_PLACE;
+                },
                 simulation.hosts().exitZero(),
                 timing.ttl(),
                 timing.trust(),
@@ -77,6 +83,10 @@ final class SimulatedProgram {
     private void submit(ProgramEvent event) {
         instance.schedule(Duration.ZERO, () -> {
             apply(event);
+            if (event instanceof ProgramEvent.Exited exited) {
+                monitor.unhealthyTerm()
+                        .ifPresent(term -> apply(new ProgramEvent.StoppedUnhealthy(term, exited.exitCode())));
+            }
             observe();
         });
     }
@@ -91,7 +101,13 @@ final class SimulatedProgram {
             apply(new ProgramEvent.Unhealthy());
         }
         apply(new ProgramEvent.Observed(trust, false));
-        var wakeAt = lifecycle().wakeAt(state, now);
+        if (state.phase() instanceof ProgramState.Failed) {
+            ProgramEvent.NoSuccessor.of(monitor, instance.state()).ifPresent(this::apply);
+        }
+        var wakeAt = state.phase() instanceof ProgramState.Failed
+                ? timer.filter(it -> !it.hasPassed(now) && it.remaining(now).compareTo(POLL_INTERVAL) <= 0)
+                        .or(() -> Optional.of(Deadline.after(POLL_INTERVAL, now)))
+                : lifecycle().wakeAt(state, now);
         if (wakeAt.isPresent() && (!wakeAt.equals(timer) || wakeAt.get().hasPassed(now))) {
             timer = wakeAt;
             instance.schedule(wakeAt.get().remaining(now), this::observe);
@@ -127,6 +143,8 @@ final class SimulatedProgram {
             case ProgramCommand.Kill _ -> stop(Duration.ZERO);
             case ProgramCommand.StepDownAndExit(var term, var _) ->
                 instance.threads().execute(() -> exit(term));
+            case ProgramCommand.RequestHandover _ -> monitor.requestHandover();
+            case ProgramCommand.ExitAfterFailure failure -> instance.threads().execute(() -> exit(failure.term()));
             case ProgramCommand.ExtendDeadline _ -> {}
             case ProgramCommand other -> simulation.log(instance.toString(), other::toString);
         }

@@ -68,6 +68,12 @@ class WorkMatrixTest {
             RESTARTING_PROGRAM | EXIT_ZERO   | 2       | FAILURE     | MOVES   | FAILING
             RESTARTING_PROGRAM | EXIT_ZERO   | 2       | EXPECTED    | FINE    | FINE
             RESTARTING_PROGRAM | SLOW_START  | 40      | UNSPECIFIED | FINE    | FINE
+            CONTAINER_PROGRAM  | CRASH       | 2       | UNSPECIFIED | MOVES   | FAILING
+            CONTAINER_PROGRAM  | CRASH       | 65      | EXPECTED    | MOVES   | FAILING
+            CONTAINER_PROGRAM  | HANG        | 5       | UNSPECIFIED | MOVES   | FAILING
+            CONTAINER_PROGRAM  | NEVER_READY | 0       | UNSPECIFIED | MOVES   | FAILING
+            CONTAINER_PROGRAM  | EXIT_ZERO   | 2       | FAILURE     | MOVES   | FAILING
+            CONTAINER_PROGRAM  | EXIT_ZERO   | 2       | EXPECTED    | FINE    | FINE
             UNCHECKED_PROGRAM  | CRASH       | 65      | UNSPECIFIED | MOVES   | FAILING
             UNCHECKED_PROGRAM  | EXIT_ZERO   | 2       | UNSPECIFIED | FAILING | FAILING
             UNCHECKED_PROGRAM  | EXIT_ZERO   | 11      | UNSPECIFIED | FINE    | FINE
@@ -115,9 +121,25 @@ class WorkMatrixTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"CRASH, 1", "CRASH, 3", "HANG, 1", "HANG, 3", "NEVER_READY, 1"})
+    void failedContainerProgramNeverRestartsInTheSameProcess(Defect defect, int replicas) {
+        simulate(Workload.CONTAINER_PROGRAM, replicas, group -> {
+            var hosts = group.hosts();
+            hosts.configure(defect, ExitZero.UNSPECIFIED);
+            hosts.names().forEach(host -> hosts.breakHost(host, Duration.ofSeconds(2)));
+            group.runFor(SETTLING_TIME);
+
+            assertThat(hosts.executions())
+                    .hasSizeGreaterThan(replicas)
+                    .extracting(Execution::instance)
+                    .doesNotHaveDuplicates();
+        });
+    }
+
     /** The process manager stops each application at the same time as its instance, which waits for a successor. */
     @ParameterizedTest
-    @CsvSource({"PROGRAM", "RESTARTING_PROGRAM", "CRASHING_SESSION", "HEALTH_CHECK"})
+    @CsvSource({"PROGRAM", "RESTARTING_PROGRAM", "CONTAINER_PROGRAM", "CRASHING_SESSION", "HEALTH_CHECK"})
     void rolloutsAreNoFailures(Workload work) {
         simulate(work, 1, group -> {
             for (int rollout = 0; rollout < 4; rollout++) {

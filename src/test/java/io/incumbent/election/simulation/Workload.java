@@ -18,19 +18,21 @@ enum Workload {
     RESTARTING_PROGRAM,
     /** Like {@link #RESTARTING_PROGRAM}, and never with a health check. */
     UNCHECKED_PROGRAM,
+    /** {@code incumbent run --restart --exit-on-failure}, under a process manager. */
+    CONTAINER_PROGRAM,
     /** An application that only has a health check. */
     HEALTH_CHECK;
 
     /** The work whose crashes Incumbent sees directly. */
-    static final List<Workload> FAILING =
-            List.of(CRASHING_SESSION, FREEZING_SESSION, REPORTING_SESSION, PROGRAM, RESTARTING_PROGRAM);
+    static final List<Workload> FAILING = List.of(
+            CRASHING_SESSION, FREEZING_SESSION, REPORTING_SESSION, PROGRAM, RESTARTING_PROGRAM, CONTAINER_PROGRAM);
 
     boolean dependsOnHost() {
         return this != NONE && this != SESSION;
     }
 
     boolean isProgram() {
-        return this == PROGRAM || this == RESTARTING_PROGRAM || this == UNCHECKED_PROGRAM;
+        return this == PROGRAM || this == RESTARTING_PROGRAM || this == UNCHECKED_PROGRAM || this == CONTAINER_PROGRAM;
     }
 
     boolean isSession() {

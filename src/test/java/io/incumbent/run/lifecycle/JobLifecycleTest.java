@@ -49,14 +49,19 @@ class JobLifecycleTest {
 
     private static JobLifecycle lifecycle(Duration failover) {
         return new JobLifecycle(
-                new ProgramPolicy(false, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), failover),
+                new ProgramPolicy(RestartMode.NEVER, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), failover),
                 Optional.of(ofSeconds(5)),
                 Optional.empty(),
                 ofSeconds(60));
     }
 
     private void useOptions(boolean restart, Duration startDeadline) {
-        var policy = new ProgramPolicy(restart, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
+        var policy = new ProgramPolicy(
+                restart ? RestartMode.IN_PLACE : RestartMode.NEVER,
+                ExitZero.UNSPECIFIED,
+                ofSeconds(10),
+                ofSeconds(8),
+                ofMillis(9_500));
         lifecycle = new JobLifecycle(policy, Optional.empty(), Optional.of(startDeadline), Duration.ZERO);
         state = lifecycle.initialState(now);
     }

@@ -10,6 +10,7 @@ import io.incumbent.election.WorkFailure;
 import io.incumbent.run.lifecycle.ProgramCommand.Abandon;
 import io.incumbent.run.lifecycle.ProgramCommand.BlockRelease;
 import io.incumbent.run.lifecycle.ProgramCommand.CountFailures;
+import io.incumbent.run.lifecycle.ProgramCommand.ExitAfterFailure;
 import io.incumbent.run.lifecycle.ProgramCommand.ExtendDeadline;
 import io.incumbent.run.lifecycle.ProgramCommand.Kill;
 import io.incumbent.run.lifecycle.ProgramCommand.ReportDelayedStart;
@@ -21,6 +22,7 @@ import io.incumbent.run.lifecycle.ProgramCommand.Terminate;
 import io.incumbent.run.lifecycle.ProgramCommand.UnblockRelease;
 import io.incumbent.run.lifecycle.ProgramEvent.Exited;
 import io.incumbent.run.lifecycle.ProgramEvent.FailuresCounted;
+import io.incumbent.run.lifecycle.ProgramEvent.NoSuccessor;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
 import io.incumbent.run.lifecycle.ProgramEvent.Requested;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
@@ -42,10 +44,12 @@ class ProgramLifecycleTest {
     private static final Observed NO_LEADER = new Observed(Optional.empty(), false);
     private static final ExtendDeadline EXTEND = new ExtendDeadline(42);
 
-    private static final ProgramPolicy DAEMON = policy(false);
-    private static final ProgramPolicy RESTART = policy(true);
+    private static final ProgramPolicy DAEMON = policy(RestartMode.NEVER);
+    private static final ProgramPolicy RESTART = policy(RestartMode.IN_PLACE);
 
-    private static ProgramPolicy policy(boolean restart) {
+    private static final ProgramPolicy EXIT_ON_FAILURE = policy(RestartMode.EXIT_ON_FAILURE);
+
+    private static ProgramPolicy policy(RestartMode restart) {
         return new ProgramPolicy(restart, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
     }
 
@@ -89,6 +93,56 @@ class ProgramLifecycleTest {
         Duration timeUntilWakeUp() {
             return lifecycle.wakeAt(state, now).orElseThrow().remaining(now);
         }
+    }
+
+    @Test
+    void failureLeadsToExitOnceStandbyHasTakenOver() {
+        var instance = Instance.running(EXIT_ON_FAILURE);
+
+        assertThat(instance.on(new Exited(3, false)))
+                .containsExactly(
+                        new ProgramCommand.ReportFailure(WorkFailure.exited(TERM, 3), true),
+                        new UnblockRelease(),
+                        new ProgramCommand.RequestHandover(3));
+        assertThat(instance.after(ofSeconds(5)).on(LEADER, LEADER)).isEmpty();
+        assertThat(instance.on(new Requested(Goal.DRAIN), new NoSuccessor(false), STANDBY))
+                .containsExactly(new ExitAfterFailure(TERM, 3, true));
+    }
+
+    @Test
+    void failureWithoutStandbyLeadsToExit() {
+        var instance = Instance.running(EXIT_ON_FAILURE);
+        instance.on(new Exited(3, false));
+
+        assertThat(instance.on(LEADER, new NoSuccessor(true))).containsExactly(new ExitAfterFailure(TERM, 3, false));
+    }
+
+    @Test
+    void failureRestartsInPlaceWhileNoLeaderCouldBeElected() {
+        var instance = Instance.running(EXIT_ON_FAILURE);
+        instance.on(new Exited(3, false));
+
+        assertThat(instance.on(new NoSuccessor(false), LEADER))
+                .containsExactly(new ProgramCommand.ReportRestartInPlace());
+        assertThat(instance.after(ofSeconds(1)).on(LEADER, LEADER))
+                .containsExactly(new BlockRelease(), new Start(TRUST));
+    }
+
+    @Test
+    void exitWithZeroRestartsInPlaceDespiteExitOnFailure() {
+        var instance = Instance.running(EXIT_ON_FAILURE);
+        instance.on(new Exited(0, false));
+
+        assertThat(instance.after(ofSeconds(1)).on(new NoSuccessor(true), LEADER, LEADER))
+                .containsExactly(new BlockRelease(), new Start(TRUST));
+    }
+
+    @Test
+    void unhealthyProgramThatStopsGracefullyStillLeadsToFailureCode() {
+        var instance = Instance.running(EXIT_ON_FAILURE);
+        instance.on(new ProgramEvent.Unhealthy(), new Exited(0, false), new ProgramEvent.StoppedUnhealthy(TERM, 0));
+
+        assertThat(instance.on(LEADER, new NoSuccessor(true))).containsExactly(new ExitAfterFailure(TERM, 1, false));
     }
 
     @Test

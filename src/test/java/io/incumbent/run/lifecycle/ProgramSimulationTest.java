@@ -123,12 +123,24 @@ class ProgramSimulationTest {
             this.random = new SplittableRandom(seed);
             this.function = function;
             this.policy = new ProgramPolicy(
-                    seed % 2 == 0, ExitZero.UNSPECIFIED, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
+                    restartMode(seed),
+                    ExitZero.UNSPECIFIED,
+                    Duration.ofSeconds(10),
+                    TRUST_PERIOD,
+                    Duration.ofSeconds(10));
             this.lifecycle = seed % 3 == 0
                     ? new JobLifecycle(
                             policy, Optional.of(Duration.ofSeconds(20)), Optional.empty(), Duration.ofMinutes(1))
                     : new ProgramLifecycle(policy);
             this.state = lifecycle.initialState(now);
+        }
+
+        /** Every third seed runs a job, which cannot use {@code --exit-on-failure}. */
+        private static RestartMode restartMode(int seed) {
+            if (seed % 2 == 1) {
+                return RestartMode.NEVER;
+            }
+            return seed % 3 == 1 ? RestartMode.EXIT_ON_FAILURE : RestartMode.IN_PLACE;
         }
 
         void run() {
@@ -157,10 +169,15 @@ class ProgramSimulationTest {
                 }
                 case 13 -> {
                     if (program.isPresent()) {
+                        var startedIn = program.get();
                         program = Optional.empty();
                         apply(new ProgramEvent.Exited(random.nextInt(2), random.nextInt(4) == 0));
+                        if (random.nextInt(4) == 0) {
+                            apply(new ProgramEvent.StoppedUnhealthy(startedIn, 0));
+                        }
                     }
                 }
+                case 14 -> apply(new ProgramEvent.NoSuccessor(random.nextInt(4) == 0));
                 default -> observe();
             }
         }
@@ -220,7 +237,7 @@ class ProgramSimulationTest {
                     pendingResponses.add(new ProgramEvent.FailuresCounted(
                             queried, new RecentFailures(1, random.nextInt(2), Duration.ZERO)));
                 }
-                case ProgramCommand.ReportFailure _ ->
+                case ProgramCommand.ReportFailure _, ProgramCommand.RequestHandover _ ->
                     check(lifecycle instanceof ProgramLifecycle, "a job may hand over");
                 case ProgramCommand.ReportOverrun _ -> check(releaseBlocked, "reported an overrun after the release");
                 case ProgramCommand.RecordRun _ ->
@@ -249,13 +266,14 @@ class ProgramSimulationTest {
                     check(program.equals(Optional.of(term)) && until <= trustedUntil, "extended beyond its trust");
                 case ProgramCommand.Terminate _ -> check(program.isPresent(), "no program to terminate");
                 case ProgramCommand.Kill _ -> killed = true;
-                case ProgramCommand.StepDownAndExit _, ProgramCommand.EndJob _ -> {
+                case ProgramCommand.StepDownAndExit _, ProgramCommand.ExitAfterFailure _, ProgramCommand.EndJob _ -> {
                     check(program.isEmpty(), "shut down while the program exists");
                     exiting = true;
                 }
                 case ProgramCommand.Abandon _ -> exiting = true;
                 case ProgramCommand.ReportDelayedStart _,
                         ProgramCommand.ReportRestart _,
+                        ProgramCommand.ReportRestartInPlace _,
                         ProgramCommand.ReportUnknownOutcome _,
                         ProgramCommand.ReportHistoryTimeout _ -> {}
             }
