@@ -15,6 +15,9 @@ run:
   # The command, which is usually the image's entrypoint. Defaults to the container's `command`. The container's `args`
   # are appended, but the image's default arguments are not.
   command: []
+  # Ends the container when the program fails or is unhealthy, after a standby has taken over. Kubernetes then reports
+  # the failure and starts a fresh container. If this is false, the program is restarted in the same container.
+  exitOnFailure: false
 
 # Names of your application's containers that start first, in this order. The others follow in their original order, and
 # `run.container` is last. Each container starts once the previous one has passed its startup probe.
@@ -82,7 +85,8 @@ incumbent:
     step-down-delay: ""
     # Used with `readiness` routing. This is the maximum time that a terminating leader waits for its successor to
     # become Ready, and also how long it keeps serving requests after stepping down, while the change reaches every
-    # node. Defaults to `3s`.
+    # node. With `run.exitOnFailure`, a pod also fails its readiness probe for this long before it stops serving.
+    # Defaults to `3s`.
     drain-delay: ""
   schema:
     # Who applies database migrations. Defaults to `external` if `migrate.enabled` is set, and otherwise to `self`,
@@ -462,7 +466,7 @@ jvmOptions: -XX:TieredStopAtLevel=1
 extraEnv: []
 
 tests:
-  # Adds a read-only `helm test` that checks that the Service routes to exactly one leader.
+  # Adds a read-only `helm test` that checks that the Service routes to exactly one leader, whose work is running.
   enabled: true
   # Adds two tests that send signals. These signals are delivered to your target like any others.
   signals: false

@@ -22,4 +22,4 @@ upgradeCheck:
 incumbent:
   routing: endpointslice
   application: {socket: /run/incumbent/session.sock}
-  proxy: {port: 8081, target: "http://localhost:8080"}
+  proxy: {port: 8081, target: "http://[$(INCUMBENT_POD_IP)]:8080"}

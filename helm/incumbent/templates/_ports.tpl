@@ -41,8 +41,20 @@
     (eq (default "TCP" (index . 1).protocol) "TCP") }}yes{{ end -}}
 {{- end -}}
 
-{{- /* Advertises the pod's IP address to the other proxies, unless the user has chosen an address. */ -}}
+{{- define "incumbent.podIpEnv" -}}
+- name: INCUMBENT_POD_IP
+  valueFrom:
+    fieldRef:
+      fieldPath: status.podIP
+{{- end -}}
+
+{{- /* Provides the pod's IP address for the proxy's target, which a wrapped container has anyway. Also advertises it to
+     the other proxies, unless the user has chosen an address. */ -}}
 {{- define "incumbent.proxyAddressEnv" -}}
+{{- if and (contains "$(INCUMBENT_POD_IP)" (include "incumbent.setting" (list . "proxy.target")))
+    (not (include "incumbent.runContainer" .)) }}
+{{ include "incumbent.podIpEnv" . }}
+{{- end }}
 {{- if and (include "incumbent.proxyPort" .) (not (include "incumbent.isConfigured" (list . "proxy.advertised-address"))) }}
 - name: INCUMBENT_PROXY_ADVERTISED_ADDRESS
   valueFrom:
@@ -145,13 +157,13 @@
 {{- end -}}
 {{- end -}}
 {{- if ne (empty $port) (empty $target) -}}
-{{- fail "incumbent.proxy.port and incumbent.proxy.target must be set together, for example to 8081 and http://localhost:3000." -}}
+{{- fail "incumbent.proxy.port and incumbent.proxy.target must be set together, for example to 8081 and http://[$(INCUMBENT_POD_IP)]:3000." -}}
 {{- end -}}
 {{- if and $port (not (and (regexMatch "^[1-9][0-9]{0,4}$" $port) (le (int $port) 65535))) -}}
 {{- fail (printf "incumbent.proxy.port is '%s'. Use a port number from 1 to 65535." $port) -}}
 {{- end -}}
 {{- if and $target (not (regexMatch "^http://[^/?#@]+/?$" $target)) -}}
-{{- fail "incumbent.proxy.target must be an http:// URL with only a host and a port, such as http://localhost:3000." -}}
+{{- fail "incumbent.proxy.target must be an http:// URL with only a host and a port, such as http://[$(INCUMBENT_POD_IP)]:3000." -}}
 {{- end -}}
 {{- if and (.Values.ports).proxyName (not $port) -}}
 {{- fail "ports.proxyName is set without the proxy. Remove it, or set incumbent.proxy.port and incumbent.proxy.target." -}}
@@ -187,7 +199,8 @@
 {{- define "incumbent.checkPortCollisions" -}}
 {{- $root := index . 0 -}}
 {{- $users := dict -}}
-{{- if regexMatch "^http://(localhost|127\\.0\\.0\\.1|\\[::1])([:/]|$)" (include "incumbent.setting" (list $root "proxy.target")) -}}
+{{- if regexMatch `^http://(localhost|127\.0\.0\.1|\[::1]|\[?\$\(INCUMBENT_POD_IP\)]?)([:/]|$)`
+    (include "incumbent.setting" (list $root "proxy.target")) -}}
 {{- $_ := set $users (include "incumbent.proxyTargetPort" $root) "incumbent.proxy.target" -}}
 {{- end -}}
 {{- range include "incumbent.applicationPorts" $root | fromJsonArray -}}

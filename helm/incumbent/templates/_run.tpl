@@ -42,6 +42,7 @@
 {{- $launcher := list "/.incumbent/incumbent" (printf "-Xmx%sm" (include "incumbent.heapMi" $root))
     "run" "--http" "--restart" "--kill-mode=mixed"
     (print "--stop-timeout=" (include "incumbent.setting" (list $root "application.stop-timeout"))) -}}
+{{- if $root.Values.run.exitOnFailure }}{{ $launcher = append $launcher "--exit-on-failure" }}{{ end -}}
 {{- $_ := set $container "command"
     (concat $launcher (index . 3) (list "--") (default $container.command $root.Values.run.command)) -}}
 {{- $additions := dict "env" (include "incumbent.runEnv" $instance.env | fromJsonArray) "ports" $instance.ports
@@ -60,7 +61,7 @@
 {{- /* Takes Incumbent's variables, and returns them as JSON under names that `incumbent run` hides from the program. The
      stop timeout is passed as an option instead. */ -}}
 {{- define "incumbent.runEnv" -}}
-{{- $env := list (dict "name" "INCUMBENT_POD_IP" "valueFrom" (dict "fieldRef" (dict "fieldPath" "status.podIP"))) -}}
+{{- $env := include "incumbent.podIpEnv" . | fromYamlArray -}}
 {{- $renamed := dict -}}
 {{- range . -}}
 {{- if .value }}{{ $_ := set . "value" (include "incumbent.replaceReferences" (list .value $renamed)) }}{{ end -}}
@@ -110,6 +111,8 @@ resources:
 {{- end -}}
 {{- else if (.Values.run).command -}}
 {{- fail "run.command is set without run.container. Name the container that runs the command." -}}
+{{- else if (.Values.run).exitOnFailure -}}
+{{- fail "run.exitOnFailure is set without run.container. Name the container that runs the command." -}}
 {{- end -}}
 {{- end -}}
 

@@ -13,6 +13,8 @@ import java.util.function.UnaryOperator;
 public record ApplicationChart(Path directory) {
 
     static final String DEPLOYMENT = "templates/deployment.yaml";
+    static final String SERVICE = "templates/service.yaml";
+    static final String NOTES = "templates/NOTES.txt";
 
     private static final YAMLMapper YAML = new YAMLMapper();
 
@@ -24,12 +26,13 @@ public record ApplicationChart(Path directory) {
         return chart;
     }
 
-    /** Follows the guide for a session, with a Service that routes only to the leader. */
+    /** Follows the guide for a session, with {@code applicationService} in place of the chart's Service. */
     public void followGuide() throws IOException {
         followGuide("session.yaml");
         addValues(guideBlock("# leader-service.yaml"));
         addValues("incumbent: {ports: {proxyName: ''}}");
-        Files.delete(directory.resolve("templates/service.yaml"));
+        Files.delete(directory.resolve(SERVICE));
+        edit(NOTES, text -> text.replace("(include (print .Template.BasePath \"/service.yaml\") .)", ""));
     }
 
     /** Edits the generated chart, and saves the guide's values with {@code run.yaml} or {@code session.yaml}. */
@@ -38,12 +41,16 @@ public record ApplicationChart(Path directory) {
         var wrapper = guideBlock("# " + DEPLOYMENT);
         edit("Chart.yaml", text -> text + dependency);
         edit(DEPLOYMENT, text -> wrapper.replace("# ... your template, unchanged ...", text));
+        var service = guideBlock("# " + SERVICE);
+        var notes = guideBlock("{{ include \"incumbent.warnings");
+        edit(SERVICE, text -> text.replace("  selector:\n", service.replaceFirst("(?s).*\nspec:\n", "")));
+        edit(NOTES, text -> text + notes);
         Files.writeString(guideValues(), guideBlock("# values.yaml"));
         addValues(guideBlock("# " + secondFile));
     }
 
     /** Merges YAML into the saved values. Lists are concatenated. */
-    void addValues(String yaml) throws IOException {
+    public void addValues(String yaml) throws IOException {
         var file = guideValues().toFile();
         YAML.writeValue(file, YAML.readerForUpdating(YAML.readTree(file)).readValue(yaml));
     }
@@ -69,6 +76,15 @@ public record ApplicationChart(Path directory) {
             arguments.addAll(List.of("--set", value));
         }
         return HelmChart.template(directory, arguments);
+    }
+
+    /** Renders the chart's own release notes, with their line breaks replaced by spaces. */
+    String notes(String... values) throws IOException, InterruptedException {
+        Files.writeString(
+                directory.resolve("templates/notes.yaml"),
+                "{{ define \"notes\" }}" + Files.readString(directory.resolve(NOTES))
+                        + "{{ end }}\nkind: Notes\nmetadata: {name: notes}\ntext: {{ include \"notes\" . | quote }}\n");
+        return render(values).named("Notes", "notes").path("text").asText().replace('\n', ' ');
     }
 
     Manifests render(String... values) throws IOException, InterruptedException {

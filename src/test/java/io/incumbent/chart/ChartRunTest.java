@@ -138,18 +138,26 @@ class ChartRunTest {
     }
 
     @Test
-    void readmeValuesRenderSamePodAsGuide() throws Exception {
-        var expected = pod(chart.render());
+    void readmeValuesRenderSameReleaseAsGuide() throws Exception {
+        var expected = chart.render();
         var values = Document.read(Path.of("README.md")).blockStartingWith("incumbent:");
         chart.edit("guide.yaml", text -> text.substring(0, text.indexOf("\nincumbent:") + 1) + values);
 
-        assertThat(pod(chart.render())).isEqualTo(expected);
+        assertThat(chart.render()).isEqualTo(expected);
+    }
+
+    @Test
+    void exitsOnFailureOnlyIfRequested() throws Exception {
+        assertThat(command(pod(chart.render()))).contains("--exit-on-failure");
+        assertThat(command(pod(chart.render("incumbent.run.exitOnFailure=null"))))
+                .doesNotContain("--exit-on-failure");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             run.container=order | containers are [orders]
             run.container= | Name the container
+            run.container=,incumbent.run.command=null | run.exitOnFailure is set without run.container
             run.command=null | docker image inspect
             image.runtime=jvm | set image.runtime=native
             incumbent.application.socket=/run/incumbent/a | cannot attach a session

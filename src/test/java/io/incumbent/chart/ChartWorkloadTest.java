@@ -48,7 +48,7 @@ class ChartWorkloadTest {
     }
 
     @Test
-    void guideAddsIncumbentInFifteenLines() throws Exception {
+    void guideAddsIncumbentInFifteenLinesBesideServiceAndNotes() throws Exception {
         var values = guideBlock("# values.yaml");
         var added = Stream.of(
                         guideBlock("# Chart.yaml"),
