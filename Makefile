@@ -97,7 +97,7 @@ test-chart: require-helm $(BUILT) ## Test the Helm chart without a cluster. HELM
 	@scripts/test chart
 test-kube: require-cluster $(BUILT) ## Test the chart on the cluster in KUBECONFIG. INCUMBENT_NATIVE_IMAGE= EXAMPLE_IMAGE= ROUNDS=1
 	@scripts/test kube
-test-kube-extended: require-cluster $(BUILT) ## Test Node-RED, adoption, frozen pods and lost nodes. INCUMBENT_NATIVE_IMAGE= HELM= ROUNDS=1
+test-kube-extended: require-cluster $(BUILT) ## Test Node-RED and adoption, and compare with a plain Deployment. INCUMBENT_NATIVE_IMAGE= HELM= ROUNDS=1
 	@scripts/test kube-extended
 require-%:
 	@scripts/require $*

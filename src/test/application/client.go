@@ -38,13 +38,22 @@ func sendRequests(url string) {
 		time.Sleep(time.Until(start.Add(time.Duration(id) * interval)))
 		go func(id int) {
 			r := result{ID: id, SentMillis: time.Now().UnixMilli()}
-			if err := post(clients[id%len(clients)], url, &r); err != nil {
+			if err := send(clients[id%len(clients)], url, &r); err != nil {
 				r.Status, r.Body = 0, err.Error()
 			}
 			r.EndedMillis = time.Now().UnixMilli()
 			json.NewEncoder(os.Stdout).Encode(r)
 		}(id)
 	}
+}
+
+func send(client *http.Client, url string, r *result) (err error) {
+	if address, found := strings.CutPrefix(url, "tcp://"); found {
+		r.Status = http.StatusOK
+		r.Body, err = exchangeLine(address)
+		return err
+	}
+	return post(client, url, r)
 }
 
 func post(client *http.Client, url string, r *result) error {

@@ -1,19 +1,29 @@
 // The application of the cluster tests, and the tools that observe it. Without arguments, it is a server that attaches
-// a session or, in the version "timer", knows nothing about leadership. With the argument "recorder", it prints the
-// ticks of all timers. With a URL, it sends requests to that URL until it is killed.
+// a session or, in the versions "timer", "service" and "broken", knows nothing about leadership. With the argument
+// "recorder", it prints the ticks of all timers, and with "probe", it checks the service's line protocol. With an http
+// or tcp URL, it sends requests to that URL until it is killed.
 package main
 
-import "os"
+import (
+	"log"
+	"os"
+)
 
 func main() {
 	version := os.Getenv("APPLICATION_VERSION")
 	switch {
 	case len(os.Args) == 1 && version == "timer":
 		runTimer()
+	case len(os.Args) == 1 && (version == "service" || version == "broken"):
+		runService(version)
 	case len(os.Args) == 1:
 		serve(version)
 	case os.Args[1] == "recorder":
 		recordTicks()
+	case os.Args[1] == "probe":
+		if _, err := exchangeLine("127.0.0.1" + linePort); err != nil {
+			log.Fatal(err)
+		}
 	default:
 		sendRequests(os.Args[1])
 	}

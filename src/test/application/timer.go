@@ -6,6 +6,7 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"net/netip"
 	"os"
 	"strconv"
 	"syscall"
@@ -28,13 +29,22 @@ func runTimer() {
 		http.HandleFunc("/freeze", func(http.ResponseWriter, *http.Request) {
 			time.AfterFunc(time.Second, func() { syscall.Kill(os.Getpid(), syscall.SIGSTOP) })
 		})
-		http.HandleFunc("/", func(response http.ResponseWriter, request *http.Request) {
-			io.Copy(io.Discard, request.Body)
-			time.Sleep(processingTime)
-			io.WriteString(response, identity)
-		})
+		http.HandleFunc("/", respondWith(identity))
 	})
 	log.Fatal(http.ListenAndServe(":3000", nil))
+}
+
+// respondWith rejects an order that appears to come from localhost, because only remote clients send orders.
+func respondWith(identity string) http.HandlerFunc {
+	return func(response http.ResponseWriter, request *http.Request) {
+		io.Copy(io.Discard, request.Body)
+		time.Sleep(processingTime)
+		if request.URL.Path == "/orders" && netip.MustParseAddrPort(request.RemoteAddr).Addr().IsLoopback() {
+			http.Error(response, "a remote client looks like localhost", http.StatusForbidden)
+			return
+		}
+		io.WriteString(response, identity)
+	}
 }
 
 func sendTicks(identity string) {

@@ -73,6 +73,7 @@ final class ApplicationClient implements AutoCloseable {
     record Responder(String pod, String version, long term, String termHeader) {}
 
     private final Namespace namespace;
+    private final String pod;
     private final Process logFollower;
     private final InputStream log;
     private final NavigableMap<Integer, Request> requests = new TreeMap<>();
@@ -81,10 +82,14 @@ final class ApplicationClient implements AutoCloseable {
 
     /** Starts sending requests to a Service, from the given node or from any node if {@code node} is empty. */
     ApplicationClient(Namespace namespace, String service, String node, Path directory) throws IOException {
-        var pod = service + "-client";
+        this(namespace, service + "-client", namespace.serviceUrl(service) + "/orders", node, directory);
+    }
+
+    /** With a {@code tcp://} URL, every request uses a new connection and the test application's line protocol. */
+    ApplicationClient(Namespace namespace, String pod, String url, String node, Path directory) throws IOException {
         var logFile = directory.resolve(pod + ".log");
-        namespace.apply(
-                MANIFEST.formatted(pod, node, TestImages.APPLICATION, namespace.serviceUrl(service) + "/orders"));
+        namespace.apply(MANIFEST.formatted(pod, node, TestImages.APPLICATION, url));
+        this.pod = pod;
         namespace.kubectl("wait", "--for=condition=Ready", "pod/" + pod, "--timeout=" + TIMEOUT.toSeconds() + "s");
         this.namespace = namespace;
         logFollower = namespace
@@ -148,5 +153,6 @@ final class ApplicationClient implements AutoCloseable {
     public void close() throws IOException {
         logFollower.destroy();
         log.close();
+        namespace.tryRun("kubectl", "delete", "pod", pod, "--now");
     }
 }

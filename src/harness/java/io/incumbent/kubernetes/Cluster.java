@@ -87,7 +87,12 @@ public final class Cluster {
      * @return whether a process was found
      */
     public boolean signal(Pod pod, String name) {
-        return !runForProcess(pod, "HOSTNAME", "kill -" + name + " $pid && echo sent")
+        return signal(pod, "HOSTNAME", name);
+    }
+
+    /** Like {@link #signal(Pod, String)}, for the pod's process that has the given environment variable. */
+    boolean signal(Pod pod, String variable, String name) {
+        return !runForProcess(pod, variable, "kill -" + name + " $pid && echo sent")
                 .isEmpty();
     }
 

@@ -114,6 +114,19 @@ public final class Namespace implements AutoCloseable {
         return Pod.of(new JsonObject(kubectl("get", "pod", podName, "-o", "json")));
     }
 
+    /** Waits until the pod's container has restarted, and returns the code with which it exited. */
+    int awaitExit(Pod pod) {
+        var query = "jsonpath={.status.containerStatuses[0]}";
+        return await("the container of " + pod.name() + " has exited")
+                .atMost(Duration.ofMinutes(3))
+                .until(
+                        () -> new JsonObject(kubectl("get", "pod", pod.name(), "-o", query)),
+                        status -> status.getInteger("restartCount") > pod.restarts())
+                .getJsonObject("lastState")
+                .getJsonObject("terminated")
+                .getInteger("exitCode");
+    }
+
     /** Sends a GET request to a pod through the API server, and returns the response body. */
     String getFromPod(String podName, int port, String path) {
         return kubectl("get", "--raw", "/api/v1/namespaces/%s/pods/%s:%d/proxy%s".formatted(name, podName, port, path));

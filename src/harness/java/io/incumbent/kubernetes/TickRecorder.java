@@ -20,6 +20,7 @@ record TickRecorder(Namespace namespace) {
             kind: Pod
             metadata: {name: ticks, labels: {app: ticks}}
             spec:
+              nodeName: "%s"
               restartPolicy: Never
               containers: [{name: ticks, image: "%s:1", args: [recorder], resources: {requests: {cpu: 50m}}}]
             """;
@@ -33,7 +34,12 @@ record TickRecorder(Namespace namespace) {
     record Run(String pod, long term, long gapMillis) {}
 
     static TickRecorder start(Namespace namespace) {
-        namespace.apply(MANIFEST.formatted(TestImages.APPLICATION));
+        return start(namespace, "");
+    }
+
+    /** Starts the recorder on the given node, or on any node if {@code node} is empty. */
+    static TickRecorder start(Namespace namespace, String node) {
+        namespace.apply(MANIFEST.formatted(node, TestImages.APPLICATION));
         namespace.kubectl("wait", "--for=condition=Ready", "pod/ticks", "--timeout=2m");
         return new TickRecorder(namespace);
     }

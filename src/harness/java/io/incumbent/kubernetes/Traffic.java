@@ -2,7 +2,9 @@ package io.incumbent.kubernetes;
 
 import io.incumbent.kubernetes.ApplicationClient.Request;
 import io.incumbent.kubernetes.ApplicationClient.Responder;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The requests of an {@link ApplicationClient} during one event, in the order in which they were sent. */
 record Traffic(List<Request> requests) {
@@ -21,6 +23,19 @@ record Traffic(List<Request> requests) {
 
     Traffic onReusedConnections() {
         return new Traffic(requests.stream().filter(Request::reused).toList());
+    }
+
+    /** Returns the longest time without a successful response. */
+    Duration longestGap() {
+        var ends = requests.stream()
+                .filter(request -> !request.failed())
+                .mapToLong(Request::endedMillis)
+                .sorted()
+                .toArray();
+        return Duration.ofMillis(IntStream.range(1, ends.length)
+                .mapToLong(i -> ends[i] - ends[i - 1])
+                .max()
+                .orElse(0));
     }
 
     String summary() {

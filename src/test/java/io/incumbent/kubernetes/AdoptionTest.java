@@ -15,9 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsCluster
 class AdoptionTest {
 
-    private static final String MISSING_IMAGE =
-            "--timeout=15s --set=incumbent.image.tag=missing,incumbent.image.pullPolicy=Never";
-
     /** Makes a leader wait for a new pod, which the Recreate strategy starts only after the leader has exited. */
     private static final String SUCCESSOR_WAIT = "INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR";
 
@@ -31,47 +28,51 @@ class AdoptionTest {
         this.directory = directory;
     }
 
+    /** The overlap is a race, so the test also checks that the old ReplicaSet never grows. */
     @Test
-    void rollingAdoptionKeepsOldPodServingUntilItSucceeds() throws IOException {
-        withRunningRelease((_, orders, client) -> {
-            assertThat(upgrade(orders, "--wait " + MISSING_IMAGE).succeeded()).isFalse();
-            client.awaitResponder(responder -> responder.term() == 0);
-            assertThat(client.takeTraffic("missing image").failures()).isEmpty();
+    void adoptionAndRemovalNeverRunTwoCopies() throws IOException {
+        withRunningRelease((namespace, orders, client) -> {
+            var commands =
+                    ApplicationChart.guideBlock("helm upgrade orders").lines().toList();
+            var oldReplicaSet = namespace.kubectl("get", "replicasets", "-o", "jsonpath={.items[0].metadata.name}");
 
-            upgrade(orders, "--wait").expectSuccess();
+            commands.forEach(command -> run(command, namespace, orders));
             awaitTermAfter(0, orders, client);
-            client.takeTraffic("rolling adoption");
+            client.takeTraffic("adoption");
+            assertThat(namespace
+                            .kubectl(
+                                    "get",
+                                    "events",
+                                    "--field-selector=reason=SuccessfulCreate,involvedObject.name=" + oldReplicaSet,
+                                    "-o",
+                                    "name")
+                            .lines())
+                    .as("pods that the old ReplicaSet has created")
+                    .hasSize(1);
+
+            commands.subList(0, 2).forEach(command -> run(command, namespace, orders));
+            namespace.tryRun(Orders.HELM, "rollback", NAME, "1", "--wait").expectSuccess();
+            client.awaitResponder(responder -> responder.term() == 0);
+            assertThat(new TickRecorder(namespace).runs())
+                    .extracting(run -> run.term() > 0)
+                    .containsExactly(false, true, false);
         });
     }
 
     @Test
-    void recreateNeitherOverlapsNorWaitsForSuccessor() throws IOException {
+    void recreateDoesNotWaitForSuccessor() throws IOException {
         withRunningRelease((namespace, orders, client) -> {
-            var options =
-                    ApplicationChart.guideBlock("helm upgrade orders").strip().replaceFirst(".*run.yaml ", "");
-            if (!namespace
-                    .tryRun(Orders.HELM, "version", "--short")
-                    .expectSuccess()
-                    .startsWith("v3")) {
-                assertThat(upgrade(orders, options).err()).contains("spec.strategy.rollingUpdate");
-                client.awaitResponder(responder -> responder.term() == 0);
-                assertThat(client.takeTraffic("rejected upgrade").failures()).isEmpty();
-                options += " --server-side=false";
-            }
-            assertThat(upgrade(orders, options + " " + MISSING_IMAGE).err()).contains("rolled back");
-            client.awaitResponder(responder -> responder.term() == 0);
-            client.takeTraffic("missing image with Recreate");
-
-            upgrade(orders, options).expectSuccess();
+            upgrade(orders, "--set=replicaCount=0,incumbent.strategy.type=Recreate" + clientSideApply(namespace))
+                    .expectSuccess();
+            namespace.kubectl("wait", "pods", "--selector", Orders.SELECTOR, "--for=delete", "--timeout=2m");
+            upgrade(orders, "--atomic --set=incumbent.strategy.type=Recreate").expectSuccess();
             long term = awaitTermAfter(0, orders, client);
-            client.takeTraffic("adoption with Recreate");
 
             assertThat(podVariables(namespace))
                     .contains("INCUMBENT_ELECTION_GROUP")
                     .doesNotContain(SUCCESSOR_WAIT);
             namespace.kubectl("rollout", "restart", "deployment", NAME);
             term = awaitTermAfter(term, orders, client);
-            client.takeTraffic("rollout with Recreate");
 
             // After an outage, conntrack sends some of the client's source ports to deleted pods for two minutes.
             namespace.kubectl("delete", "pod", NAME + "-client");
@@ -82,11 +83,23 @@ class AdoptionTest {
             }
             assertThat(podVariables(namespace)).contains(SUCCESSOR_WAIT);
             var runs = new TickRecorder(namespace).runs();
-            assertThat(runs.stream().map(Run::term).dropWhile(number -> number == 0))
-                    .isNotEmpty()
-                    .isSorted()
-                    .doesNotHaveDuplicates();
+            assertThat(runs.stream().map(Run::term)).isSorted().doesNotHaveDuplicates();
         });
+    }
+
+    /** Helm 4 cannot switch a Deployment to Recreate with server-side apply. */
+    private static String clientSideApply(Namespace namespace) {
+        var version = namespace.tryRun(Orders.HELM, "version", "--short").expectSuccess();
+        return version.startsWith("v3") ? "" : " --server-side=false";
+    }
+
+    /** Runs a command of the guide, with the test's chart and values. */
+    private static void run(String command, Namespace namespace, Orders orders) {
+        if (command.startsWith("helm ")) {
+            upgrade(orders, command.replaceFirst(".*run.yaml ", "")).expectSuccess();
+        } else {
+            namespace.kubectl(command.replaceFirst("^kubectl ", "").split(" "));
+        }
     }
 
     private void withRunningRelease(Steps steps) throws IOException {

@@ -110,11 +110,25 @@ final class Orders {
         return leaders.getFirst().getString("hostname");
     }
 
-    /** Waits until only a leader and a standby are left, and the chart's own Service routes to both. */
+    /** Waits until only a leader and a standby are left, and the Service routes only to the leader. */
     void awaitSettled() {
         await("a leader and a standby").atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
             var leader = assertLeaderAndStandby();
-            assertThat(namespace.readyEndpoints(NAME)).hasSize(2).contains(leader);
+            assertThat(namespace.pods(SELECTOR)).allMatch(Pod::ready);
+            assertThat(namespace.readyEndpoints(NAME)).containsExactly(leader);
         });
+    }
+
+    /** Follows the guide to enable operator commands. Call this before the installation. */
+    void enableOperatorCommands() throws IOException {
+        var command = ApplicationChart.guideBlock("kubectl create secret generic operators");
+        namespace.cluster().run("sh", "-c", command.strip() + " --namespace " + namespace.name());
+        chart.addValues(ApplicationChart.guideBlock("# operators.yaml"));
+    }
+
+    /** Runs the guide's command for a switchover. */
+    void stepDown() throws IOException {
+        var command = ApplicationChart.guideBlock("kubectl exec deployment/orders");
+        namespace.kubectl(command.strip().replaceFirst("^kubectl ", "").split(" "));
     }
 }

@@ -46,6 +46,7 @@ record WrappedProgram(String image, List<String> command, boolean defaultTimings
 
     void installByChart(Orders orders, Path directory) throws IOException {
         orders.followGuide("run.yaml");
+        orders.enableOperatorCommands();
         orders.deploy(
                         image,
                         "--atomic",
@@ -63,12 +64,12 @@ record WrappedProgram(String image, List<String> command, boolean defaultTimings
                 "registry.example.com/incumbent:v1",
                 TestImages.fromEnvironment().nativeImage().orElseThrow());
         patch = replace(patch, "[node, server.js]", Json.encode(command));
-        patch = replace(patch, "value: orders", "value: " + namespace.name());
+        patch = replace(patch, "value: orders}", "value: " + namespace.name() + "}");
         if (!defaultTimings) {
             patch = replace(patch, "env:\n", "env:\n" + PATCH_TIMINGS.indent(12));
         }
         Files.writeString(directory.resolve("incumbent.yaml"), patch);
-        for (var file : List.of("kustomization.yaml", "budget.yaml")) {
+        for (var file : List.of("kustomization.yaml", "budget.yaml", "role.yaml")) {
             Files.copy(KUSTOMIZATION.resolve(file), directory.resolve(file));
         }
         Files.writeString(

@@ -20,6 +20,13 @@ final class WrappedProgramScenario {
         PATCH
     }
 
+    private static final String ALL_PODS_SERVICE = """
+            apiVersion: v1
+            kind: Service
+            metadata: {name: all-pods}
+            spec: {selector: {app.kubernetes.io/name: orders}, ports: [{port: 3000, targetPort: 8081}]}
+            """;
+
     private final SoftAssertions softly = new SoftAssertions();
     private final List<Responder> leaders = new ArrayList<>();
     private final Namespace namespace;
@@ -43,12 +50,12 @@ final class WrappedProgramScenario {
             }
             orders.awaitSettled();
             try (var client = new ApplicationClient(namespace, NAME, "", directory)) {
-                new WrappedProgramScenario(namespace, orders, client).verify(ticks);
+                new WrappedProgramScenario(namespace, orders, client).verify(installation, ticks, directory);
             }
         });
     }
 
-    private void verify(TickRecorder ticks) throws IOException {
+    private void verify(Installation installation, TickRecorder ticks, Path directory) throws IOException {
         leaders.add(client.awaitResponder(_ -> true));
         client.takeTraffic("installation");
         for (int round = 0; round < Cluster.ROUNDS; round++) {
@@ -59,7 +66,18 @@ final class WrappedProgramScenario {
             namespace.kubectl("delete", "pod", leaderPod(), "--wait=false");
             expectNoFailure("pod deletion");
         }
-        namespace.getFromPod(leaderPod(), Orders.PORT, "/freeze");
+        if (installation == Installation.CHART) {
+            orders.stepDown();
+            expectNoFailure("step-down");
+        }
+        if (namespace.cluster().hasNodeAccess()) {
+            crashFailsOnlyRequestsInProgress(directory);
+        }
+        var frozen = namespace.pod(leaderPod());
+        namespace.getFromPod(frozen.name(), Orders.PORT, "/freeze");
+        softly.assertThat(namespace.awaitExit(frozen))
+                .as("the exit code after a freeze")
+                .isNotZero();
         awaitNewLeader("frozen program");
 
         var runs = ticks.runs();
@@ -72,10 +90,36 @@ final class WrappedProgramScenario {
         softly.assertAll();
     }
 
+    /** A second Service includes the standby, so the crashed pod has to leave it before its proxy closes. */
+    private void crashFailsOnlyRequestsInProgress(Path directory) throws IOException {
+        namespace.apply(ALL_PODS_SERVICE);
+        try (var second = new ApplicationClient(namespace, "all-pods", "", directory)) {
+            second.awaitResponder(_ -> true);
+            second.takeTraffic("new Service");
+            var crashed = namespace.pod(leaderPod());
+            long deadSince = namespace.cluster().kill(crashed, "INCUMBENT_TERM").toEpochMilli();
+
+            softly.assertThat(namespace.awaitExit(crashed))
+                    .as("the exit code after SIGKILL")
+                    .isEqualTo(137);
+            var traffic = awaitNewLeader("crash");
+            second.awaitRecovery();
+            for (var each : List.of(traffic, second.takeTraffic("crash, Service with standbys"))) {
+                softly.assertThat(each.failures())
+                        .as("failed requests after the crash")
+                        .allMatch(request -> request.status() == 502, "sent to the program")
+                        .allMatch(request -> request.sentMillis() <= deadSince, "sent by " + deadSince);
+            }
+        }
+    }
+
     private void expectNoFailure(String change) throws IOException {
         softly.assertThat(awaitNewLeader(change).failures())
                 .as("failed requests in the %s", change)
                 .isEmpty();
+        softly.assertThat(namespace.pods(SELECTOR))
+                .as("pods after the %s", change)
+                .allMatch(pod -> pod.restarts() == 0, "never restarted");
     }
 
     /** Returns all requests since the previous change, up to a second after the last old pod has disappeared. */
@@ -84,9 +128,6 @@ final class WrappedProgramScenario {
         client.awaitResponder(next -> !next.pod().equals(former));
         orders.awaitSettled();
         leaders.add(client.awaitResponder(next -> !next.pod().equals(former)));
-        softly.assertThat(namespace.pods(SELECTOR))
-                .as("pods after the %s", change)
-                .allMatch(pod -> pod.restarts() == 0, "never restarted");
         return client.takeTraffic(change);
     }
 
