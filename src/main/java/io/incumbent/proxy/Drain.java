@@ -5,8 +5,9 @@ import java.time.Duration;
 
 /**
  * Decides how long a handover waits for requests. In the first phase, the proxy keeps serving while the requests that
- * were open finish. In the second, it holds new requests. That phase is usually short, because a long request has used
- * up its time by then.
+ * were open finish. In the second, it holds new requests. That phase is short after an occasional long request, which
+ * has used up its time by then. If clients send long requests continuously, one of them starts late in the first phase,
+ * and the second lasts almost a whole stop timeout.
  */
 record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget target) {
 
