@@ -2,7 +2,6 @@ package io.incumbent.proxy;
 
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -15,7 +14,7 @@ public interface ProxyConfig {
     OptionalInt port();
 
     /** The URL of this instance's own application, without a path, such as {@code http://localhost:3000}. */
-    Optional<URI> target();
+    Optional<String> target();
 
     /** The address that the proxy listens on. */
     @WithDefault("0.0.0.0")

@@ -45,7 +45,7 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
                 Duration.ofHours(1),
                 Duration.ofSeconds(30));
         var listener = new ServerAddress(config.host(), port);
-        var target = parseUrl(config.target().orElseThrow().toString())
+        var target = parseUrl(withoutIpv4Brackets(config.target().orElseThrow().strip()))
                 .orElseThrow(
                         () -> new ConfigurationException("incumbent.proxy.target is not a supported URL. Use plain HTTP"
                                 + " with only a host and a port, such as http://localhost:3000."));
@@ -65,6 +65,11 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
                 .orElseGet(
                         () -> isWildcard(listener.host()) ? new ServerAddress(ownAddress(hostname), port) : listener);
         return Optional.of(new ProxySettings(listener, target, advertised, config.waitTimeout()));
+    }
+
+    /** A URL allows brackets only around an IPv6 address, but a manifest needs one template for both families. */
+    private static String withoutIpv4Brackets(String url) {
+        return url.replaceFirst("^http://\\[(\\d+(?:\\.\\d+){3})](?=[:/]|$)", "http://$1");
     }
 
     /** Returns the address in a URL, or empty if it is anything but plain HTTP with a host and an optional port. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.network.ServerAddress;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,18 @@ class ProxySettingsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "http://10.0.0.5:3000, 10.0.0.5, 3000",
+        "http://[10.0.0.5]:3000, 10.0.0.5, 3000",
+        "http://[10.0.0.5]/, 10.0.0.5, 80",
+        "http://[2001:db8::7]:3000, 2001:db8::7, 3000",
+        "http://[::ffff:10.0.0.5]:3000, ::ffff:10.0.0.5, 3000"
+    })
+    void acceptsTargetWithEitherAddressFamilyInBrackets(String url, String host, int port) {
+        assertThat(settings("target", url).target()).isEqualTo(new ServerAddress(host, port));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "target, '', Set both",
         "port, '', Set both",
         "port, 0, from 1 to 65535",
@@ -34,6 +47,11 @@ class ProxySettingsTest {
         "target, http://localhost:3000/api, only a host and a port",
         "target, http://localhost:8080, because quarkus.http.port is 8080",
         "target, http://127.0.0.1:8081, because incumbent.proxy.port is 8081",
+        "target, http://[127.0.0.1]:8081, because incumbent.proxy.port is 8081",
+        "target, http://[localhost]:3000, not a supported URL",
+        "target, http://[10.0.0.256]:3000, not a supported URL",
+        "target, http://[10.0.0.5]1:3000, not a supported URL",
+        "target, http://[]:3000, not a supported URL",
         "advertised-address, 0.0.0.0, other instances can reach",
         "advertised-address, http://web-1, must be a host"
     })
