@@ -149,7 +149,7 @@ final class Exchange {
             if (part instanceof HttpResponse head) {
                 onHead(head, from);
             } else if (part == null && channel.hasInputEnded()) {
-                fail(Rejection.NO_RESPONSE, "the connection was closed");
+                onClosedWithoutResponse(from);
             } else if (part == null) {
                 return;
             }
@@ -167,6 +167,22 @@ final class Exchange {
         responseEnded |= transfer != Transfer.PENDING;
     }
 
+    /**
+     * A server may close a keep-alive connection while a request is on its way. The client's connection has then been
+     * reused too, so closing it makes the client retry (RFC 9112, 9.3.1), as it would without a proxy. Other requests
+     * get HTTP 502, because browsers retry even a POST after such a close.
+     */
+    private void onClosedWithoutResponse(Upstream from) {
+        if (from.isSilentSinceReuse() && request.isSafeToRepeat()) {
+            upstream = null;
+            responseEnded = true;
+            response.omit();
+            connection.closeUpstream();
+        } else {
+            fail(Rejection.NO_RESPONSE, "the connection was closed");
+        }
+    }
+
     private void onHead(HttpResponse head, Upstream from) {
         boolean returned =
                 from.route() instanceof Route.Remote && head.headers().contains(Headers.RETURNED);
@@ -179,14 +195,23 @@ final class Exchange {
         } else if (returned) {
             onReturned();
         } else if (head.status().code() >= HttpResponseStatus.OK.code()) {
-            // Some applications mistakenly send a body after the response to HEAD.
-            keepsUpstream = HttpUtil.isKeepAlive(head) && !request.hasMethod(HttpMethod.HEAD);
+            keepsUpstream = allowsReuse(head, from.route());
             needsWholeUpload = head.status().codeClass() == HttpStatusClass.SUCCESS
                     && (!response.isContinuePending() || bodyBegan);
             startResponse(head);
         } else {
             onInterimResponse(head, from.channel());
         }
+    }
+
+    /**
+     * Some applications mistakenly send a body after the response to HEAD. Some servers, such as uvicorn, close the
+     * connection shortly after they have reported an exception, without announcing it.
+     */
+    private boolean allowsReuse(HttpResponse head, Route route) {
+        boolean applicationFailed =
+                route instanceof Route.Local && head.status().codeClass() == HttpStatusClass.SERVER_ERROR;
+        return HttpUtil.isKeepAlive(head) && !request.hasMethod(HttpMethod.HEAD) && !applicationFailed;
     }
 
     private void onInterimResponse(HttpResponse head, HttpChannel from) {

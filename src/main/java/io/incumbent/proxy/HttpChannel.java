@@ -37,6 +37,7 @@ final class HttpChannel extends ChannelDuplexHandler {
 
     private @Nullable ByteBuf output;
     private int unsentBytes;
+    private long receivedBytes;
     private boolean inputEnded;
     private boolean broken;
     private boolean reset;
@@ -170,6 +171,10 @@ final class HttpChannel extends ChannelDuplexHandler {
         return unsentBytes == 0;
     }
 
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
     boolean hasInputEnded() {
         return inputEnded;
     }
@@ -196,6 +201,7 @@ final class HttpChannel extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext unused, Object message) {
         var bytes = (ByteBuf) message;
+        receivedBytes += bytes.readableBytes();
         reader.append(bytes);
         bytes.release();
         onChange.run();

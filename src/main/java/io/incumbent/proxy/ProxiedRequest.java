@@ -172,6 +172,11 @@ final class ProxiedRequest {
         return maxBodyBytes > 0;
     }
 
+    /** Returns whether the request changes nothing, and the client can send it again without a body to replay. */
+    boolean isSafeToRepeat() {
+        return (hasMethod(HttpMethod.GET) || hasMethod(HttpMethod.HEAD)) && !hasBody();
+    }
+
     boolean mayBeLarge() {
         return maxBodyBytes > SMALL_BODY_BYTES;
     }

@@ -86,6 +86,11 @@ final class ProxiedResponse {
         client.send(head.setProtocolVersion(request.isHttp10() ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1));
     }
 
+    /** Sends no response. The connection is closed instead, after the earlier responses have been delivered. */
+    void omit() {
+        keepAlive = false;
+    }
+
     /**
      * Ends a body whose sender has closed the connection, or has violated the framing.
      *

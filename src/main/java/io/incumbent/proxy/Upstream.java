@@ -33,6 +33,7 @@ final class Upstream {
     private final boolean applicationOnLoopback;
     private @Nullable Deadline idleUntil;
     private boolean mayBeSending;
+    private long receivedBeforeReuse;
 
     /** @param idle the set to which this connection adds itself between requests */
     Upstream(Route route, EventLoop loop, ProxyMemory memory, Set<Upstream> idle, Runnable onChange)
@@ -74,7 +75,13 @@ final class Upstream {
         }
         idle.remove(this);
         idleUntil = null;
+        receivedBeforeReuse = channel.receivedBytes();
         return true;
+    }
+
+    /** Returns whether the connection has carried an earlier response, and no byte of the current one. */
+    boolean isSilentSinceReuse() {
+        return receivedBeforeReuse > 0 && receivedBeforeReuse == channel.receivedBytes();
     }
 
     boolean isIdle() {

@@ -22,6 +22,7 @@ final class ScriptedClient implements AutoCloseable {
     private final List<String> transcript = new ArrayList<>();
     private Endpoint endpoint;
     private long startedAt;
+    private boolean reused;
 
     ScriptedClient(int port, boolean proxied) throws IOException {
         this.port = port;
@@ -41,6 +42,7 @@ final class ScriptedClient implements AutoCloseable {
         startedAt = System.nanoTime();
         if (endpoint.socket().isClosed()) {
             endpoint = connect(port);
+            reused = false;
         }
         var last = runs.getLast().script();
         var response = exchange(runs);
@@ -187,6 +189,7 @@ final class ScriptedClient implements AutoCloseable {
                     .isFalse();
         }
         transcript.add("client: " + describe(script, response));
+        reused = true;
         return response;
     }
 
@@ -194,8 +197,11 @@ final class ScriptedClient implements AutoCloseable {
         boolean aborted = script.kind() == Kind.APPLICATION_ABORTS_RESPONSE;
         if (script.kind() == Kind.APPLICATION_ABORTS_REQUEST
                 || (aborted && script.response().cut < script.response().headLength)) {
-            boolean failed = proxied ? response.hasStatus(502) : !response.hasHead();
-            return failed ? "no response, which a proxy reports as 502" : response.toString();
+            boolean mayRetry = reused && script.request().head.matches("(?s)(GET|HEAD) .*");
+            boolean failed = response.hasHead() ? proxied && response.hasStatus(502) : !proxied || mayRetry;
+            return failed
+                    ? "no response, which a proxy reports as 502 unless the client may retry"
+                    : response.toString();
         }
         // A reset can discard any bytes that are still on their way, including the head.
         return aborted && script.abrupt() && !response.isComplete() ? "truncated" : response.toString();
