@@ -151,6 +151,7 @@ class ArchitectureTest {
                         "ErrorHandler.java",
                         "Exchange.java",
                         "Exchanges.java",
+                        "HttpChannel.java",
                         "OpenConnection.java",
                         "ProxyMetrics.java",
                         "ProxyServer.java",

@@ -39,6 +39,7 @@ public enum Program {
     PGPOOL("pgpool"),
     QEMU_X86_64("qemu-x86_64-static"),
     SCHEMATHESIS("schemathesis"),
+    SS("ss"),
     TC("tc");
 
     private final String command;

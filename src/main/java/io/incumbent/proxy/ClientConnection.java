@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A connection from a client or from another proxy. It runs one {@link Exchange} at a time. */
@@ -44,6 +45,7 @@ final class ClientConnection {
         this.memory = memory;
         this.address = socket.remoteAddress().getAddress().getHostAddress();
         this.channel = new HttpChannel(socket, new HttpResponseEncoder(), memory, this::advance);
+        channel.buffers().expectInput(activeAt);
     }
 
     /** Does whatever is now possible on both sockets. A nested call only schedules another iteration. */
@@ -100,6 +102,7 @@ final class ClientConnection {
         }
         if (part instanceof HttpRequest head) {
             var request = new ProxiedRequest(head, channel.reader().latestBytes(), address);
+            channel.buffers().expectInput(System.nanoTime());
             exchange = new Exchange(request, this, listener);
             changed = true;
             listener.onStarted(exchange);
@@ -140,12 +143,30 @@ final class ClientConnection {
     }
 
     /** Returns a connection to the next hop, which may not be established yet. */
-    Upstream connect(Route route) throws UnknownHostException {
-        if (upstream == null || !upstream.tryReuse(route, System.nanoTime())) {
+    Upstream connect(Route route, boolean webSocket) throws UnknownHostException {
+        long now = System.nanoTime();
+        Consumer<SocketBuffers.Usage> sizeBuffers =
+                webSocket ? it -> it.expectWebSocket(now) : it -> it.expectInput(now);
+        if (upstream != null && upstream.tryReuse(route, now)) {
+            sizeBuffers.accept(upstream.channel().buffers());
+        } else {
             closeUpstream();
-            upstream = upstreams.open(route, this::advance);
+            upstream = upstreams.open(route, sizeBuffers, this::advance);
         }
         return upstream;
+    }
+
+    /**
+     * WebSockets and event streams are mostly idle, and reconnect together after a handover. If they kept their buffers
+     * for the usual time, the connections that are opened meanwhile would get small windows for life.
+     */
+    void onStreamStarted() {
+        long now = System.nanoTime();
+        channel.buffers().expectSilence(now);
+        if (upstream != null) {
+            upstream.channel().buffers().expectSilence(now);
+        }
+        connections.reclaimBuffers(now);
     }
 
     void closeStaleUpstream(long now) {

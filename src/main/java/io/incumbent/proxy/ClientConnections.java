@@ -89,6 +89,11 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
         listener.config().setAutoRead(listener.isOpen() && open.size() < limits.connections());
     }
 
+    void reclaimBuffers(long now) {
+        memory.socketBuffers().reclaim(now);
+        updateListener();
+    }
+
     void enforceMemoryLimit() {
         while (memory.isExceeded()) {
             Collections.max(open, Comparator.comparingLong(ClientConnection::evictionScore))

@@ -225,6 +225,7 @@ final class Exchange {
             request.discardHead();
             response.switchProtocols(head);
             from.switchProtocols();
+            connection.onStreamStarted();
             upload = Upload.FLOWING;
         } else if (status.equals(HttpResponseStatus.SWITCHING_PROTOCOLS)
                 || status.codeClass() != HttpStatusClass.INFORMATIONAL) {
@@ -237,6 +238,9 @@ final class Exchange {
                 && (upstream == null || upload == Upload.HELD || response.isContinuePending());
         request.discardHead();
         response.start(head, bodyMayNotFollow || connection.isShedding());
+        if (response.isStream()) {
+            connection.onStreamStarted();
+        }
     }
 
     private void onReturned() {

@@ -113,7 +113,8 @@ final class Exchanges implements Exchange.Listener {
 
     private void connect(Exchange exchange, Route route) {
         try {
-            var upstream = exchange.connection().connect(route);
+            var upstream =
+                    exchange.connection().connect(route, exchange.request().isWebSocket());
             var _ = upstream.connected().addListener(result -> {
                 if (exchange.isAnswered()) {
                     return;

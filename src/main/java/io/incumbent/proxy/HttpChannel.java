@@ -33,6 +33,7 @@ final class HttpChannel extends ChannelDuplexHandler {
     private final SocketChannel socket;
     private final ChannelHandlerContext context;
     private final ProxyMemory memory;
+    private final SocketBuffers.Usage buffers;
     private final Runnable onChange;
 
     private @Nullable ByteBuf output;
@@ -41,7 +42,6 @@ final class HttpChannel extends ChannelDuplexHandler {
     private boolean inputEnded;
     private boolean broken;
     private boolean reset;
-    private boolean hasBlocked;
 
     /** @param onChange runs when the socket has received data, has become writable again, or has ended */
     HttpChannel(SocketChannel socket, HttpObjectEncoder<?> encoder, ProxyMemory memory, Runnable onChange) {
@@ -54,12 +54,16 @@ final class HttpChannel extends ChannelDuplexHandler {
                 .setAllowHalfClosure(true)
                 .setKeepAlive(true)
                 .setRecvByteBufAllocator(memory);
-        memory.socketBuffers().configure(socket);
+        this.buffers = memory.socketBuffers().configure(socket);
         this.context = socket.pipeline().addLast(this, encoder).firstContext();
     }
 
     MessageReader reader() {
         return reader;
+    }
+
+    SocketBuffers.Usage buffers() {
+        return buffers;
     }
 
     /** Relays as much of the current body as has arrived. Trailers are dropped. */
@@ -108,9 +112,8 @@ final class HttpChannel extends ChannelDuplexHandler {
         output = null;
         int size = bytes.capacity();
         var written = context.writeAndFlush(bytes);
-        if (!written.isDone() && !hasBlocked) {
-            hasBlocked = true;
-            memory.socketBuffers().enlargeSendBuffer(socket);
+        if (!written.isDone()) {
+            buffers.onSendBlocked(System.nanoTime());
         }
         if (!written.isSuccess()) {
             unsentBytes = size;
@@ -202,6 +205,7 @@ final class HttpChannel extends ChannelDuplexHandler {
     public void channelRead(ChannelHandlerContext unused, Object message) {
         var bytes = (ByteBuf) message;
         receivedBytes += bytes.readableBytes();
+        buffers.onReceived(bytes.readableBytes(), System.nanoTime());
         reader.append(bytes);
         bytes.release();
         onChange.run();

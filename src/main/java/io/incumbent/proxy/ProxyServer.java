@@ -107,6 +107,7 @@ final class ProxyServer {
             sent.enforceTimeouts(now);
             connections.followLeadership(routes.isLeader(), now);
             connections.closeIdle(now);
+            connections.reclaimBuffers(now);
         } catch (RuntimeException e) { // Netty would silently cancel all further sweeps.
             exchanges.onError(e);
         }

@@ -1,77 +1,144 @@
 package io.incumbent.proxy;
 
+import io.incumbent.proxy.BufferPool.Direction;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sizes the kernel's socket buffers if they count toward a memory limit. By default, each grows to several megabytes,
  * so a few dozen stalled downloads would starve the process until it loses its term.
  *
- * <p>An eighth of the limit is divided equally among all possible buffers. Another sixteenth forms two pools, from
- * which each socket gets a fraction of the remainder. Linux allocates twice the size that is requested, and in the
- * worst case charges about twice that again for small buffers.
+ * <p>An eighth of the limit is divided equally among all possible buffers. Another sixteenth forms two {@link
+ * BufferPool}s for the sockets that are in use. Linux allocates twice the size that is requested, and in the worst case
+ * charges about twice that again for small buffers.
+ *
+ * <p>TCP cannot take back a window that it has advertised. If a receive buffer shrank to the base size, Linux would
+ * still accept one packet of any size, and drop the rest, which delays the sender by 200 ms. A socket therefore keeps
+ * room for its window, up to the size of a packet, until it is closed. That room comes from a reserve of a twelfth of
+ * the limit, so a receive loan needs both the pool and the reserve.
  */
 final class SocketBuffers {
 
     private static final int BUFFERS_PER_REQUEST = 4;
     private static final int MIN_BYTES = 4096;
-    private static final int MAX_BYTES = 4 * 1024 * 1024;
+
+    /** The largest packet with segmentation offload, and on loopback. */
+    private static final int MAX_PACKET_BYTES = 64 * 1024;
+
+    /** A socket gets at most this fraction of the remaining reserve at a time, so that windows shrink gradually. */
+    private static final int RESERVE_DIVISOR = 16;
+
+    /** A socket is busy if it receives the size of a base buffer within this time, unlike one with only heartbeats. */
+    private static final Duration BUSY_INTERVAL = Duration.ofSeconds(1);
 
     private final boolean limited;
     private final int baseBytes;
-    private final Pool receivePool;
-    private final Pool sendPool;
-
-    private static final class Pool {
-
-        private final int divisor;
-        private long free;
-
-        Pool(long bytes, int divisor) {
-            this.free = bytes;
-            this.divisor = divisor;
-        }
-
-        int nextShare() {
-            return Math.clamp(free / divisor, 0, MAX_BYTES);
-        }
-
-        int lendTo(Channel socket) {
-            int share = nextShare();
-            free -= share;
-            var _ = socket.closeFuture().addListener(_ -> free += share);
-            return share;
-        }
-    }
+    private final BufferPool receivePool;
+    private final BufferPool sendPool;
+    private final long reserveBytes;
+    private long freeReserveBytes;
 
     SocketBuffers(Limits limits) {
         long total = limits.containerBytes().orElse(0) / 2;
         this.limited = limits.containerBytes().isPresent();
-        this.baseBytes = Math.clamp(total / 8 / BUFFERS_PER_REQUEST / limits.requests(), MIN_BYTES, MAX_BYTES);
-        this.receivePool = new Pool(total / 32, 64);
-        this.sendPool = new Pool(total / 32, 16);
+        this.baseBytes =
+                Math.clamp(total / 8 / BUFFERS_PER_REQUEST / limits.requests(), MIN_BYTES, BufferPool.MAX_BYTES);
+        this.receivePool = new BufferPool(Direction.RECEIVE, baseBytes, total / 32, 64);
+        this.sendPool = new BufferPool(Direction.SEND, baseBytes, total / 32, 16);
+        this.reserveBytes = limits.containerBytes().orElse(0) / 12;
+        this.freeReserveBytes = reserveBytes;
     }
 
     /** The handshake determines the largest receive window, and it happens before a connection is accepted. */
     void configureListener(Channel listener) {
         if (limited && listener.isOpen()) {
-            listener.config().setOption(ChannelOption.SO_RCVBUF, baseBytes + receivePool.nextShare());
+            int share = Math.min(receivePool.nextShare(), receiveLimit(0));
+            listener.config().setOption(ChannelOption.SO_RCVBUF, baseBytes + share);
         }
     }
 
-    void configure(SocketChannel socket) {
+    /** Sizes the send buffer. The caller sizes the receive buffer by telling the result which input to expect. */
+    Usage configure(SocketChannel socket) {
         if (limited) {
-            socket.config()
-                    .setReceiveBufferSize(baseBytes + receivePool.lendTo(socket))
-                    .setSendBufferSize(baseBytes);
+            socket.config().setSendBufferSize(baseBytes);
         }
+        return new Usage(socket);
     }
 
-    /** Call this when the send buffer is full for the first time. Most sockets never need a larger one. */
-    void enlargeSendBuffer(SocketChannel socket) {
-        if (limited) {
-            socket.config().setSendBufferSize(baseBytes + sendPool.lendTo(socket));
+    /** Takes back the loans of idle sockets, as far as the pools need them. */
+    void reclaim(long now) {
+        receivePool.reclaim(now);
+        sendPool.reclaim(now);
+    }
+
+    /** Returns the largest receive loan that the reserve allows for a socket that already has a part of it. */
+    private int receiveLimit(int reservedBytes) {
+        long available = reservedBytes + freeReserveBytes / RESERVE_DIVISOR;
+        return available >= MAX_PACKET_BYTES ? Integer.MAX_VALUE : (int) available;
+    }
+
+    /** Adapts the buffers of one socket to its traffic. */
+    final class Usage {
+
+        private final BufferPool.@Nullable Loan receive;
+        private final BufferPool.@Nullable Loan send;
+        private int reservedBytes;
+        private long recentBytes;
+        private long countedSince;
+
+        private Usage(SocketChannel socket) {
+            this.receive = limited ? receivePool.open(socket) : null;
+            this.send = limited ? sendPool.open(socket) : null;
+            var _ = socket.closeFuture().addListener(_ -> freeReserveBytes += reservedBytes);
+        }
+
+        /** Call this before a handshake and at the start of a request, when the size of the input is still unknown. */
+        void expectInput(long now) {
+            if (receive != null) {
+                int loan = receive.renew(receiveLimit(reservedBytes), now);
+                int increase = Math.max(0, Math.min(loan, MAX_PACKET_BYTES) - reservedBytes);
+                reservedBytes += increase;
+                freeReserveBytes -= increase;
+                receive.retain(reservedBytes / 2); // Linux doubles this.
+            }
+        }
+
+        /** For the connection to the next hop. Most WebSockets are idle, so only the first ones get a large window. */
+        void expectWebSocket(long now) {
+            if (freeReserveBytes > reserveBytes / 4 * 3) {
+                expectInput(now);
+            } else if (receive != null) {
+                var _ = receive.renew(0, now);
+            }
+        }
+
+        void onReceived(int bytes, long now) {
+            if (recentBytes == 0 || now - countedSince > BUSY_INTERVAL.toNanos()) {
+                recentBytes = 0;
+                countedSince = now;
+            }
+            recentBytes += bytes;
+            if (recentBytes >= baseBytes) {
+                recentBytes = 0;
+                expectInput(now);
+            }
+        }
+
+        /** Call this whenever the send buffer is full. Most sockets never need a larger one. */
+        void onSendBlocked(long now) {
+            if (send != null) {
+                var _ = send.renew(Integer.MAX_VALUE, now);
+            }
+        }
+
+        /** Offers the receive loan to other sockets without waiting for the idle time. */
+        void expectSilence(long now) {
+            if (receive != null) {
+                receive.expire(now);
+            }
         }
     }
 }

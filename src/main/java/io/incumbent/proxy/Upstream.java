@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +36,17 @@ final class Upstream {
     private boolean mayBeSending;
     private long receivedBeforeReuse;
 
-    /** @param idle the set to which this connection adds itself between requests */
-    Upstream(Route route, EventLoop loop, ProxyMemory memory, Set<Upstream> idle, Runnable onChange)
+    /**
+     * @param idle the set to which this connection adds itself between requests
+     * @param sizeBuffers runs before the handshake, which determines the largest receive window
+     */
+    Upstream(
+            Route route,
+            EventLoop loop,
+            ProxyMemory memory,
+            Set<Upstream> idle,
+            Consumer<SocketBuffers.Usage> sizeBuffers,
+            Runnable onChange)
             throws UnknownHostException {
         var host = InetAddress.getByName(route.address().host());
         var socket = new NioSocketChannel();
@@ -45,6 +55,7 @@ final class Upstream {
         this.idle = idle;
         this.applicationOnLoopback = route instanceof Route.Local && host.isLoopbackAddress();
         this.channel = new HttpChannel(socket, new HttpRequestEncoder(), memory, onChange);
+        sizeBuffers.accept(channel.buffers());
         var _ = loop.register(socket);
         this.connected =
                 socket.connect(new InetSocketAddress(host, route.address().port()));

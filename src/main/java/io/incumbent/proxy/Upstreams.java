@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import java.net.UnknownHostException;
 import java.util.LinkedHashSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Opens the connections to the next hop. Each new connection to the application replaces an idle one, because some
@@ -23,12 +24,13 @@ final class Upstreams {
         this.memory = memory;
     }
 
-    Upstream open(Route route, Runnable onChange) throws UnknownHostException {
+    Upstream open(Route route, Consumer<SocketBuffers.Usage> sizeBuffers, Runnable onChange)
+            throws UnknownHostException {
         if (route instanceof Route.Local && !idle.isEmpty()) {
             var oldest = idle.removeFirst();
             var _ = loop.schedule(() -> closeUnlessReused(oldest), REPLACEMENT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
-        return new Upstream(route, loop, memory, idle, onChange);
+        return new Upstream(route, loop, memory, idle, sizeBuffers, onChange);
     }
 
     private void closeUnlessReused(Upstream upstream) {

@@ -19,7 +19,7 @@ class UpstreamsTest {
         try (var server = new ServerSocket(0, 10, InetAddress.ofLiteral("127.0.0.1"))) {
             var route = new Route.Local(new ServerAddress("127.0.0.1", server.getLocalPort()), new Term(7), "web");
             var upstreams = new Upstreams(loop, new ProxyMemory(Limits.ofThisProcess()));
-            Callable<Upstream> open = () -> upstreams.open(route, () -> {});
+            Callable<Upstream> open = () -> upstreams.open(route, _ -> {}, () -> {});
             var busy = loop.submit(open).get();
             var idle = loop.submit(open).get();
             busy.connected().get();

@@ -1,0 +1,164 @@
+package io.incumbent.proxy;
+
+import io.netty.channel.ChannelOption;
+import io.netty.channel.nio.AbstractNioChannel;
+import io.netty.channel.socket.SocketChannel;
+import java.io.IOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+
+/**
+ * Lends kernel memory to either the receive or the send buffers of sockets. Each loan is a fraction of what is left,
+ * so the pool cannot be overdrawn. When the pool runs low, it takes back the loans that have been unused the longest.
+ */
+final class BufferPool {
+
+    enum Direction {
+        RECEIVE,
+        SEND
+    }
+
+    static final int MAX_BYTES = 4 * 1024 * 1024;
+
+    /** Longer than most response times and round trips, so that a socket keeps its loan during an exchange. */
+    static final Duration IDLE_TIME = Duration.ofSeconds(2);
+
+    /** A smaller loan, or a smaller increase, is not worth the system calls. */
+    private static final int MIN_STEP_BYTES = 1024;
+
+    private final Direction direction;
+    private final int baseBytes;
+    private final int divisor;
+    private final long lowBytes;
+
+    /** Ordered by the time at which they become idle. */
+    private final LinkedHashSet<Loan> loans = new LinkedHashSet<>();
+
+    private long freeBytes;
+
+    /** @param baseBytes the size of a buffer without a loan */
+    BufferPool(Direction direction, int baseBytes, long poolBytes, int divisor) {
+        this.direction = direction;
+        this.baseBytes = baseBytes;
+        this.divisor = divisor;
+        this.lowBytes = poolBytes / 4 * 3;
+        this.freeBytes = poolBytes;
+    }
+
+    /** Returns the size of the next new loan. */
+    int nextShare() {
+        return shareOf(freeBytes);
+    }
+
+    private int shareOf(long bytes) {
+        return Math.clamp(bytes / divisor, 0, MAX_BYTES);
+    }
+
+    /** Returns an empty loan, which ends when the socket is closed. Its first renewal sizes the buffer. */
+    Loan open(SocketChannel socket) {
+        var loan = new Loan(socket);
+        var _ = socket.closeFuture().addListener(_ -> loan.repay());
+        return loan;
+    }
+
+    /** A loan counts until its data has left the kernel, because a smaller buffer does not free what is queued. */
+    void reclaim(long now) {
+        while (freeBytes < lowBytes && !loans.isEmpty() && now - loans.getFirst().idleAt >= 0) {
+            var loan = loans.getFirst();
+            loan.resize(0);
+            if (loan.isDrained()) {
+                loan.repay();
+            } else {
+                loan.extend(now);
+            }
+        }
+    }
+
+    final class Loan {
+
+        private final SocketChannel socket;
+        private int bytes;
+        private int retainedBytes;
+        private int bufferBytes;
+        private long idleAt;
+
+        private Loan(SocketChannel socket) {
+            this.socket = socket;
+        }
+
+        /** Marks the loan as in use, increases it if the pool and the limit allow, and returns its size. */
+        int renew(int limit, long now) {
+            int share = Math.min(shareOf(freeBytes + bytes), limit);
+            if (share - bytes >= MIN_STEP_BYTES && socket.isOpen()) {
+                freeBytes -= share - bytes;
+                bytes = share;
+            }
+            if (bytes > 0) {
+                extend(now);
+            }
+            resize(bytes);
+            return bytes;
+        }
+
+        /** Sets how much the buffer keeps after the loan has been taken back. The caller accounts for that memory. */
+        void retain(int retained) {
+            retainedBytes = retained;
+        }
+
+        /** Makes this the first loan to be taken back. */
+        void expire(long now) {
+            if (bytes > 0) {
+                idleAt = now;
+                loans.addFirst(this);
+            }
+        }
+
+        private void extend(long now) {
+            idleAt = now + IDLE_TIME.toNanos();
+            loans.addLast(this);
+        }
+
+        private void repay() {
+            loans.remove(this);
+            freeBytes += bytes;
+            bytes = 0;
+        }
+
+        private void resize(int lentBytes) {
+            int size = baseBytes + Math.max(lentBytes, retainedBytes);
+            if (size != bufferBytes && socket.isOpen()) {
+                bufferBytes = size;
+                var option =
+                        switch (direction) {
+                            case RECEIVE -> ChannelOption.SO_RCVBUF;
+                            case SEND -> ChannelOption.SO_SNDBUF;
+                        };
+                socket.config().setOption(option, size);
+            }
+        }
+
+        /**
+         * Returns whether the queued data fits the buffer's current size. Java cannot query the length of a send queue,
+         * but a socket is writable only if its queue fits, or if it has been shut down.
+         */
+        private boolean isDrained() {
+            try {
+                return switch (direction) {
+                    case RECEIVE -> !isReady(SelectionKey.OP_READ);
+                    case SEND -> !socket.isOutputShutdown() && isReady(SelectionKey.OP_WRITE);
+                };
+            } catch (IOException _) { // The process may have run out of file descriptors.
+                return false;
+            }
+        }
+
+        private boolean isReady(int operation) throws IOException {
+            try (var selector = Selector.open()) {
+                ((AbstractNioChannel) socket).unsafe().ch().register(selector, operation);
+                return selector.selectNow() > 0;
+            }
+        }
+    }
+}
