@@ -127,7 +127,7 @@ public final class ProxyBench {
     }
 
     /** Returns the command with the Helm chart's default options. The JVM uses the last heap size that it is given. */
-    private static List<String> command() {
+    static List<String> command() {
         return BINARY.map(binary -> List.of(binary, "-Xmx64m"))
                 .orElseGet(() -> BenchInstance.jvmCommand(
                         System.getProperty("incumbent.jar"), "-Xmx128m", "-XX:TieredStopAtLevel=1"));
