@@ -5,7 +5,7 @@
      YAML before Incumbent is added, and any number of manifests with the application's Services. */ -}}
 {{- define "incumbent.warnings" -}}
 {{- $root := index . 0 -}}
-{{- if and $root (include "incumbent.runContainer" $root) (index . 1 | fromYaml) -}}
+{{- if and (include "incumbent.runContainer" $root) (index . 1 | fromYaml) -}}
 {{- $workload := include "incumbent.inject" (list $root (index . 1 | fromYaml)) | fromYaml -}}
 {{- $services := list -}}
 {{- range regexSplit "(?m)^---" (slice . 2 | join "\n---\n") -1 -}}

@@ -106,9 +106,9 @@ class ChartRunTest {
                 .isEqualTo(3000);
     }
 
-    /** The grace period is 88 s for the handover, the wait timeout, two stop timeouts, and the pod's own time. */
+    /** The grace period is 90 s for the handover, the wait timeout, two stop timeouts, and the pod's own time. */
     @ParameterizedTest
-    @CsvSource({"null, '', 30s, 268", "100, '', 100s, 618", "0, '', 1s, 122", "5, 2m, 2m, 603"})
+    @CsvSource({"null, '', 30s, 270", "100, '', 100s, 620", "0, '', 1s, 124", "5, 2m, 2m, 605"})
     void gracePeriodCoversStopTimeout(String own, String setting, String timeout, int grace) throws Exception {
         var field = "      terminationGracePeriodSeconds: " + own + "\n";
         chart.edit(DEPLOYMENT, text -> text.replace("      containers:", field + "      containers:"));
@@ -164,7 +164,7 @@ class ChartRunTest {
             extraEnv[0].name=POD_NAME | would also reach the program
             extraEnv[0].name=INCUMBENT_APPLICATION_STOP_TIMEOUT | Set the value
             ports.http=3000 | Set ports.http to a free port
-            rollout.terminationGracePeriodSeconds=100 | can take 238 seconds
+            rollout.terminationGracePeriodSeconds=100 | can take 240 seconds
             """)
     void rejectsValuesThatCannotWork(String value, String message) throws Exception {
         assertThat(chart.template("incumbent." + value).output()).contains(message);

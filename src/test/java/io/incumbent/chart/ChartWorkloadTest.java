@@ -229,6 +229,12 @@ class ChartWorkloadTest {
         chart.edit("Chart.yaml", text -> text.replace("{name:", "{alias: ha, condition: ha.enabled, name:"));
         chart.edit("guide.yaml", text -> text.replace("\nincumbent:", "\nha:"));
         chart.edit(DEPLOYMENT, text -> text.substring(0, text.lastIndexOf("{{ include")) + optional);
+        chart.edit(
+                ApplicationChart.NOTES,
+                text -> text.replace(
+                                "{{ include \"incumbent.warnings\" (list .Subcharts.incumbent",
+                                "{{ if .Subcharts.ha }}{{ include \"incumbent.warnings\" (list .Subcharts.ha")
+                        + "{{ end }}");
 
         assertThat(environment(pod(chart.render()).at("/containers/0")))
                 .containsEntry("INCUMBENT_KUBERNETES_SERVICE", "demo-ha");
