@@ -41,6 +41,7 @@ spec:
             - {name: INCUMBENT_KUBERNETES_POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
             - {name: INCUMBENT_ELECTION_DATABASE_OUTAGE, value: ride-through}
             - {name: INCUMBENT_SHUTDOWN_AWAIT_SUCCESSOR, value: 60s}
+            - {name: INCUMBENT_SHUTDOWN_STEP_DOWN_DELAY, value: 1500ms}
             - {name: INCUMBENT_SHUTDOWN_DRAIN_DELAY, value: 3s}
             - {name: INCUMBENT_DATABASE_URL, valueFrom: {secretKeyRef: {name: stores, key: database-url}}}
             - {name: INCUMBENT_DATABASE_USERNAME, valueFrom: {secretKeyRef: {name: stores, key: database-username}}}
