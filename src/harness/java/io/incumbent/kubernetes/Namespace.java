@@ -6,6 +6,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -114,17 +115,27 @@ public final class Namespace implements AutoCloseable {
         return Pod.of(new JsonObject(kubectl("get", "pod", podName, "-o", "json")));
     }
 
-    /** Waits until the pod's container has restarted, and returns the code with which it exited. */
+    /**
+     * Waits until the pod's container has restarted, and returns the code with which it exited. The kubelet may delete
+     * the old container, and with it the code, as soon as the new one has started.
+     */
     int awaitExit(Pod pod) {
-        var query = "jsonpath={.status.containerStatuses[0]}";
-        return await("the container of " + pod.name() + " has exited")
+        var query = "jsonpath={.status.containerStatuses[0].restartCount} "
+                + "{.status.containerStatuses[0].lastState.terminated.exitCode} "
+                + "{.status.containerStatuses[0].state.terminated.exitCode}";
+        var exitCodes = new ArrayList<Integer>();
+        await("the container of " + pod.name() + " has restarted")
                 .atMost(Duration.ofMinutes(3))
-                .until(
-                        () -> new JsonObject(kubectl("get", "pod", pod.name(), "-o", query)),
-                        status -> status.getInteger("restartCount") > pod.restarts())
-                .getJsonObject("lastState")
-                .getJsonObject("terminated")
-                .getInteger("exitCode");
+                .until(() -> {
+                    var numbers = Arrays.stream(kubectl("get", "pod", pod.name(), "-o", query)
+                                    .strip()
+                                    .split(" +"))
+                            .map(Integer::valueOf)
+                            .toList();
+                    exitCodes.addAll(numbers.subList(1, numbers.size()));
+                    return numbers.getFirst() > pod.restarts();
+                });
+        return exitCodes.getLast();
     }
 
     /** Sends a GET request to a pod through the API server, and returns the response body. */
