@@ -152,6 +152,7 @@ class ArchitectureTest {
                         "Exchange.java",
                         "Exchanges.java",
                         "HttpChannel.java",
+                        "Upstreams.java",
                         "OpenConnection.java",
                         "ProxyMetrics.java",
                         "ProxyServer.java",

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +32,14 @@ final class Upstream {
     private final HttpChannel channel;
     private final ChannelFuture connected;
     private final Set<Upstream> idle;
-    private final boolean applicationOnLoopback;
+    private final BooleanSupplier mayLeaveTimeWait;
     private @Nullable Deadline idleUntil;
     private boolean mayBeSending;
     private long receivedBeforeReuse;
 
     /**
      * @param idle the set to which this connection adds itself between requests
+     * @param hasSparePort whether another local port may be left in TIME_WAIT
      * @param sizeBuffers runs before the handshake, which determines the largest receive window
      */
     Upstream(
@@ -45,6 +47,7 @@ final class Upstream {
             EventLoop loop,
             ProxyMemory memory,
             Set<Upstream> idle,
+            BooleanSupplier hasSparePort,
             Consumer<SocketBuffers.Usage> sizeBuffers,
             Runnable onChange)
             throws UnknownHostException {
@@ -53,7 +56,8 @@ final class Upstream {
         socket.config().setConnectTimeoutMillis(CONNECT_TIMEOUT_MILLIS);
         this.route = route;
         this.idle = idle;
-        this.applicationOnLoopback = route instanceof Route.Local && host.isLoopbackAddress();
+        this.mayLeaveTimeWait =
+                () -> route instanceof Route.Local && (host.isLoopbackAddress() || hasSparePort.getAsBoolean());
         this.channel = new HttpChannel(socket, new HttpRequestEncoder(), memory, onChange);
         sizeBuffers.accept(channel.buffers());
         var _ = loop.register(socket);
@@ -106,12 +110,12 @@ final class Upstream {
 
     /**
      * After a response, a reset keeps clients without keep-alive from using up the local ports in TIME_WAIT. Some
-     * applications log resets, so they get none on loopback, where Linux reuses these ports. During a request, a reset
-     * tells another proxy that this is not a half-close.
+     * applications log resets, so they get them only at a high rate of connections, and never on loopback, where Linux
+     * reuses these ports. During a request, a reset tells another proxy that this is not a half-close.
      */
     void close() {
         idle.remove(this);
-        if (idleUntil == null ? route instanceof Route.Remote : !applicationOnLoopback && !mayBeSending) {
+        if (idleUntil == null ? route instanceof Route.Remote : !mayBeSending && !mayLeaveTimeWait.getAsBoolean()) {
             channel.setResetOnClose(true);
         }
         channel.abort();

@@ -1,7 +1,9 @@
 package io.incumbent.proxy;
 
+import io.incumbent.platform.time.Deadline;
 import io.netty.channel.EventLoop;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -15,9 +17,14 @@ final class Upstreams {
     /** A busy client uses its connection again within this time, and then keeps it. */
     private static final int REPLACEMENT_DELAY_MILLIS = 10;
 
+    /** Each stays in TIME_WAIT for a minute, so together they use less than half of Linux's 28,000 local ports. */
+    static final int ORDERLY_CLOSES_PER_SECOND = 200;
+
     private final LinkedHashSet<Upstream> idle = new LinkedHashSet<>();
     private final EventLoop loop;
     private final ProxyMemory memory;
+    private Deadline secondEndsAt = new Deadline(System.nanoTime());
+    private int orderlyCloses;
 
     Upstreams(EventLoop loop, ProxyMemory memory) {
         this.loop = loop;
@@ -30,7 +37,16 @@ final class Upstreams {
             var oldest = idle.removeFirst();
             var _ = loop.schedule(() -> closeUnlessReused(oldest), REPLACEMENT_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
-        return new Upstream(route, loop, memory, idle, sizeBuffers, onChange);
+        return new Upstream(
+                route, loop, memory, idle, () -> allowOrderlyClose(System.nanoTime()), sizeBuffers, onChange);
+    }
+
+    boolean allowOrderlyClose(long now) {
+        if (secondEndsAt.hasPassed(now)) {
+            secondEndsAt = Deadline.after(Duration.ofSeconds(1), now);
+            orderlyCloses = 0;
+        }
+        return ++orderlyCloses <= ORDERLY_CLOSES_PER_SECOND;
     }
 
     private void closeUnlessReused(Upstream upstream) {

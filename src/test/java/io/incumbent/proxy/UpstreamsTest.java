@@ -9,9 +9,38 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UpstreamsTest {
+
+    /** The wildcard address stands in for the pod's address, because it is local but not a loopback address. */
+    @Test
+    void applicationOnAnotherAddressGetsResetsOnlyAtHighRate() throws Exception {
+        var loop = new NioEventLoopGroup(1).next();
+        try (var server = new ServerSocket(0, 10, InetAddress.ofLiteral("127.0.0.1"))) {
+            var route = new Route.Local(new ServerAddress("0.0.0.0", server.getLocalPort()), new Term(7), "web");
+            var upstreams = new Upstreams(loop, new ProxyMemory(Limits.ofThisProcess()));
+            var upstream =
+                    loop.submit(() -> upstreams.open(route, _ -> {}, () -> {})).get();
+            upstream.connected().get();
+            try (var application = server.accept()) {
+                loop.submit(() -> {
+                            upstream.release(false, 0);
+                            upstream.close();
+                        })
+                        .get();
+
+                assertThat(new Wire(application).readAll()).isEmpty();
+            }
+
+            long later = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+            assertThat(IntStream.range(0, 1000).filter(i -> upstreams.allowOrderlyClose(later + i)))
+                    .hasSize(Upstreams.ORDERLY_CLOSES_PER_SECOND);
+        } finally {
+            loop.parent().shutdownGracefully(0, 0, TimeUnit.SECONDS).get();
+        }
+    }
 
     @Test
     void newConnectionReplacesIdleOneUnlessItsClientIsBusy() throws Exception {
