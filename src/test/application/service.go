@@ -18,8 +18,8 @@ import (
 
 const linePort = ":3002"
 
-// runService is an ordinary server for HTTP and for a line protocol, which finishes its requests after SIGTERM. Like
-// some entrypoints, it starts only once per file system. The version "broken" never starts.
+// runService is an ordinary server for HTTP and for a line protocol, which finishes its requests after SIGTERM. After
+// a crash, its lock directory keeps it from starting on the same file system. The version "broken" never starts.
 func runService(version string) {
 	if version == "broken" {
 		log.Fatal("this release is broken")
@@ -27,6 +27,7 @@ func runService(version string) {
 	if err := os.Mkdir("/state/started", 0o700); err != nil {
 		log.Fatal(err)
 	}
+	defer os.Remove("/state/started")
 	term, _ := strconv.Atoi(os.Getenv("INCUMBENT_TERM"))
 	identity := fmt.Sprintf(`{"pod":%q,"version":"%d","term":%d}`, os.Getenv("HOSTNAME"), time.Now().UnixNano(), term)
 	go sendTicks(identity)

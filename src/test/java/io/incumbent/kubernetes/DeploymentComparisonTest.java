@@ -100,7 +100,7 @@ class DeploymentComparisonTest {
         });
     }
 
-    /** The program cannot start twice in one container, so every recovery needs a fresh one. */
+    /** After a crash, the program cannot start again in the same container. */
     private void signal(String event, String signal) throws InterruptedException {
         begin();
         end(event, release -> {
