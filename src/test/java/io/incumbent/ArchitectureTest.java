@@ -151,6 +151,7 @@ class ArchitectureTest {
                         "ErrorHandler.java",
                         "Exchange.java",
                         "Exchanges.java",
+                        "ClientConnections.java",
                         "HttpChannel.java",
                         "Upstreams.java",
                         "OpenConnection.java",

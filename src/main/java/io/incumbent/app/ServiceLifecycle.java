@@ -248,12 +248,16 @@ class ServiceLifecycle {
     /** Keeps serving until traffic is routed to the successor. */
     private void awaitRouting(boolean wasLeader) throws InterruptedException {
         var failure = program.flatMap(ProgramLoop::failureExit);
-        if (failure.isEmpty()) {
-            routing.drain(wasLeader ? shutdown.drainDelay() : Duration.ZERO);
-        } else if (failure.get().termEnded()) { // Without a successor, waiting would only delay the restart.
-            routing.drain(Duration.ZERO);
+        if (failure.isPresent() && !failure.get().termEnded()) {
+            return; // There is no successor, so waiting would only delay the restart.
+        }
+        routing.drain(wasLeader ? shutdown.drainDelay() : Duration.ZERO);
+        if (failure.isPresent()) {
             health.leaveServices(); // Not earlier, because a Service for the leader would be left without an endpoint.
             Thread.sleep(shutdown.drainDelay());
+        }
+        if (routing.writesRouting()) {
+            proxy.awaitRerouting();
         }
     }
 

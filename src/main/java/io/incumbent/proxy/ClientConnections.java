@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Accepts connections, and keeps them within the {@link Limits}. */
@@ -42,7 +41,8 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
     private final ProxyMemory memory;
     private final Exchange.Listener exchanges;
     private boolean stopping;
-    private Optional<Deadline> routedUntil = Optional.empty();
+    private long acceptedAt = System.nanoTime();
+    private Deadline routedUntil = new Deadline(acceptedAt);
 
     ClientConnections(EventLoop loop, Limits limits, ProxyMemory memory, Exchange.Listener exchanges) {
         this.loop = loop;
@@ -62,6 +62,7 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         var socket = (SocketChannel) accepted;
+        acceptedAt = System.nanoTime();
         var _ = loop.register(socket);
         try {
             open.add(new ClientConnection(socket, this, upstreams, memory, exchanges));
@@ -111,8 +112,8 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
      */
     void followLeadership(boolean isLeader, long now) {
         if (isLeader) {
-            routedUntil = Optional.of(Deadline.after(REROUTING_TIME, now));
-        } else if (routedUntil.filter(until -> !until.hasPassed(now)).isPresent()) {
+            routedUntil = Deadline.after(REROUTING_TIME, now);
+        } else if (!routedUntil.hasPassed(now)) {
             open.forEach(ClientConnection::shed);
         }
     }
@@ -136,6 +137,10 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
 
     void stopAccepting() {
         var _ = listener.close();
+    }
+
+    boolean hasAcceptedWithin(Duration duration, long now) {
+        return now - acceptedAt < duration.toNanos();
     }
 
     boolean isEmpty() {

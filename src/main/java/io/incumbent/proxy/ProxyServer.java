@@ -32,6 +32,9 @@ final class ProxyServer {
     /** A stopping proxy listens this long even if it is idle, because Services and load balancers still route to it. */
     private static final Duration LINGER = Duration.ofSeconds(3);
 
+    /** After this long without a new connection, no node is assumed to route to a stopping proxy anymore. */
+    static final Duration QUIET_TIME = Duration.ofSeconds(1);
+
     private final EventLoop loop = new NioEventLoopGroup(1, new DefaultThreadFactory("proxy", true)).next();
     private final ProxySettings settings;
     private final ProxyTarget target;
@@ -40,7 +43,7 @@ final class ProxyServer {
     private final ClientConnections connections;
     private final Exchanges exchanges;
     private final Drain drain;
-    /** The time that the first phase of a drain has taken from the shutdown's allowance for waiting requests. */
+    /** How much of the shutdown's allowance for waiting requests has been used before {@link #finishRequests}. */
     private volatile Duration spentInShutdown = Duration.ZERO;
 
     private volatile OptionalLong shutdownAt = OptionalLong.empty();
@@ -148,6 +151,25 @@ final class ProxyServer {
         loop.execute(connections::beginShutdown);
     }
 
+    /**
+     * Keeps forwarding for as long as new connections arrive. On a busy node, kube-proxy applies a change of the
+     * Service late, and a connection to a pod that is gone hangs until its timeout. This wait shares its allowance with
+     * {@link #awaitOpenRequests}.
+     */
+    void awaitRerouting() throws InterruptedException {
+        long start = System.nanoTime();
+        var spent = spentInShutdown;
+        await(settings.waitTimeout().dividedBy(2).minus(spent), () -> {
+            long now = System.nanoTime();
+            return !connections.hasAcceptedWithin(QUIET_TIME, now) || hasNoLeader(now);
+        });
+        spentInShutdown = spent.plus(timeInShutdown(start));
+    }
+
+    private boolean hasNoLeader(long now) {
+        return now - leaderSeenAt > LINGER.toNanos();
+    }
+
     /** Forwards the remaining requests, and returns when all connections are closed or the time is up. */
     void finishRequests() throws InterruptedException {
         await(LINGER, () -> false);
@@ -158,7 +180,7 @@ final class ProxyServer {
         await(limit, () -> {
             long now = System.nanoTime();
             sent.closeStreams();
-            if (rejectAt.hasPassed(now) || now - leaderSeenAt > LINGER.toNanos()) {
+            if (rejectAt.hasPassed(now) || hasNoLeader(now)) {
                 exchanges.stopWaiting(); // There may be no leader until this instance has restarted.
             }
             return connections.isEmpty();

@@ -93,6 +93,14 @@ public final class ProxyService implements TermWork {
         server.ifPresent(ProxyServer::beginShutdown);
     }
 
+    /** Blocks while new connections keep arriving. Call this after the pod has been removed from its Services. */
+    public void awaitRerouting() throws InterruptedException {
+        var running = server;
+        if (running.isPresent()) {
+            running.get().awaitRerouting();
+        }
+    }
+
     /** Blocks until the remaining requests have been forwarded. Call this after the instance has stepped down. */
     public void finishRequests() throws InterruptedException {
         var running = server;

@@ -82,6 +82,21 @@ class ProxyRoutingTest {
     }
 
     @Test
+    void stoppingProxyWaitsUntilNewConnectionsHaveCeased() throws Exception {
+        var leader = group.leader();
+        var stopping = group.standby();
+        leader.respond(stopping.request(GET), OK);
+        stopping.proxy.onLeadershipChanged();
+        stopping.proxy.beginShutdown();
+        long connectedAt = System.nanoTime();
+        leader.respond(stopping.request(GET), OK);
+
+        stopping.proxy.awaitRerouting();
+
+        assertThat(Duration.ofNanos(System.nanoTime() - connectedAt)).isGreaterThanOrEqualTo(ProxyServer.QUIET_TIME);
+    }
+
+    @Test
     void keepsForwardingWhileDatabaseIsDown() throws IOException {
         var leader = group.leader();
         var standby = group.standby();
