@@ -47,6 +47,9 @@ final class RunningWork {
             observation = Optional.empty();
             throw new IOException("the leader's work is " + LogText.sanitizeValue(state) + advice);
         }
+        if (work.path("failing").asBoolean()) {
+            throw new IOException("the work keeps failing, and has not recovered yet" + advice);
+        }
         var current = observation
                 .filter(it -> it.run().equals(run))
                 .orElseGet(() -> new Observation(run, Deadline.after(observationTime, ticker.nanos())));

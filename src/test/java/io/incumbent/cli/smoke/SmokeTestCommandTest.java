@@ -172,17 +172,22 @@ class SmokeTestCommandTest {
 
     @ParameterizedTest
     @CsvSource({
-        "running, 0, 0 passed",
-        "running, 1, has not run for",
-        "stopped, 0, the leader's work is stopped",
-        "starting, 0, the leader's work is starting",
-        "failed, 0, the leader's work is failed"
+        "running, 0, false, 0 passed",
+        "running, 1, false, has not run for",
+        "running, 0, true, the work keeps failing",
+        "stopped, 0, false, the leader's work is stopped",
+        "starting, 0, false, the leader's work is starting",
+        "failed, 0, false, the leader's work is failed"
     })
-    void endpointCheckRequiresWorkThatKeepsRunning(String state, int failuresPerPoll, String expected) {
+    void endpointCheckRequiresWorkThatKeepsRunning(
+            String state, int failuresPerPoll, boolean failing, String expected) {
         responder = _ -> endpointSliceResponse("[{\"endpoints\": [{\"addresses\": [\"10.0.0.1\"]}]}]");
         var failures = new AtomicInteger();
         fakeRelease.respondWith(_ -> {
-            var work = new JsonObject().put("state", state).put("failureCount", failures.addAndGet(failuresPerPoll));
+            var work = new JsonObject()
+                    .put("state", state)
+                    .put("failing", failing)
+                    .put("failureCount", failures.addAndGet(failuresPerPoll));
             return json(200, new JsonObject().put("term", 1).put("work", work));
         });
 
