@@ -59,13 +59,11 @@ public record LeadershipState(
         return waitingFor.filter(wait -> wait.code().equals("promotion")).isPresent();
     }
 
-    /** Returns whether the stores and the operators would let the group elect this instance again. */
-    public boolean allowsElection() {
-        return !ridingThrough
-                && allowedByOperator
-                && pause.isEmpty()
-                && stores.redis().map(OutageLog.Status::reachable).orElse(true)
-                && stores.postgresql().map(OutageLog.Status::reachable).orElse(true);
+    /** Returns whether the leader is riding through an outage, or the latest call to either store has failed. */
+    public boolean hasStoreOutage() {
+        return ridingThrough
+                || !stores.redis().map(OutageLog.Status::reachable).orElse(true)
+                || !stores.postgresql().map(OutageLog.Status::reachable).orElse(true);
     }
 
     /** When and why an operator paused the election. */

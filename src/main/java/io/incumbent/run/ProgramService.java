@@ -90,7 +90,8 @@ public class ProgramService {
                 options.daemon().exitZero(),
                 options.stopTimeout(),
                 election.trustPeriod(),
-                election.worstCaseFailover());
+                election.worstCaseFailover(),
+                election.noticeTime());
         this.loop = Optional.of(new ProgramLoop(
                 options,
                 policy,

@@ -1,9 +1,6 @@
 package io.incumbent.process;
 
-import static io.incumbent.api.http.Requests.at;
-import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
 import io.incumbent.stores.NeedsProcesses;
@@ -69,16 +66,27 @@ class ExitOnFailureTest {
         }
     }
 
+    /** The search for a standby needs only PostgreSQL, so it ends before any call to Redis has failed. */
     @Test
-    void restartsInPlaceInMaintenanceMode() throws Exception {
+    void onlyInstanceRestartsInPlaceWhenRedisHasJustStopped() throws Exception {
+        try (var group = new OperatedGroup(directory, "redis", OutageSettings.RIDE_THROUGH.environment())) {
+            var leader = start(group);
+            leader.awaitLog("began in 1");
+
+            group.redis.stop();
+            fail();
+
+            leader.awaitLog("(?s)began in 1.*in place.*began in 1");
+        }
+    }
+
+    @Test
+    void onlyInstanceRestartsInPlaceInMaintenanceMode() throws Exception {
         try (var group = new OperatedGroup(directory, "postgresql", InstanceCluster.STABLE_TIMINGS)) {
             var leader = start(group);
             leader.awaitLog("began in 1");
-            group.post(leader, "/leadership/pause", Map.of()).then().statusCode(200);
-            await("the leader knows of the pause")
-                    .atMost(OperatedGroup.TIMEOUT)
-                    .until(() -> given(at(leader.httpPort())).get("/leadership").<Boolean>path("paused"));
 
+            group.post(leader, "/leadership/pause", Map.of()).then().statusCode(200);
             fail();
 
             leader.awaitLog("(?s)began in 1.*in place.*began in 1");

@@ -53,7 +53,8 @@ class ProgramLoopTest {
                 ExitZero.UNSPECIFIED,
                 options.stopTimeout(),
                 Duration.ofSeconds(8),
-                Duration.ofSeconds(10));
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(5));
         Ticker ticker = now::get;
         var exit = new ProgramExit() {
             @Override

@@ -71,6 +71,7 @@ final class CoordinatorBeans {
         return new ElectionProperties(
                 timing.trust(),
                 timing.worstCaseFailover(),
+                timing.renewInterval().plus(timing.callTimeout().multipliedBy(2)),
                 timing.databaseOutageLimit().orElse(Duration.ZERO),
                 application.healthUrl().isPresent());
     }

@@ -54,8 +54,12 @@ public sealed interface ProgramEvent {
 
         /** Returns the event, or empty while a handover may still succeed. */
         public static Optional<NoSuccessor> of(WorkMonitor work, LeadershipState leadership) {
-            boolean canElect = leadership.allowsElection();
-            return canElect && work.awaitsHandover() ? Optional.empty() : Optional.of(new NoSuccessor(canElect));
+            if (leadership.hasStoreOutage()) {
+                return Optional.of(new NoSuccessor(false));
+            }
+            boolean canElect =
+                    leadership.allowedByOperator() && leadership.pause().isEmpty();
+            return work.awaitsHandover() ? Optional.empty() : Optional.of(new NoSuccessor(canElect));
         }
     }
 

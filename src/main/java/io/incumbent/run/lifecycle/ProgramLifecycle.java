@@ -66,11 +66,11 @@ public final class ProgramLifecycle implements Lifecycle {
                                 : to(phase);
                     case ProgramEvent.StoppedUnhealthy(var term, int exitCode) ->
                         policy.exitsOnFailure() && (phase instanceof Idle || phase instanceof BackingOff)
-                                ? to(new Failed(term, exitCode == 0 ? UNHEALTHY_EXIT_CODE : exitCode, phase))
+                                ? to(failed(term, exitCode == 0 ? UNHEALTHY_EXIT_CODE : exitCode, phase, now))
                                 : to(phase);
                     case ProgramEvent.NoSuccessor(boolean canElect) ->
                         phase instanceof Failed failed && goal == Goal.RUN
-                                ? onNoSuccessor(failed, canElect)
+                                ? onNoSuccessor(failed, canElect, now)
                                 : to(phase);
                     case Observed observed -> onObserved(phase, goal, observed, now);
                     case FailuresCounted(var term, var failures) ->
@@ -133,8 +133,15 @@ public final class ProgramLifecycle implements Lifecycle {
         };
     }
 
-    private static Transition onNoSuccessor(Failed failed, boolean canElect) {
-        return canElect ? exit(failed, false) : to(failed.restart(), new ProgramCommand.ReportRestartInPlace());
+    private Failed failed(Term term, int exitCode, Phase restart, long now) {
+        return new Failed(term, exitCode, Deadline.after(policy.noticeTime(), now), restart);
+    }
+
+    private static Transition onNoSuccessor(Failed failed, boolean canElect, long now) {
+        if (!canElect) {
+            return to(failed.restart(), new ProgramCommand.ReportRestartInPlace());
+        }
+        return failed.exitAt().hasPassed(now) ? exit(failed, false) : to(failed);
     }
 
     private static Transition exit(Failed failed, boolean termEnded) {
@@ -245,7 +252,7 @@ public final class ProgramLifecycle implements Lifecycle {
         var restart = new BackingOff(running.term(), failures, Deadline.after(delay, now));
         boolean failed = exitCode != 0 || policy.exitZero() == ExitZero.FAILURE;
         return failed && policy.exitsOnFailure()
-                ? to(new Failed(running.term(), exitCode, restart), new ProgramCommand.RequestHandover(exitCode))
+                ? to(failed(running.term(), exitCode, restart, now), new ProgramCommand.RequestHandover(exitCode))
                 : to(restart, new ProgramCommand.ReportRestart(exitCode, delay));
     }
 

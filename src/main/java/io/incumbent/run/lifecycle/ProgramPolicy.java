@@ -9,13 +9,15 @@ import java.util.Optional;
  * @param stopTimeout how long the program has to exit after SIGTERM
  * @param trustPeriod the full length of the leadership validity period
  * @param worstCaseFailover the longest time without a leader after a crash
+ * @param noticeTime how long a leader may take to notice a store outage or an operator command
  */
 public record ProgramPolicy(
         RestartMode restartMode,
         ExitZero exitZero,
         Duration stopTimeout,
         Duration trustPeriod,
-        Duration worstCaseFailover) {
+        Duration worstCaseFailover,
+        Duration noticeTime) {
 
     static final Duration HISTORY_TIMEOUT = Duration.ofSeconds(30);
     static final Duration KILL_RETRY_INTERVAL = Duration.ofMillis(300);

@@ -78,9 +78,11 @@ public record ProgramState(Phase phase, Goal goal) {
     /**
      * The program has failed, and Incumbent exits once the leader has handed over or has found no standby.
      *
+     * @param exitAt the earliest exit without a successor. The cause of the failure may be a store outage that the
+     *     election has yet to notice.
      * @param restart the phase to continue with if the program has to be restarted in place after all
      */
-    public record Failed(Term term, int exitCode, Phase restart) implements Phase {}
+    public record Failed(Term term, int exitCode, Deadline exitAt, Phase restart) implements Phase {}
 
     /** The program is gone and will not start again. */
     public record Finished() implements Phase {}

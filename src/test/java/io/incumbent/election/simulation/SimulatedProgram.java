@@ -59,7 +59,8 @@ final class SimulatedProgram {
                 simulation.hosts().exitZero(),
                 timing.ttl(),
                 timing.trust(),
-                timing.worstCaseFailover()));
+                timing.worstCaseFailover(),
+                timing.renewInterval().plus(timing.callTimeout().multipliedBy(2))));
     }
 
     void drain() throws InterruptedException {

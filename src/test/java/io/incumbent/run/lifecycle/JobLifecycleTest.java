@@ -49,7 +49,8 @@ class JobLifecycleTest {
 
     private static JobLifecycle lifecycle(Duration failover) {
         return new JobLifecycle(
-                new ProgramPolicy(RestartMode.NEVER, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), failover),
+                new ProgramPolicy(
+                        RestartMode.NEVER, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), failover, ofSeconds(5)),
                 Optional.of(ofSeconds(5)),
                 Optional.empty(),
                 ofSeconds(60));
@@ -61,7 +62,8 @@ class JobLifecycleTest {
                 ExitZero.UNSPECIFIED,
                 ofSeconds(10),
                 ofSeconds(8),
-                ofMillis(9_500));
+                ofMillis(9_500),
+                ofSeconds(5));
         lifecycle = new JobLifecycle(policy, Optional.empty(), Optional.of(startDeadline), Duration.ZERO);
         state = lifecycle.initialState(now);
     }

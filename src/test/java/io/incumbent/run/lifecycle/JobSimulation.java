@@ -53,7 +53,12 @@ final class JobSimulation {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final Duration TRUST_PERIOD = Duration.ofSeconds(8);
     private static final ProgramPolicy POLICY = new ProgramPolicy(
-            RestartMode.NEVER, ExitZero.UNSPECIFIED, Duration.ofSeconds(10), TRUST_PERIOD, Duration.ofSeconds(10));
+            RestartMode.NEVER,
+            ExitZero.UNSPECIFIED,
+            Duration.ofSeconds(10),
+            TRUST_PERIOD,
+            Duration.ofSeconds(10),
+            Duration.ofSeconds(5));
     private static final Duration START_DEADLINE = Duration.ofSeconds(150);
     private static final String DIGEST = "digest";
 

@@ -50,7 +50,8 @@ class ProgramLifecycleTest {
     private static final ProgramPolicy EXIT_ON_FAILURE = policy(RestartMode.EXIT_ON_FAILURE);
 
     private static ProgramPolicy policy(RestartMode restart) {
-        return new ProgramPolicy(restart, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), ofMillis(9_500));
+        return new ProgramPolicy(
+                restart, ExitZero.UNSPECIFIED, ofSeconds(10), ofSeconds(8), ofMillis(9_500), ofSeconds(5));
     }
 
     private static Observed leader(Term term, Duration remaining) {
@@ -110,11 +111,14 @@ class ProgramLifecycleTest {
     }
 
     @Test
-    void failureWithoutStandbyLeadsToExit() {
+    void failureWithoutStandbyLeadsToExitOnceAnOutageWouldHaveBeenNoticed() {
         var instance = Instance.running(EXIT_ON_FAILURE);
         instance.on(new Exited(3, false));
 
-        assertThat(instance.on(LEADER, new NoSuccessor(true))).containsExactly(new ExitAfterFailure(TERM, 3, false));
+        assertThat(instance.after(ofSeconds(4)).on(LEADER, new NoSuccessor(true)))
+                .isEmpty();
+        assertThat(instance.after(ofSeconds(1)).on(LEADER, new NoSuccessor(true)))
+                .containsExactly(new ExitAfterFailure(TERM, 3, false));
     }
 
     @Test
@@ -142,7 +146,8 @@ class ProgramLifecycleTest {
         var instance = Instance.running(EXIT_ON_FAILURE);
         instance.on(new ProgramEvent.Unhealthy(), new Exited(0, false), new ProgramEvent.StoppedUnhealthy(TERM, 0));
 
-        assertThat(instance.on(LEADER, new NoSuccessor(true))).containsExactly(new ExitAfterFailure(TERM, 1, false));
+        assertThat(instance.after(ofSeconds(5)).on(LEADER, new NoSuccessor(true)))
+                .containsExactly(new ExitAfterFailure(TERM, 1, false));
     }
 
     @Test

@@ -127,7 +127,8 @@ class ProgramSimulationTest {
                     ExitZero.UNSPECIFIED,
                     Duration.ofSeconds(10),
                     TRUST_PERIOD,
-                    Duration.ofSeconds(10));
+                    Duration.ofSeconds(10),
+                    Duration.ofSeconds(5));
             this.lifecycle = seed % 3 == 0
                     ? new JobLifecycle(
                             policy, Optional.of(Duration.ofSeconds(20)), Optional.empty(), Duration.ofMinutes(1))
