@@ -10,7 +10,11 @@
 {{- $services := list -}}
 {{- range regexSplit "(?m)^---" (slice . 2 | join "\n---\n") -1 -}}
 {{- $object := fromYaml . -}}
-{{- if eq (toString $object.kind) "Service" }}{{ $services = append $services $object }}{{ end -}}
+{{- /* The headless Service of a StatefulSet must include the standbys, for their DNS records. */ -}}
+{{- if and (eq (toString $object.kind) "Service") (not (and (eq (toString $object.spec.clusterIP) "None")
+    (eq (toString $object.metadata.name) (toString $workload.spec.serviceName)))) -}}
+{{- $services = append $services $object -}}
+{{- end -}}
 {{- end -}}
 {{- include "incumbent.volumeWarnings" $workload -}}
 {{- include "incumbent.cpuWarning" (first $workload.spec.template.spec.containers) -}}
@@ -28,7 +32,8 @@
 {{- $owners := dict -}}
 {{- range .spec.volumeClaimTemplates }}{{ $_ := set $owners (toString (.metadata).name) "pod" }}{{ end -}}
 {{- range .spec.template.spec.volumes -}}
-{{- if .ephemeral }}{{ $_ := set $owners .name "pod" }}{{ else if .hostPath }}{{ $_ := set $owners .name "node" }}{{ end -}}
+{{- if .ephemeral }}{{ $_ := set $owners .name "pod" }}{{ end -}}
+{{- if and .hostPath (not (has .hostPath.type (list "Socket" "CharDevice"))) }}{{ $_ := set $owners .name "node" }}{{ end -}}
 {{- end -}}
 {{- range (first .spec.template.spec.containers).volumeMounts -}}
 {{- if and (hasKey $owners .name) (not .readOnly) -}}
@@ -80,25 +85,41 @@
 {{- if ne (toString $value) (toString (get $template.metadata.labels $key)) }}{{ $selectsPods = false }}{{ end -}}
 {{- end -}}
 {{- $routing := $root.Values.incumbent.routing -}}
-{{- $selectsLeader := hasKey $selector "incumbent.io/service" -}}
+{{- $label := get $selector "incumbent.io/service" -}}
+{{- $name := $service.metadata.name -}}
 {{- if not $selectsPods -}}
-{{- else if ternary $service.spec.publishNotReadyAddresses (not $selectsLeader) (eq $routing "readiness") -}}
-{{- /* The proxy and the sidecars also listen on standbys. */ -}}
-{{- $open := list -}}
-{{- range $container := concat $template.spec.initContainers $template.spec.containers -}}
-{{- range .ports -}}
-{{- if or (ne $container.name $root.Values.run.container) (has (toString .containerPort) (list (include "incumbent.proxyPort" $root)
-    (include "incumbent.port" (list $root "http")) (include "incumbent.port" (list $root "management")))) -}}
-{{- $open = concat $open (list (toString .containerPort) (toString .name)) -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
+{{- else if and $label (or (ne (toString $label) "leader") (eq $routing "endpointslice")) -}}
+{{- include "incumbent.warning" (printf "The Service '%s' has no endpoints, because no pod gets the label 'incumbent.io/service: %v' with %s routing. Use label routing, and the value 'leader'." $name $label $routing) -}}
+{{- else -}}
+{{- $includesStandbys := ternary (not (empty $service.spec.publishNotReadyAddresses)) (not $label) (eq $routing "readiness") -}}
 {{- range $service.spec.ports -}}
-{{- if not (has (toString (default .port .targetPort)) $open) -}}
-{{- include "incumbent.warning" (printf "The Service '%s' also sends its port %v to standbys, where nothing listens on it, so those connections fail. Use label routing, with 'incumbent.io/service: leader' in the Service's selector." $service.metadata.name .port) -}}
+{{- $target := toString (default .port .targetPort) -}}
+{{- if and $includesStandbys (include "incumbent.isProgramPort" (list $root $template.spec $target)) -}}
+{{- include "incumbent.warning" (printf "The Service '%s' also sends its port %v to standbys, where nothing listens on it, so those connections fail. Use label routing, with 'incumbent.io/service: leader' in the Service's selector." $name .port) -}}
+{{- else if and (eq $target (include "incumbent.proxyTargetPort" $root)) (eq (default "TCP" .protocol) "TCP") -}}
+{{- include "incumbent.warning" (printf "The port %v of the Service '%s' bypasses the proxy, so requests fail in every change of leader. Set its targetPort to %s." .port $name (include "incumbent.proxyPort" $root)) -}}
 {{- end -}}
 {{- end -}}
-{{- else if and $selectsLeader (eq $routing "endpointslice") -}}
-{{- include "incumbent.warning" (printf "The Service '%s' has no endpoints, because no pod gets the label 'incumbent.io/service' with endpointslice routing. Use label routing." $service.metadata.name) -}}
+{{- if and $label (eq $routing "label") (not $service.spec.publishNotReadyAddresses) -}}
+{{- include "incumbent.warning" (printf "The Service '%s' has no endpoint while the leader's pod fails a probe. Set publishNotReadyAddresses to true." $name) -}}
 {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* Returns a non-empty string if only the wrapped program listens on a port. An undeclared port may belong to a
+     sidecar, if there is one. Takes a list: the root context, the pod spec, and the port's name or number. */ -}}
+{{- define "incumbent.isProgramPort" -}}
+{{- $root := index . 0 -}}
+{{- $pod := index . 1 -}}
+{{- $number := index . 2 -}}
+{{- $result := true -}}
+{{- range $pod.initContainers }}{{ if .restartPolicy }}{{ $result = false }}{{ end }}{{ end -}}
+{{- range (first $pod.containers).ports -}}
+{{- if has $number (list (toString .name) (toString .containerPort)) -}}
+{{- $number = toString .containerPort -}}
+{{- $result = true -}}
+{{- end -}}
+{{- end -}}
+{{- if and $result (not (has $number (list (include "incumbent.proxyPort" $root) (include "incumbent.port" (list $root "http"))
+    (include "incumbent.port" (list $root "management"))))) }}yes{{ end -}}
 {{- end -}}

@@ -57,6 +57,32 @@ class ChartWarningsTest {
         assertThat(chart.notes(value)).containsOnlyOnce("WARNING").contains(warning);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            targetPort: http | targetPort: 3000 | bypasses the proxy
+            service: leader | service: orders | has no endpoints
+            Addresses: true | Addresses: false | Set publishNotReadyAddresses
+            """)
+    void warnsAboutMistakeInService(String correct, String mistake, String warning) throws Exception {
+        chart.edit(SERVICE, text -> text.replace(correct, mistake));
+
+        assertThat(chart.notes()).containsOnlyOnce("WARNING").contains(warning);
+    }
+
+    @Test
+    void acceptsHeadlessServiceOfStatefulSetAndSocketOfNode() throws Exception {
+        chart.edit(DEPLOYMENT, text -> text.replace("kind: Deployment", "kind: StatefulSet")
+                .replace("\nspec:", "\nspec:\n  serviceName: demo-orders"));
+        chart.edit(SERVICE, text -> text.replace("incumbent.io/service: leader", "")
+                .replace("\nspec:", "\nspec:\n  clusterIP: None"));
+        chart.addValues("""
+                volumes: [{name: engine, hostPath: {path: /run/docker.sock, type: Socket}}]
+                volumeMounts: [{name: engine, mountPath: /run/docker.sock}]
+                """);
+
+        assertThat(chart.notes(NO_PROXY)).doesNotContain("The Service", "volume");
+    }
+
     @Test
     void warnsAboutServicePortThatReachesStandbys() throws Exception {
         var warning = "The Service 'demo-orders' also sends its port 3000 to standbys";
