@@ -32,8 +32,9 @@ class AdoptionTest {
     @Test
     void adoptionAndRemovalNeverRunTwoCopies() throws IOException {
         withRunningRelease((namespace, orders, client) -> {
-            var commands =
-                    ApplicationChart.guideBlock("helm upgrade orders").lines().toList();
+            var commands = ApplicationChart.guideBlock("kubectl scale deployment")
+                    .lines()
+                    .toList();
             var oldReplicaSet = namespace.kubectl("get", "replicasets", "-o", "jsonpath={.items[0].metadata.name}");
 
             commands.forEach(command -> run(command, namespace, orders));
@@ -62,9 +63,10 @@ class AdoptionTest {
     @Test
     void recreateDoesNotWaitForSuccessor() throws IOException {
         withRunningRelease((namespace, orders, client) -> {
-            upgrade(orders, "--set=replicaCount=0,incumbent.strategy.type=Recreate" + clientSideApply(namespace))
-                    .expectSuccess();
-            namespace.kubectl("wait", "pods", "--selector", Orders.SELECTOR, "--for=delete", "--timeout=2m");
+            ApplicationChart.guideBlock("kubectl scale deployment")
+                    .lines()
+                    .limit(2)
+                    .forEach(command -> run(command, namespace, orders));
             upgrade(orders, "--atomic --set=incumbent.strategy.type=Recreate").expectSuccess();
             long term = awaitTermAfter(0, orders, client);
 
@@ -85,12 +87,6 @@ class AdoptionTest {
             var runs = new TickRecorder(namespace).runs();
             assertThat(runs.stream().map(Run::term)).isSorted().doesNotHaveDuplicates();
         });
-    }
-
-    /** Helm 4 cannot switch a Deployment to Recreate with server-side apply. */
-    private static String clientSideApply(Namespace namespace) {
-        var version = namespace.tryRun(Orders.HELM, "version", "--short").expectSuccess();
-        return version.startsWith("v3") ? "" : " --server-side=false";
     }
 
     /** Runs a command of the guide, with the test's chart and values. */
