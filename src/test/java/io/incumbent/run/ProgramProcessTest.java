@@ -350,16 +350,11 @@ class ProgramProcessTest {
     @Extended
     void givesUpOnProcessThatCannotBeKilled() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "requires root to switch users");
-        var wrapper = List.of(
-                "setpriv",
-                "--reuid=54323",
-                "--regid=54323",
-                "--clear-groups",
-                "--inh-caps=+setuid",
-                "--ambient-caps=+setuid");
+        var wrapper = List.of("setpriv", "--reuid=54323", "--regid=54323", "--clear-groups");
+        SupervisedProgram.installSetpriv(directory, 54324);
         var script = """
                 mkfifo -m 666 "$FOLDER/fifo"
-                exec setpriv --reuid=54324 "$SH" -c 'echo began; read -r never <>"$FOLDER/fifo"'
+                exec "$FOLDER/setpriv" --reuid=54324 "$SH" -c 'echo began; read -r never <>"$FOLDER/fifo"'
                 """;
         try (var program = SupervisedProgram.start(directory, wrapper, LONG_TIMEOUT, LONG_TIMEOUT, script)) {
             var survivor = program.awaitOutput("began")

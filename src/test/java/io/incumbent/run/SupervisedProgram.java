@@ -56,6 +56,13 @@ final class SupervisedProgram implements AutoCloseable {
         this.incumbent = incumbent;
     }
 
+    /** Creates {@code $FOLDER/setpriv}, with which any user can switch to the given one, as with sudo. */
+    static void installSetpriv(Path directory, int user) throws IOException {
+        var setpriv = Files.copy(Path.of("/usr/bin/setpriv"), directory.resolve("setpriv"));
+        Files.setAttribute(setpriv, "unix:uid", user);
+        Files.setAttribute(setpriv, "unix:mode", 04755);
+    }
+
     /**
      * Starts the script.
      *

@@ -41,23 +41,20 @@ class UndeliveredSignalsTest {
         assumeTrue(System.getProperty("user.name").equals("root"), "requires root to switch users");
     }
 
-    /** The script can change its user with {@code $FOLDER/setpriv}, which needs no capability. */
     private SupervisedProgram start(String option, String script) throws IOException {
-        var setpriv = Files.copy(Path.of("/usr/bin/setpriv"), directory.resolve("setpriv"));
-        Files.setAttribute(setpriv, "unix:uid", 54326);
-        Files.setAttribute(setpriv, "unix:mode", 04755);
+        SupervisedProgram.installSetpriv(directory, 54326);
         var wrapper = List.of("env", option, "setpriv", "--reuid=54325", "--regid=54325", "--clear-groups");
         return SupervisedProgram.start(directory, wrapper, LONG_TIMEOUT, LONG_TIMEOUT, script);
     }
 
     /** These are the capabilities of a container whose entrypoint drops its privileges, as with gosu. */
     @ParameterizedTest
-    @CsvSource({"DEFAULT=1, 15, 7", "MIXED=1, 15, 7", "MIXED=1, 1, 8", "MIXED=1, 0, 137"})
+    @CsvSource({"DEFAULT=1, 15, 7", "MIXED=1, 15, 7", "MIXED=1, 10, 8", "MIXED=1, 0, 137"})
     void deliversSignalsWithOnlyCapSetuid(String killMode, int command, int exitCode) throws Exception {
         var wrapper = List.of("env", killMode, "setpriv", "--inh-caps=-all", "--bounding-set=-all,+setuid");
         var script = """
                 exec setpriv --reuid=54326 "$SH" -c \\
-                  'trap "exit 7" TERM; trap "exit 8" HUP; echo began; while :; do sleep 0.1; done'
+                  'trap "exit 7" TERM; trap "exit 8" USR1; echo began; while :; do sleep 0.1; done'
                 """;
         try (var program = SupervisedProgram.start(directory, wrapper, LONG_TIMEOUT, LONG_TIMEOUT, script)) {
             program.awaitOutput("began").sendCommand(command);
