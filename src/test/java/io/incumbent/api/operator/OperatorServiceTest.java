@@ -42,6 +42,7 @@ class OperatorServiceTest {
             Map.of("incumbent.election.renew-interval", "2s", "incumbent.election.call-timeout", "2s")));
 
     private final AtomicLong clockOffsetNanos = new AtomicLong();
+    private final AtomicLong clockReads = new AtomicLong();
 
     @AfterEach
     void close() {
@@ -137,6 +138,9 @@ class OperatorServiceTest {
             await("the term is released").until(() -> LeadershipStoreFixture.rows(
                             testBed.url(), "SELECT term FROM leadership WHERE released_at IS NULL")
                     .isEmpty());
+            // The request reports its latest poll, and reads the clock between two polls.
+            long reads = clockReads.get();
+            await("the request has seen the release").until(() -> clockReads.get() >= reads + 2);
             var repeated = supplyAsync(() -> stepDown(leader, term), Thread::startVirtualThread);
 
             await("both requests time out").until(() -> {
@@ -264,10 +268,9 @@ class OperatorServiceTest {
 
     private OperatorService operatorService(TestCoordinator instance) {
         return new PostgresOperatorService(
-                instance.connections(),
-                instance.poller(),
-                instance.operators(),
-                instance.identity(),
-                () -> System.nanoTime() + clockOffsetNanos.get());
+                instance.connections(), instance.poller(), instance.operators(), instance.identity(), () -> {
+                    clockReads.incrementAndGet();
+                    return System.nanoTime() + clockOffsetNanos.get();
+                });
     }
 }
