@@ -129,7 +129,8 @@ public final class FencedTestLeadership implements Leadership, AutoCloseable {
                 true,
                 Optional.empty(),
                 LeadershipStoreFixture.TTL,
-                ridingLeader.isPresent());
+                ridingLeader.isPresent(),
+                false);
     }
 
     /** Makes this standby report that the given leader is riding through a PostgreSQL outage. */

@@ -52,6 +52,7 @@ public class TestLeadership implements Leadership {
                 true,
                 Optional.empty(),
                 Duration.ofMillis(10_500),
+                false,
                 false));
     }
 
@@ -71,6 +72,7 @@ public class TestLeadership implements Leadership {
                 true,
                 Optional.empty(),
                 Duration.ofMillis(10_500),
+                false,
                 false));
     }
 
@@ -97,6 +99,7 @@ public class TestLeadership implements Leadership {
                 previous.allowedByOperator(),
                 previous.pause(),
                 previous.worstCaseFailover(),
+                false,
                 false));
     }
 
@@ -163,6 +166,7 @@ public class TestLeadership implements Leadership {
                 true,
                 Optional.empty(),
                 Duration.ofMillis(10_500),
+                false,
                 false);
     }
 

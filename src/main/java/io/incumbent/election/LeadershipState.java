@@ -25,6 +25,8 @@ import java.util.Optional;
  * @param worstCaseFailover the longest time without a leader after a crash, derived from the configuration
  * @param ridingThrough whether {@code leader} continues although it could not renew its term. A standby may report this
  *     for up to one TTL after the leader has renewed again.
+ * @param renewalOverdue whether this instance is the leader, and a store has not granted its latest due renewal. This
+ *     shows an outage sooner than {@code stores}, which ignores brief failures.
  */
 public record LeadershipState(
         String group,
@@ -41,7 +43,8 @@ public record LeadershipState(
         boolean allowedByOperator,
         Optional<Pause> pause,
         Duration worstCaseFailover,
-        boolean ridingThrough) {
+        boolean ridingThrough,
+        boolean renewalOverdue) {
 
     /**
      * A condition that this instance is waiting for.
@@ -59,11 +62,9 @@ public record LeadershipState(
         return waitingFor.filter(wait -> wait.code().equals("promotion")).isPresent();
     }
 
-    /** Returns whether the leader is riding through an outage, or the latest call to either store has failed. */
+    /** Returns whether this leader has reason to doubt that both stores could elect a successor. */
     public boolean hasStoreOutage() {
-        return ridingThrough
-                || !stores.redis().map(OutageLog.Status::reachable).orElse(true)
-                || !stores.postgresql().map(OutageLog.Status::reachable).orElse(true);
+        return ridingThrough || renewalOverdue;
     }
 
     /** When and why an operator paused the election. */

@@ -84,7 +84,15 @@ public final class LeadershipStateReader {
                 eligibility.isAllowedByOperator(),
                 pause,
                 timing.worstCaseFailover(),
-                isRidingThrough(role, now));
+                isRidingThrough(role, now),
+                role instanceof Role.Leader self && isRenewalOverdue(self, now));
+    }
+
+    /** Each store's validity period begins when the renewal that it has granted was sent. */
+    private boolean isRenewalOverdue(Role.Leader self, long now) {
+        var sinceOldestGrant =
+                timing.trust().minus(self.leaseTrust().earlier(self.termTrust()).remaining(now));
+        return sinceOldestGrant.compareTo(timing.renewInterval().plus(timing.callTimeout())) > 0;
     }
 
     private boolean isRidingThrough(Role role, long now) {

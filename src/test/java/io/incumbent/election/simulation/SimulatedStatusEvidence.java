@@ -181,6 +181,7 @@ final class SimulatedStatusEvidence {
                 true,
                 Optional.empty(),
                 instance.timing().worstCaseFailover(),
+                false,
                 false);
     }
 

@@ -525,6 +525,7 @@ class StatusEvaluatorTest {
                 true,
                 Optional.empty(),
                 Duration.ofMillis(9500),
-                ridingThrough));
+                ridingThrough,
+                false));
     }
 }
