@@ -32,7 +32,7 @@ final class EnvironmentCheck {
     private static final Set<String> SET_BY_RUN_COMMAND =
             Set.of("INCUMBENT_TERM", "INCUMBENT_GROUP", "INCUMBENT_INSTANCE");
 
-    /** The Helm chart sets this only so that Kubernetes can insert the pod's address into the probe options. */
+    /** The Helm chart sets this only so that Kubernetes can insert the pod's address into other values. */
     private static final String POD_IP = "INCUMBENT_POD_IP";
 
     private static final Pattern LIST_INDEX = Pattern.compile("_\\d+_?$");

@@ -153,7 +153,7 @@ class ChartTemplateTest {
             var environment = environment(pod.container());
             assertThat(environment.keySet())
                     .as(pod.owner())
-                    .filteredOn(name -> name.startsWith("INCUMBENT_"))
+                    .filteredOn(name -> name.startsWith("INCUMBENT_") && !name.equals("INCUMBENT_POD_IP"))
                     .isSubsetOf(known)
                     .doesNotContain("INCUMBENT_ELECTION_INSTANCE_ID", "INCUMBENT_ELECTION_HOSTNAME");
             for (var variable : pod.container().path("env")) {
