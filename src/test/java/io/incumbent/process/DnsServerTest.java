@@ -196,6 +196,22 @@ class DnsServerTest {
         }
     }
 
+    /** Without a stale address, every connection attempt has to wait for DNS. The event loop must not wait with it. */
+    @Test
+    void unansweredLookupDoesNotBlockRedisEventLoop() throws IOException {
+        var host = Hostnames.of("f").redis();
+        dns.setAddress(host, OLD_ADDRESS);
+        dns.setUnresponsive(true);
+        var instance = cluster.start(Map.of("INCUMBENT_REDIS_HOSTS", "redis://" + host + ":" + redisPort));
+        await("the first lookup has timed out").atMost(TIMEOUT).until(() -> dns.unansweredQueryCount(host) > 1);
+
+        dns.setUnresponsive(false);
+        cluster.awaitLeadership(instance);
+
+        // Vert.x logs this after an event loop has been blocked for 5 seconds, half of the resolver's timeout.
+        assertThat(instance.logTail(Integer.MAX_VALUE)).doesNotContain("VertxException: Thread blocked");
+    }
+
     @Test
     void resolvesHostnameSoonAfterDnsRecordIsCreated() throws IOException {
         var hostnames = Hostnames.of("e");

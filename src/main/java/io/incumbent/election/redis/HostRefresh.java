@@ -15,14 +15,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
 /**
- * Refreshes the JVM's cached address of one Redis host, off the event loop.
+ * Refreshes the JVM's cached address of one Redis host before each request.
  *
- * <p>Vert.x resolves a hostname on the event loop when it opens a connection. If the cached address is due for a
- * refresh and DNS does not respond, that blocks the loop for the resolver's timeout. Idle connections expire in the
- * meantime, and reopening them blocks the loop again, so the instance never recovers.
- *
- * <p>The JVM lets only one thread refresh an address and gives the stale address to all others. The event loop
- * therefore never blocks as long as this class starts the refresh before the event loop does.
+ * <p>This keeps a stale address available in case DNS stops responding, even if no connection has been opened for a
+ * long time. The JVM also lets only one thread refresh an address, and gives the stale address to all others. A
+ * connection attempt that follows this refresh therefore rarely has to wait for DNS.
  */
 final class HostRefresh {
 

@@ -1,5 +1,6 @@
 package io.incumbent.election.redis;
 
+import io.incumbent.platform.network.AsyncDnsTransport;
 import io.quarkus.proxy.ProxyConfigurationRegistry;
 import io.quarkus.redis.runtime.client.VertxRedisClientFactory;
 import io.quarkus.tls.TlsConfigurationRegistry;
@@ -42,12 +43,12 @@ class RedisConnections implements RedisClient {
         var quarkusConfig = ConfigProvider.getConfig()
                 .unwrap(SmallRyeConfig.class)
                 .getConfigMapping(io.quarkus.redis.runtime.client.config.RedisConfig.class);
-        this.vertx = Vertx.vertx(new VertxOptions()
+        this.vertx = Vertx.newInstance(AsyncDnsTransport.createVertx(new VertxOptions()
                 .setEventLoopPoolSize(1)
                 .setWorkerPoolSize(1)
-                .setInternalBlockingPoolSize(2) // For DNS lookups, which can hang.
+                .setInternalBlockingPoolSize(2)
                 .setFileSystemOptions(
-                        new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+                        new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false))));
         // Quarkus builds the options only while it creates a client, so create one and discard it.
         var clientConfig =
                 Optional.ofNullable(quarkusConfig.clients().get(clientName)).orElseThrow();
