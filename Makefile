@@ -17,7 +17,7 @@ SOURCES := $(shell find $(APPLICATION_INPUTS) src clients/java/client/src/main -
 
 BENCHMARKS := $(shell sed -n 's|^\([a-z]*\)  *[A-Za-z]*Bench .*|\1|p' scripts/bench)
 BENCH_VARIABLES := BINARY CHANGES ENTRY FAULTS GROUPS KEPT LOADS OTHER_BINARY OTHER_JAR POLICY ROUNDS \
-	ROUTING ROWS SECONDS SIGNALS
+	ROUTING SECONDS SIGNALS
 BENCH_ARGUMENTS = $(foreach variable,$(BENCH_VARIABLES),$(if $($(variable)),'$(variable)=$($(variable))'))
 
 LIST_TARGETS = awk -F':.*\#\# ' '/^[a-z-]+:.*\#\# / { printf "  make %-16s %s\n", $$1, $$2 }' Makefile

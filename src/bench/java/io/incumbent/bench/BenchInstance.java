@@ -37,6 +37,17 @@ record BenchInstance(Process process, int port, int managementPort, String group
         return command;
     }
 
+    /** Returns the command with the Helm chart's default options, for {@code BINARY} or else for the jar. */
+    static List<String> chartCommand() {
+        var binary = System.getProperty("incumbent.binary");
+        // The JVM uses the last heap size that it is given.
+        return binary == null ? jvmCommand(JAR, "-Xmx128m", "-XX:TieredStopAtLevel=1") : chartCommand(binary);
+    }
+
+    static List<String> chartCommand(String binary) {
+        return List.of(binary, "-Xmx64m");
+    }
+
     /** Starts an instance from the jar and waits until it is the leader. */
     static BenchInstance start(ProcessGroup processes, Map<String, String> environment)
             throws IOException, InterruptedException {

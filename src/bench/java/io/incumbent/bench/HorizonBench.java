@@ -123,7 +123,7 @@ final class HorizonBench {
         for (int round = 0; round <= ROUNDS; round++) {
             measureClaims(List.of(empty, full), 100);
             for (var subject : List.of(empty, full)) {
-                var run = DispatchBench.dispatch(subject.queue(), subject.worker(), DISPATCH_COUNT);
+                var run = DispatcherRun.measure(subject.queue(), subject.worker(), DISPATCH_COUNT);
                 subject.addSample("dispatched/s", run.rate());
                 subject.addSample("WAL bytes/signal", run.walBytesPerSignal());
                 if (round == 0) { // The first round is a warm-up.

@@ -28,7 +28,7 @@ public final class ProxyBench {
     private static final int ROUNDS = Integer.getInteger("rounds", 6);
     private static final int SECONDS = Integer.getInteger("seconds", 3);
     private static final int WARM_UP_SECONDS = 2;
-    private static final Optional<String> BINARY = Optional.ofNullable(System.getProperty("incumbent.binary"));
+    private static final boolean NATIVE = System.getProperty("incumbent.binary") != null;
 
     /** One way to reach the backend, and its results by round. */
     private static final class Route {
@@ -112,9 +112,10 @@ public final class ProxyBench {
             environment.put("INCUMBENT_PROXY_TARGET", "http://127.0.0.1:" + backend.port());
             int leaderPort = Ports.free();
             int standbyPort = Ports.free();
-            try (var leader = BenchInstance.start(processes, withPort(environment, leaderPort), command());
-                    var standby =
-                            BenchInstance.startStandby(processes, withPort(environment, standbyPort), command())) {
+            try (var leader = BenchInstance.start(
+                            processes, withPort(environment, leaderPort), BenchInstance.chartCommand());
+                    var standby = BenchInstance.startStandby(
+                            processes, withPort(environment, standbyPort), BenchInstance.chartCommand())) {
                 var leaderProxy = new Server(leader.process(), leaderPort);
                 compare(
                         new Route("direct", backend),
@@ -124,13 +125,6 @@ public final class ProxyBench {
                         new Route("through a standby", new Server(standby.process(), standbyPort), leaderProxy));
             }
         }
-    }
-
-    /** Returns the command with the Helm chart's default options. The JVM uses the last heap size that it is given. */
-    static List<String> command() {
-        return BINARY.map(binary -> List.of(binary, "-Xmx64m"))
-                .orElseGet(() -> BenchInstance.jvmCommand(
-                        System.getProperty("incumbent.jar"), "-Xmx128m", "-XX:TieredStopAtLevel=1"));
     }
 
     private static Map<String, String> withPort(Map<String, String> environment, int port) {
@@ -144,7 +138,7 @@ public final class ProxyBench {
         System.out.printf(
                 "%d CPUs, %s, median of %d rounds%nLatency in ms on 1 connection, throughput and CPU time on %d%n",
                 Runtime.getRuntime().availableProcessors(),
-                BINARY.isPresent() ? "native binary with a 64 MiB heap" : "JVM without C2 and with a 128 MiB heap",
+                NATIVE ? "native binary with a 64 MiB heap" : "JVM without C2 and with a 128 MiB heap",
                 ROUNDS,
                 CONNECTIONS);
         var routes = List.of(direct, haproxy, caddy, leader, standby);

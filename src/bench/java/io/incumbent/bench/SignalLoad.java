@@ -13,6 +13,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -21,7 +22,9 @@ import org.HdrHistogram.Histogram;
  */
 final class SignalLoad {
 
-    private static final String BODY = "{\"order\":\"A-4711\",\"padding\":\"%s\"}".formatted("x".repeat(170));
+    static final String BODY_END = "\"}";
+
+    private static final String BODY = "{\"order\":\"A-4711\",\"padding\":\"" + "x".repeat(170) + BODY_END;
 
     private final InetSocketAddress address;
     private final Optional<Signer> signer;
@@ -46,17 +49,33 @@ final class SignalLoad {
     record Result(double perSecond, Histogram micros, long accepted) {}
 
     Result run(int connections, int seconds) throws IOException {
+        long deadline = System.nanoTime() + seconds * 1_000_000_000L;
+        return run(connections, () -> System.nanoTime() - deadline < 0);
+    }
+
+    /** Sends exactly this many signals, and fails unless all are accepted. */
+    void send(int connections, int signals) throws IOException {
+        long last = sent + signals;
+        if (run(Math.min(connections, signals), () -> sent < last).accepted() != signals) {
+            throw new IOException("only " + accepted + " of " + signals + " signals were accepted");
+        }
+    }
+
+    /** Opens a blocking connection, for a caller that chooses when to send each signal. */
+    Sender connect() throws IOException {
+        var channel = SocketChannel.open(address);
+        channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        return new Sender(channel);
+    }
+
+    private Result run(int connections, BooleanSupplier sendMore) throws IOException {
         latencyMicros.reset();
         accepted = 0;
         long start = System.nanoTime();
-        long deadline = start + seconds * 1_000_000_000L;
         try (var selector = Selector.open()) {
             for (int i = 0; i < connections; i++) {
-                var channel = SocketChannel.open(address);
-                channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                channel.configureBlocking(false);
-                var sender = new Sender(channel);
-                channel.register(selector, SelectionKey.OP_READ, sender);
+                var sender = connect();
+                sender.channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, sender);
                 sender.send();
             }
             int openConnections = connections;
@@ -64,7 +83,13 @@ final class SignalLoad {
                 selector.select(10_000);
                 for (var key : selector.selectedKeys()) {
                     var sender = (Sender) key.attachment();
-                    if (sender.readResponse() && !sender.sendNextOrClose(deadline)) {
+                    if (!sender.readResponse()) {
+                        continue;
+                    }
+                    if (sendMore.getAsBoolean()) {
+                        sender.send();
+                    } else {
+                        sender.close();
                         openConnections--;
                     }
                 }
@@ -75,7 +100,7 @@ final class SignalLoad {
         return new Result(accepted / elapsedSeconds, latencyMicros.copy(), accepted);
     }
 
-    private final class Sender {
+    final class Sender implements AutoCloseable {
 
         private final SocketChannel channel;
         private final ByteBuffer response = ByteBuffer.allocate(4096);
@@ -85,19 +110,22 @@ final class SignalLoad {
             this.channel = channel;
         }
 
-        /**
-         * Sends the next signal and returns true. If the deadline has passed, closes the connection and returns false.
-         */
-        boolean sendNextOrClose(long deadline) throws IOException {
-            if (System.nanoTime() - deadline < 0) {
-                send();
-                return true;
+        /** Returns the time at which the request was sent. */
+        long sendAndAwaitResponse() throws IOException {
+            send();
+            boolean complete = false;
+            while (!complete) {
+                complete = readResponse();
             }
-            channel.close();
-            return false;
+            return sentAt;
         }
 
-        void send() throws IOException {
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+
+        private void send() throws IOException {
             var id = runId + "-" + ++sent;
             var headers = new StringBuilder(400)
                     .append("POST /signals HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
@@ -121,7 +149,7 @@ final class SignalLoad {
         }
 
         /** Reads the available bytes and returns whether the response is complete. */
-        boolean readResponse() throws IOException {
+        private boolean readResponse() throws IOException {
             if (channel.read(response) < 0) {
                 throw new EOFException("the instance closed the connection");
             }

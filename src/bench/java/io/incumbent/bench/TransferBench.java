@@ -86,7 +86,7 @@ public final class TransferBench {
                     "INCUMBENT_PROXY_TARGET",
                     "http://127.0.0.1:" + APPLICATION_PORT);
             var limit = List.of("unshare", "--mount", "sh", "-c", WITH_MEMORY_LIMIT, "sh");
-            var command = Stream.of(network.wrapper(), limit, ProxyBench.command())
+            var command = Stream.of(network.wrapper(), limit, BenchInstance.chartCommand())
                     .flatMap(List::stream)
                     .toList();
             processes.start(command, environment, processes.directory().resolve("instance.log"));

@@ -142,9 +142,23 @@ public final class PostgresServer implements AutoCloseable {
         if (templateDatabase.isEmpty()) {
             var url = newDatabase();
             Flyway.configure().dataSource(url, USER, password).load().migrate();
-            templateDatabase = url.substring(url.lastIndexOf('/') + 1);
+            templateDatabase = databaseName(url);
         }
         return newDatabase(" TEMPLATE " + templateDatabase);
+    }
+
+    /** Creates a copy of a database that has no sessions, and returns its URL. */
+    public String copyDatabase(String url) {
+        return newDatabase(" TEMPLATE " + databaseName(url));
+    }
+
+    /** Drops a database, and terminates its sessions. */
+    public void dropDatabase(String url) {
+        execute(url(), "DROP DATABASE " + databaseName(url) + " WITH (FORCE)");
+    }
+
+    private static String databaseName(String url) {
+        return url.substring(url.lastIndexOf('/') + 1);
     }
 
     private String newDatabase(String options) {
@@ -242,9 +256,7 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     private static void alterUser(String url, String change) {
-        execute(
-                url,
-                "ALTER ROLE %s IN DATABASE %s %s".formatted(USER, url.substring(url.lastIndexOf('/') + 1), change));
+        execute(url, "ALTER ROLE %s IN DATABASE %s %s".formatted(USER, databaseName(url), change));
     }
 
     /** Stops the server, whatever its state, and deletes its files. The shared server runs until the JVM exits. */

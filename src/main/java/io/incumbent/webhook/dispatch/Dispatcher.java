@@ -29,7 +29,7 @@ final class Dispatcher {
 
     /**
      * The maximum number of concurrent claims under load. Running several claims overlaps disk I/O with reading
-     * results. The value was tuned with DispatchBench.
+     * results. The value was tuned with {@code make bench NAME=delivery}.
      */
     private static final int PARALLEL_CLAIMS = 4;
 
