@@ -2,8 +2,8 @@
 -- Claims retries up to their reserved share, then fresh signals, and then more retries if capacity remains.
 --
 -- This is the only statement that is a template. ClaimVariant keeps the marked lines that apply, and fills in the words
--- in braces. Planning a claim takes longer than running it. If the limits and the optional conditions depended on
--- parameters, the generic plan would look more expensive, and PostgreSQL would plan every claim from scratch.
+-- in braces. Planning a claim takes longer than running it, so it always uses a generic plan. That plan would be
+-- worse if the limits and the optional conditions depended on parameters.
 --
 -- The clock is read in a separate query so that its result can be used in the index scan. now() would return the start
 -- time of the transaction, which is stale if the transaction had to wait.

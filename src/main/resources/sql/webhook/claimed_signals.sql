@@ -53,8 +53,29 @@ UPDATE deliveries d
           FROM unnest(:signals::uuid[], :owners::text[], :attempts::int[], :details::text[])
                WITH ORDINALITY AS h (signal, owner, attempt, detail, n) OFFSET 0) AS i
  WHERE d.signal = i.signal AND d.group_name = i.group_name AND d.status = i.status
-   AND d.claimed_by = i.owner AND d.attempt = i.attempt
-RETURNING i.n, d.ordering_key AS ended_key, d.source, NULL::timestamptz AS due_at;
+   AND d.claimed_by = i.owner AND d.attempt = i.attempt;
+
+-- name: unblock_after_completed
+-- Follows complete in the same round trip, and does the work of already_settled and unblock_next. It returns the claims
+-- that are now completed, each with the earliest due time of the signals that it has unblocked.
+WITH completed AS MATERIALIZED (
+    SELECT i.n, d.source, d.ordering_key
+      FROM deliveries d,
+           (SELECT *, :group_name::text AS group_name, 'COMPLETED' AS status
+              FROM unnest(:signals::uuid[], :owners::text[], :attempts::int[])
+                   WITH ORDINALITY AS h (signal, owner, attempt, n) OFFSET 0) AS i
+     WHERE d.signal = i.signal AND d.group_name = i.group_name AND d.status = i.status
+       AND d.claimed_by = i.owner AND d.attempt = i.attempt),
+unblocked AS (
+    UPDATE deliveries d SET held = false
+     WHERE d.held AND d.signal = ANY (ARRAY(
+           SELECT (SELECT e.signal FROM deliveries e
+                    WHERE e.group_name = :group_name AND e.source = c.source AND e.ordering_key = c.ordering_key
+                      AND e.status IN ('QUEUED', 'FAILED', 'PROCESSING')
+                    ORDER BY e.arrival LIMIT 1)
+             FROM completed c WHERE c.ordering_key IS NOT NULL))
+    RETURNING d.due_at)
+SELECT n, (SELECT min(due_at) FROM unblocked) AS due_at FROM completed;
 
 -- name: settle
 -- Records all outcomes other than completion. A signal that is requeued without a delay keeps its position in the

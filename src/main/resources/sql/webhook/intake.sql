@@ -3,11 +3,6 @@
 -- A signal that was buffered or can be a resend has a time of arrival, which DatabaseClock has determined. The
 -- delivery's due time is not backdated, because it could fall below the dispatcher's low-water mark.
 
--- name: force_generic_plan
--- PostgreSQL would otherwise plan the insert again for every small batch, which takes longer than executing it. Without
--- ordering keys and body keys, the insert scans no table, so one plan suits all batches.
-SELECT set_config('plan_cache_mode', 'force_generic_plan', true) FOR KEY SHARE;
-
 -- name: insert_unordered
 -- Inserts the new signals and their deliveries, if no signal has an ordering key.
 WITH input AS (
@@ -37,7 +32,7 @@ INSERT INTO deliveries (signal, group_name, source, ordering_key, held)
 SELECT i.id, :group_name, i.source, i.ordering_key, false
   FROM input i JOIN stored USING (id)
  ORDER BY i.place
-RETURNING signal;
+RETURNING signal, held;
 
 -- name: insert_ordered
 -- Like insert_unordered, but marks a signal as held if an earlier signal with the same ordering key is neither
@@ -80,7 +75,7 @@ SELECT i.id, :group_name, i.source, i.ordering_key, i.ordering_key IS NOT NULL
                  ORDER BY d.arrival DESC LIMIT 2) AS predecessors (imminent)))
   FROM input i JOIN stored USING (id)
  ORDER BY i.place
-RETURNING signal;
+RETURNING signal, held;
 
 -- name: select_existing
 SELECT i.place, s.id, s.body_digest

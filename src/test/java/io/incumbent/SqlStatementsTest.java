@@ -172,7 +172,7 @@ class SqlStatementsTest {
             election                       | 3 | SELECT left(l.successor            | r ON true
             webhook/intake.sql             | 2 | WITH input                         | i.ordering_key,
             webhook/claim.sql              | 2 | AND d.signal <> ALL                | SKIP LOCKED
-            webhook/claimed_signals.sql    | 5 | WHERE d.signal = i.signal          | i.attempt
+            webhook/claimed_signals.sql    | 6 | WHERE d.signal = i.signal          | i.attempt
             webhook/claimed_signals.sql    | 3 | SELECT d.signal, i.n               | i.attempt
             webhook/manual_retry.sql       | 2 | UPDATE deliveries                  | ORDER BY arrival)
             webhook/manual_retry.sql       | 2 | WHERE d.group_name = :group_name   | 'infinity')))

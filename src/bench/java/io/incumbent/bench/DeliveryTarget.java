@@ -98,7 +98,7 @@ final class DeliveryTarget implements AutoCloseable {
                 channel.close();
                 return;
             }
-            var text = new String(request.array(), 0, request.position(), US_ASCII);
+            var text = new String(request.array(), request.arrayOffset(), request.position(), US_ASCII);
             if (text.endsWith(SignalLoad.BODY_END)) {
                 record(header(text, text.contains("\nIncumbent-Key: ") ? "\nIncumbent-Key: " : "\nIdempotency-Key: "));
                 request.clear();

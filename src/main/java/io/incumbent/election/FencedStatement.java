@@ -18,6 +18,11 @@ import java.util.function.Function;
 public record FencedStatement<T>(
         Function<Optional<Term>, SqlStatement> statement, Function<Optional<Term>, Sql.RowMapper<T>> rowMapper)
         implements FencedWork<List<T>> {
+    /** Returns a copy that first runs another statement, in the same round trip and transaction. */
+    public FencedStatement<T> after(SqlStatement first) {
+        return new FencedStatement<>(statement.andThen(first::then), rowMapper);
+    }
+
     @Override
     public List<T> run(Connection connection, Term term) throws SQLException {
         return run(connection, Optional.of(term));

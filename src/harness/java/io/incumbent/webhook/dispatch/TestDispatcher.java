@@ -65,6 +65,7 @@ public final class TestDispatcher implements AutoCloseable {
                 config,
                 worker::name,
                 System::nanoTime,
+                DatabaseCalls.newExecutor(),
                 new Loops(System::nanoTime, new SimpleMeterRegistry()),
                 new OutageLogs(error -> LogMessage.of(error.toString())));
         dispatcher.start();

@@ -12,6 +12,7 @@ import io.incumbent.webhook.dispatch.queue.SourceSelection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Runs the claims that the {@link ClaimSchedule} has planned, starts their deliveries, and reports back to it. */
@@ -27,6 +28,7 @@ final class ClaimRunner {
     private final MaintenanceRunner maintenance;
     private final OutageLog outages;
     private final Ticker ticker;
+    private final Executor threads;
     private final Runnable onScheduleChanged;
 
     ClaimRunner(
@@ -39,6 +41,7 @@ final class ClaimRunner {
             MaintenanceRunner maintenance,
             OutageLogs outageLogs,
             Ticker ticker,
+            Executor threads,
             Runnable onScheduleChanged) {
         this.claims = claims;
         this.sources = sources;
@@ -50,17 +53,22 @@ final class ClaimRunner {
         this.maintenance = maintenance;
         this.outages = outageLogs.create("claiming signals");
         this.ticker = ticker;
+        this.threads = threads;
         this.onScheduleChanged = onScheduleChanged;
     }
 
-    /** Starts a claim on a new thread. */
+    /** Starts a claim on another thread. */
     void start(PlannedClaim plan) {
-        DatabaseCalls.THREADS.newThread(() -> claim(plan)).start();
+        var completed = inProgress.orderedCompletions().takeForClaim();
+        threads.execute(() -> claim(plan, completed));
     }
 
-    private void claim(PlannedClaim plan) {
+    private void claim(PlannedClaim plan, OrderedCompletions.Batch completed) {
         try {
-            var request = plan.request().withSources(sources).excluding(inProgress.signalsWithExpiringClaims());
+            var request = plan.request()
+                    .withSources(sources)
+                    .excluding(inProgress.signalsWithExpiringClaims())
+                    .after(completed.completions());
             var result = claimAndDeliver(request);
             outages.recordSuccess();
             switch (result) {
@@ -85,6 +93,7 @@ final class ClaimRunner {
             outages.recordFailure(e);
             schedule.recordFailure(plan, ticker.nanos());
         } finally {
+            completed.end();
             onScheduleChanged.run();
         }
     }

@@ -5,7 +5,10 @@ import io.incumbent.platform.time.Deadline;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler.Capacity;
 import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Decides when to claim signals and how many. The caller reports events together with the current time, and asks for
@@ -18,14 +21,20 @@ import java.util.Optional;
 final class ClaimSchedule {
 
     /**
-     * How long to delay a small claim while more capacity frees up. Each claim costs a transaction, so fewer, larger
-     * claims are cheaper.
+     * How long after the previous claim a small claim may start, so that more capacity frees up first. Each claim costs
+     * a transaction, so fewer, larger claims are cheaper.
      */
     private static final Duration LINGER = Duration.ofMillis(20);
 
+    /**
+     * The same for a claim of a quarter to half of the full size. It lets a fast target free more slots, but does not
+     * leave many slots of a slower target idle. The value was tuned with {@code make bench NAME=delivery}.
+     */
+    private static final Duration SHORT_LINGER = Duration.ofMillis(3);
+
     private final Duration pollInterval;
     private final int batchSize;
-    private final int lingerThreshold;
+    private final int fullClaimSize;
     private final int parallelClaims;
     private final Backoff backoff;
 
@@ -40,7 +49,7 @@ final class ClaimSchedule {
     private int consecutiveFailures;
     private Deadline nextPoll;
     private Deadline backoffDeadline;
-    private Deadline lingerDeadline;
+    private long lastClaimNanos;
     private Optional<Deadline> nextWakeup = Optional.empty();
 
     /**
@@ -48,19 +57,20 @@ final class ClaimSchedule {
      *
      * @param pollInterval the maximum time between two claims
      * @param batchSize the maximum number of signals per claim
-     * @param lingerThreshold claims of this size or smaller are delayed briefly in case more capacity becomes free
+     * @param fullClaimSize the size of a claim if all capacity is free. Claims of less than half this size are delayed
+     *     briefly.
      * @param parallelClaims the maximum number of concurrent claims
      */
     ClaimSchedule(
-            Duration pollInterval, int batchSize, int lingerThreshold, int parallelClaims, Backoff backoff, long now) {
+            Duration pollInterval, int batchSize, int fullClaimSize, int parallelClaims, Backoff backoff, long now) {
         this.pollInterval = pollInterval;
         this.batchSize = batchSize;
-        this.lingerThreshold = lingerThreshold;
+        this.fullClaimSize = fullClaimSize;
         this.parallelClaims = parallelClaims;
         this.backoff = backoff;
         nextPoll = new Deadline(now);
         backoffDeadline = new Deadline(now);
-        lingerDeadline = new Deadline(now);
+        lastClaimNanos = now - LINGER.toNanos();
     }
 
     /**
@@ -83,6 +93,19 @@ final class ClaimSchedule {
     }
 
     /**
+     * Returns all claims that should start now. The capacity is read under the lock. Otherwise, a claim could fill its
+     * slots and release their reservation in between, and the same slots would be claimed for twice.
+     */
+    synchronized List<PlannedClaim> planClaims(Supplier<Capacity> freeCapacity, long now) {
+        var capacity = freeCapacity.get();
+        var plans = new ArrayList<PlannedClaim>();
+        for (var plan = next(capacity, now); plan.isPresent(); plan = next(capacity, now)) {
+            plans.add(plan.get());
+        }
+        return plans;
+    }
+
+    /**
      * Returns the next claim to execute, or empty if none should start now.
      *
      * @param capacity the handler's free capacity, including the slots that active claims have reserved
@@ -90,7 +113,7 @@ final class ClaimSchedule {
     synchronized Optional<PlannedClaim> next(Capacity capacity, long now) {
         int max = Math.min(batchSize, capacity.total() - reservedSlots);
         int retries = availableRetrySlots(capacity);
-        boolean hasCapacity = max > lingerThreshold || (max > 0 && lingerDeadline.hasPassed(now));
+        boolean hasCapacity = max > 0 && lingerDeadline(max).hasPassed(now);
         if (!hasCapacity
                 || activeClaims >= (lastClaimFull ? parallelClaims : 1)
                 || !backoffDeadline.hasPassed(now)
@@ -103,7 +126,7 @@ final class ClaimSchedule {
             nextWakeup = Optional.empty();
         }
         nextPoll = Deadline.after(pollInterval, now);
-        lingerDeadline = Deadline.after(LINGER, now);
+        lastClaimNanos = now;
 
         int share = Math.clamp(
                 capacity.retryShare() - reservedRetries, 0, Math.min(ClaimRequest.randomlyRoundedHalf(max), retries));
@@ -112,6 +135,13 @@ final class ClaimSchedule {
         reservedSlots += request.max();
         reservedRetries += request.retries();
         return Optional.of(new PlannedClaim(request, wakeups));
+    }
+
+    private Deadline lingerDeadline(int size) {
+        if (2 * size >= fullClaimSize) {
+            return new Deadline(lastClaimNanos);
+        }
+        return Deadline.after(4 * size > fullClaimSize ? SHORT_LINGER : LINGER, lastClaimNanos);
     }
 
     private int availableRetrySlots(Capacity capacity) {
@@ -190,7 +220,7 @@ final class ClaimSchedule {
      */
     synchronized Duration timeUntilNextClaim(Capacity capacity, long now) {
         if (shouldClaim(availableRetrySlots(capacity), now)) {
-            return backoffDeadline.later(lingerDeadline).remaining(now);
+            return backoffDeadline.later(lingerDeadline(capacity.total())).remaining(now);
         }
         var earliest = nextWakeup.map(nextPoll::earlier).orElse(nextPoll);
         return earliest.later(backoffDeadline).remaining(now);

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -43,10 +44,13 @@ final class ClaimsInProgress {
     private final DeliveryHandler handler;
     private final DispatchEligibility eligibility;
     private final Ticker ticker;
+    private final Executor threads;
     private final Duration lease;
     private final Duration extensionThreshold;
     private final ClaimSchedule schedule;
     private final OutcomeReporter reporter;
+    private final OrderedCompletions orderedCompletions;
+    private final Runnable onScheduleChanged;
     private final OutageLog extensionOutages;
     private final Map<ClaimHandle, DeliveryTask> tasks = new ConcurrentHashMap<>();
     private final Map<UUID, ActiveDelivery> activeDeliveries = new ConcurrentHashMap<>();
@@ -57,7 +61,7 @@ final class ClaimsInProgress {
     /** A delivery that the handler has not finished yet. */
     private record ActiveDelivery(DeliveryTask task, CompletionStage<Outcome> outcome) {}
 
-    /** @param onSettled called after each batch of outcomes has been recorded */
+    /** @param onScheduleChanged called when outcomes have been recorded, or are waiting for a claim to record them */
     ClaimsInProgress(
             ClaimStore claims,
             DeliveryHandler handler,
@@ -66,12 +70,14 @@ final class ClaimsInProgress {
             ClaimSchedule schedule,
             OutageLogs outageLogs,
             Ticker ticker,
+            Executor threads,
             Loops loops,
-            Runnable onSettled) {
+            Runnable onScheduleChanged) {
         this.claims = claims;
         this.handler = handler;
         this.eligibility = eligibility;
         this.ticker = ticker;
+        this.threads = threads;
         this.lease = lease;
         this.extensionThreshold = lease.multipliedBy(2).dividedBy(3);
         this.schedule = schedule;
@@ -79,10 +85,12 @@ final class ClaimsInProgress {
                 claims,
                 DatabaseCalls.BACKOFF,
                 outageLogs.create("recording delivery outcomes"),
-                DatabaseCalls.THREADS,
+                threads,
                 loops,
                 this::finish,
-                onSettled);
+                onScheduleChanged);
+        this.orderedCompletions = new OrderedCompletions(reporter, this::remove);
+        this.onScheduleChanged = onScheduleChanged;
         this.extensionOutages = outageLogs.create("extending claims");
         this.nextExtensionCheck = new Deadline(ticker.nanos());
     }
@@ -149,9 +157,21 @@ final class ClaimsInProgress {
     }
 
     private void reportOutcome(DeliveryTask task, Outcome outcome) {
-        if (task.markFinished()) {
+        if (!task.markFinished()) {
+            return;
+        }
+        if (outcome instanceof Outcome.Completed completed
+                && task.signal().orderingKey().isPresent()) {
+            orderedCompletions.add(task, completed);
+            schedule.wake();
+            onScheduleChanged.run();
+        } else {
             reporter.add(task, outcome);
         }
+    }
+
+    OrderedCompletions orderedCompletions() {
+        return orderedCompletions;
     }
 
     /** Prevents deliveries from starting until {@link #resume} is called. Claims are still extended. */
@@ -182,9 +202,13 @@ final class ClaimsInProgress {
         }
     }
 
-    private void finish(DeliveryTask task, Outcome outcome) {
+    private void remove(DeliveryTask task) {
         tasks.remove(task.handle(), task);
         claims.release(List.of(task.signal()));
+    }
+
+    private void finish(DeliveryTask task, Outcome outcome) {
+        remove(task);
         switch (outcome) {
             case Failed failed -> schedule.wakeAfter(failed.delay(), ticker.nanos());
             case Requeued(var delay) -> schedule.wakeAfter(delay.isPositive() ? delay : REQUEUE_DELAY, ticker.nanos());
@@ -210,7 +234,7 @@ final class ClaimsInProgress {
                     .filter(task -> !task.isClaimLost() && isExpiring(task, now))
                     .toList();
             if (!expiring.isEmpty() && extensionInProgress.compareAndSet(false, true)) {
-                DatabaseCalls.THREADS.newThread(() -> extend(expiring)).start();
+                threads.execute(() -> extend(expiring));
             }
         }
         return tasks.isEmpty() ? lease : nextExtensionCheck.remaining(now);

@@ -2,14 +2,12 @@ package io.incumbent.webhook.dispatch;
 
 import io.incumbent.platform.time.Backoff;
 import java.time.Duration;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The threads and the backoff that the database calls of this package share. */
 final class DatabaseCalls {
-
-    /** Creates the threads on which database calls run. */
-    static final ThreadFactory THREADS = Thread.ofVirtual().name("dispatch-", 0).factory();
 
     /** The backoff after a failed database call. */
     static final Backoff BACKOFF =
@@ -17,4 +15,21 @@ final class DatabaseCalls {
                     .nextLong());
 
     private DatabaseCalls() {}
+
+    /**
+     * Creates an executor that starts each call at once. It uses platform threads, because a virtual thread that waits
+     * for a response is woken by way of two other threads.
+     */
+    static Executor newExecutor() {
+        var pool = Executors.newCachedThreadPool(
+                Thread.ofPlatform().name("dispatch-", 0).daemon().factory());
+        return call -> {
+            try {
+                pool.execute(call);
+            } catch (OutOfMemoryError _) {
+                // The operating system has refused a new thread. The callers rely on the call to run.
+                Thread.startVirtualThread(call);
+            }
+        };
+    }
 }

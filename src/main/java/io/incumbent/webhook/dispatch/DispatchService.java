@@ -27,7 +27,6 @@ import io.incumbent.webhook.signal.LocalWakeup;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quarkus.runtime.configuration.ConfigurationException;
-import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
 import java.net.URI;
 import java.time.Duration;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -68,6 +68,7 @@ public class DispatchService {
     private final String group;
     private final ConnectionPool connections;
     private final ChannelListener listener;
+    private final Executor threads = DatabaseCalls.newExecutor();
     private volatile Optional<RunningComponents> running = Optional.empty();
 
     /** A set of sources, with the claim store and the handler that deliver their signals. */
@@ -92,7 +93,7 @@ public class DispatchService {
             SchedulesConfig schedules,
             RetrySchedule retrySchedule,
             InstanceIdentity identity,
-            Vertx vertx,
+            DeliveryEventLoop eventLoop,
             Ticker ticker,
             ConnectionPool connections,
             ChannelListener listener,
@@ -112,7 +113,7 @@ public class DispatchService {
                                 delivery,
                                 retrySchedule,
                                 leadership::confirm,
-                                vertx,
+                                eventLoop.vertx(),
                                 ticker,
                                 meters)))
                 .toList();
@@ -198,7 +199,7 @@ public class DispatchService {
     private RunningComponents startDispatchers() {
         var dispatchers = routes.stream().map(this::createDispatcher).toList();
         Runnable wakeDispatchers = () -> dispatchers.forEach(Dispatcher::wake);
-        var notifier = new QueueNotifier(connections, DatabaseCalls.THREADS, loops);
+        var notifier = new QueueNotifier(connections, threads, loops);
         wakeup.onSignalsDue(() -> {
             wakeDispatchers.run();
             if (eligibility.otherInstancesMayDeliver()) {
@@ -222,6 +223,7 @@ public class DispatchService {
                 config,
                 identity::instance,
                 ticker,
+                threads,
                 loops,
                 outageLogs);
     }
@@ -251,8 +253,8 @@ public class DispatchService {
     /** Runs a blocking action on all dispatchers in parallel, and waits for it to finish. */
     private void forEachDispatcher(Consumer<Dispatcher> action) {
         running.ifPresent(components -> {
-            try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-                components.dispatchers().forEach(dispatcher -> threads.execute(() -> action.accept(dispatcher)));
+            try (var actions = Executors.newVirtualThreadPerTaskExecutor()) {
+                components.dispatchers().forEach(dispatcher -> actions.execute(() -> action.accept(dispatcher)));
             }
         });
     }

@@ -12,14 +12,16 @@ import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.QueueMaintenance;
 import io.incumbent.webhook.dispatch.queue.SourceSelection;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Decides when to claim signals for one target, up to the handler's free capacity. The dispatcher thread performs no
- * I/O. Each claim ({@link ClaimRunner}), outcome report, and claim extension ({@link ClaimsInProgress}) runs on a
- * separate thread, so one database call never delays another.
+ * Decides when to claim signals for one target, up to the handler's free capacity. The decision performs no I/O, so it
+ * runs on whichever thread reports an event, and the dispatcher's own thread only waits for deadlines. Each claim
+ * ({@link ClaimRunner}), outcome report, and claim extension ({@link ClaimsInProgress}) runs on a separate thread, so a
+ * slow database call delays no other kind of call. Only {@link OrderedCompletions} wait for a claim.
  *
  * <p>A dispatcher runs for the life of the process. While it is paused or this instance is not the leader, no new
  * delivery starts. In-flight deliveries continue, and their claims are extended until the target responds or the
@@ -29,7 +31,7 @@ final class Dispatcher {
 
     /**
      * The maximum number of concurrent claims under load. Running several claims overlaps disk I/O with reading
-     * results. The value was tuned with {@code make bench NAME=delivery}.
+     * results.
      */
     private static final int PARALLEL_CLAIMS = 4;
 
@@ -51,7 +53,9 @@ final class Dispatcher {
     private final ClaimsInProgress inProgress;
     private final ClaimRunner claimRunner;
     private final Loop loop;
-    private volatile boolean closed;
+    private final Object iterationLock = new Object();
+    private Deadline nextIteration = new Deadline(0); // Guarded by iterationLock.
+    private volatile boolean running;
     private Deadline drainDeadline = new Deadline(0);
 
     /**
@@ -60,6 +64,7 @@ final class Dispatcher {
      * @param sources the sources whose signals the dispatcher claims
      * @param owner supplies the instance ID, which is recorded as the owner of each claim. The ID no longer changes
      *     once {@code eligibility} allows claims.
+     * @param threads runs the database calls
      */
     Dispatcher(
             ClaimStore claims,
@@ -70,6 +75,7 @@ final class Dispatcher {
             DispatchConfig config,
             Supplier<String> owner,
             Ticker ticker,
+            Executor threads,
             Loops loops,
             OutageLogs outageLogs) {
         this.handler = handler;
@@ -80,30 +86,42 @@ final class Dispatcher {
         this.loop = loops.create("dispatcher", Work.NO_IO);
         this.schedule = createSchedule(config, ticker.nanos());
         this.inProgress = new ClaimsInProgress(
-                claims, handler, eligibility, lease, schedule, outageLogs, ticker, loops, loop::wake);
-        var maintenanceRunner = new MaintenanceRunner(maintenance, schedule, outageLogs, ticker, loop::wake);
+                claims, handler, eligibility, lease, schedule, outageLogs, ticker, threads, loops, this::onEvent);
+        var maintenanceRunner =
+                new MaintenanceRunner(maintenance, schedule, outageLogs, ticker, threads, this::onEvent);
         this.claimRunner = new ClaimRunner(
-                claims, sources, owner, lease, schedule, inProgress, maintenanceRunner, outageLogs, ticker, loop::wake);
-        handler.addCapacityListener(loop::wake);
+                claims,
+                sources,
+                owner,
+                lease,
+                schedule,
+                inProgress,
+                maintenanceRunner,
+                outageLogs,
+                ticker,
+                threads,
+                this::onEvent);
+        handler.addCapacityListener(this::onEvent);
     }
 
     private static ClaimSchedule createSchedule(DispatchConfig config, long now) {
-        int lingerThreshold = Math.min(config.maxInFlight(), config.batch()) / 4;
+        int fullClaimSize = Math.min(config.maxInFlight(), config.batch());
         return new ClaimSchedule(
-                config.pollInterval(), config.batch(), lingerThreshold, PARALLEL_CLAIMS, DatabaseCalls.BACKOFF, now);
+                config.pollInterval(), config.batch(), fullClaimSize, PARALLEL_CLAIMS, DatabaseCalls.BACKOFF, now);
     }
 
     void start() {
+        running = true;
         Thread.ofPlatform()
                 .name("dispatcher")
                 .daemon()
-                .start(() -> loop.run(() -> !closed, () -> loop.await(runIteration())));
+                .start(() -> loop.run(() -> running, () -> loop.await(onDeadline())));
     }
 
     /** Wakes the dispatcher because signals may be due. Can be called from any thread and does not block. */
     void wake() {
         schedule.wake();
-        loop.wake();
+        onEvent();
     }
 
     /**
@@ -140,8 +158,9 @@ final class Dispatcher {
      */
     synchronized void stop() {
         pause(() -> false);
-        closed = true;
+        running = false;
         loop.wake();
+        onEvent(); // The loop may have ended before it saw the last completions.
     }
 
     private void awaitWhile(BooleanSupplier condition, Duration timeout) {
@@ -151,21 +170,59 @@ final class Dispatcher {
         }
     }
 
+    /** Runs an iteration on the dispatcher's thread, and returns how long that thread may then wait. */
+    private Duration onDeadline() {
+        synchronized (iterationLock) {
+            long now = ticker.nanos();
+            var delay = runIteration(now);
+            nextIteration = Deadline.after(delay, now);
+            return delay;
+        }
+    }
+
+    /** Runs an iteration on the caller's thread, and wakes the dispatcher's thread if it would wait for too long. */
+    private void onEvent() {
+        synchronized (iterationLock) {
+            if (!running) {
+                inProgress.orderedCompletions().reportWithoutClaim();
+                return;
+            }
+            try {
+                long now = ticker.nanos();
+                // Without claims, an iteration visits every delivery, so the loop handles many events at once.
+                if (!mayClaim() || runIteration(now).compareTo(nextIteration.remaining(now)) < 0) {
+                    loop.wake();
+                }
+            } catch (RuntimeException | Error _) {
+                loop.wake(); // The loop repeats the iteration, and reports the error if it persists.
+            }
+        }
+    }
+
     /** Starts any claims and extensions that are due, and returns how long to wait before the next iteration. */
-    private Duration runIteration() {
-        long now = ticker.nanos();
+    private Duration runIteration(long now) {
         var untilExtension = inProgress.extendExpiring(now);
-        if (inProgress.isPaused() || !eligibility.canClaim()) {
+        if (!mayClaim()) {
             inProgress.requeueUnsent();
+            inProgress.orderedCompletions().reportWithoutClaim();
             return min(LEADERSHIP_POLL_INTERVAL, untilExtension);
         }
 
-        int maxUnsettled = config.maxInFlight() + MAX_UNSETTLED_BATCHES * config.batch();
-        var capacity = handler.capacity().limitedTo(maxUnsettled - inProgress.size());
-        for (var plan = schedule.next(capacity, now); plan.isPresent(); plan = schedule.next(capacity, now)) {
-            claimRunner.start(plan.get());
+        schedule.planClaims(this::freeCapacity, now).forEach(claimRunner::start);
+        if (schedule.activeClaims() == 0) {
+            // Otherwise, another iteration follows when a claim ends.
+            inProgress.orderedCompletions().reportWithoutClaim();
         }
-        return min(timeUntilClaim(capacity, now), untilExtension);
+        return min(timeUntilClaim(freeCapacity(), now), untilExtension);
+    }
+
+    private boolean mayClaim() {
+        return !inProgress.isPaused() && eligibility.canClaim();
+    }
+
+    private Capacity freeCapacity() {
+        int maxUnsettled = config.maxInFlight() + MAX_UNSETTLED_BATCHES * config.batch();
+        return handler.capacity().limitedTo(maxUnsettled - inProgress.size());
     }
 
     /**

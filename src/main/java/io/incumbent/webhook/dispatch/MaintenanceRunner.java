@@ -4,6 +4,7 @@ import io.incumbent.platform.logging.OutageLog;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.queue.QueueMaintenance;
 import java.sql.SQLException;
+import java.util.concurrent.Executor;
 
 /** Runs {@link QueueMaintenance} after claims, and notifies the {@link ClaimSchedule} of signals that become due. */
 final class MaintenanceRunner {
@@ -12,6 +13,7 @@ final class MaintenanceRunner {
     private final ClaimSchedule schedule;
     private final OutageLog outages;
     private final Ticker ticker;
+    private final Executor threads;
     private final Runnable onScheduleChanged;
 
     MaintenanceRunner(
@@ -19,11 +21,13 @@ final class MaintenanceRunner {
             ClaimSchedule schedule,
             OutageLogs outageLogs,
             Ticker ticker,
+            Executor threads,
             Runnable onScheduleChanged) {
         this.maintenance = maintenance;
         this.schedule = schedule;
         this.outages = outageLogs.create("queue maintenance");
         this.ticker = ticker;
+        this.threads = threads;
         this.onScheduleChanged = onScheduleChanged;
     }
 
@@ -34,7 +38,7 @@ final class MaintenanceRunner {
     void startOrSchedule(boolean underLoad) {
         var delay = maintenance.tryReserveRun(underLoad);
         if (delay.isZero()) {
-            DatabaseCalls.THREADS.newThread(this::run).start();
+            threads.execute(this::run);
         } else if (!underLoad) {
             schedule.wakeAfter(delay, ticker.nanos());
         }

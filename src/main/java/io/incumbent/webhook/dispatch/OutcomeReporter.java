@@ -13,15 +13,17 @@ import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.dispatch.queue.Outcome.Requeued;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 
 /**
  * Records delivery outcomes in batches. An outcome is written immediately if no write is in progress. Otherwise it is
- * batched with the other outcomes that arrive in the meantime.
+ * batched with the other outcomes that arrive in the meantime. No delivery waits for the completion of a signal without
+ * an ordering key, so these completions have their own queue, which pauses briefly between writes to collect more.
  *
  * <p>A failed write is retried until it succeeds, which is safe because the claim is extended in the meantime. Requeue
  * outcomes are never retried. If the first write did take effect, this instance may already have claimed the signal
@@ -31,8 +33,9 @@ final class OutcomeReporter {
 
     private static final Log LOG = Log.of(OutcomeReporter.class);
 
-    private static final int MAX_BATCH_SIZE = 200;
+    static final int MAX_BATCH_SIZE = 200;
     private static final int MAX_WORKERS = 2;
+    private static final Duration COMPLETION_PAUSE = Duration.ofMillis(10);
 
     private final ClaimStore claims;
     private final Backoff backoff;
@@ -40,6 +43,7 @@ final class OutcomeReporter {
     private final BiConsumer<DeliveryTask, Outcome> onTaskFinished;
     private final Runnable onBatchFinished;
     private final BatchQueue<Report> reports;
+    private final BatchQueue<Report> unorderedCompletions;
 
     private record Report(DeliveryTask task, Outcome outcome) {}
 
@@ -53,7 +57,7 @@ final class OutcomeReporter {
             ClaimStore claims,
             Backoff backoff,
             OutageLog outages,
-            ThreadFactory threads,
+            Executor threads,
             Loops loops,
             BiConsumer<DeliveryTask, Outcome> onTaskFinished,
             Runnable onBatchFinished) {
@@ -62,19 +66,23 @@ final class OutcomeReporter {
         this.outages = outages;
         this.onTaskFinished = onTaskFinished;
         this.onBatchFinished = onBatchFinished;
-        this.reports = new BatchQueue<>(
-                "outcomes",
-                MAX_WORKERS,
-                MAX_BATCH_SIZE,
-                _ -> 0,
-                this::settle,
-                worker -> threads.newThread(worker).start(),
-                loops);
+        this.reports = new BatchQueue<>("outcomes", MAX_WORKERS, MAX_BATCH_SIZE, _ -> 0, this::settle, threads, loops);
+        this.unorderedCompletions =
+                new BatchQueue<>("outcomes", MAX_WORKERS, MAX_BATCH_SIZE, _ -> 0, this::settleAndPause, threads, loops);
     }
 
     /** Queues an outcome to be recorded. Does not block. */
     void add(DeliveryTask task, Outcome outcome) {
-        reports.add(new Report(task, outcome));
+        boolean unorderedCompletion = outcome instanceof Outcome.Completed
+                && task.signal().orderingKey().isEmpty();
+        (unorderedCompletion ? unorderedCompletions : reports).add(new Report(task, outcome));
+    }
+
+    private void settleAndPause(List<Report> batch) {
+        settle(batch);
+        if (batch.size() < MAX_BATCH_SIZE) {
+            LockSupport.parkNanos(COMPLETION_PAUSE.toNanos());
+        }
     }
 
     private void settle(List<Report> batch) {

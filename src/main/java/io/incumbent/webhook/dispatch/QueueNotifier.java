@@ -8,7 +8,7 @@ import io.incumbent.platform.loop.Loops;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -27,7 +27,7 @@ final class QueueNotifier {
     private final ConnectionPool connections;
     private final BatchQueue<String> requests;
 
-    QueueNotifier(ConnectionPool connections, ThreadFactory threads, Loops loops) {
+    QueueNotifier(ConnectionPool connections, Executor threads, Loops loops) {
         this.connections = connections;
         this.requests = new BatchQueue<>(
                 "notifications",
@@ -35,7 +35,7 @@ final class QueueNotifier {
                 Integer.MAX_VALUE,
                 _ -> 0,
                 groups -> Set.copyOf(groups).forEach(this::send),
-                worker -> threads.newThread(worker).start(),
+                threads,
                 loops);
     }
 

@@ -62,8 +62,10 @@ class IdempotentInsert {
         record DifferentBody(UUID id) implements Stored {}
     }
 
+    /** @param blocked whether the signal waits for an earlier one with the same ordering key */
+    record NewRow(UUID id, boolean blocked) {}
+
     private static final String FILE = "webhook/intake.sql";
-    private static final SqlStatement FORCE_GENERIC_PLAN = SqlStatement.load(FILE, "force_generic_plan");
     private static final SqlStatement INSERT_UNORDERED = SqlStatement.load(FILE, "insert_unordered");
     private static final SqlStatement INSERT_ORDERED = SqlStatement.load(FILE, "insert_ordered");
     private static final SqlStatement SELECT_EXISTING = SqlStatement.load(FILE, "select_existing");
@@ -148,7 +150,7 @@ class IdempotentInsert {
             var uses = bodyKeys.findAndLock(connection, remaining);
             buildInsert(remaining, uses, false)
                     .run(connection, term)
-                    .forEach(id -> outcomes.put(id, new Stored.Inserted(id)));
+                    .forEach(row -> outcomes.put(row.id(), new Stored.Inserted(row.id())));
             outcomes.putAll(findExisting(connection, excludeIds(remaining, outcomes.keySet()), uses));
             remaining = excludeIds(remaining, outcomes.keySet());
         }
@@ -160,16 +162,16 @@ class IdempotentInsert {
     }
 
     /**
-     * Returns a statement that inserts the new signals of a batch and returns their IDs. The caller must pass any rows
+     * Returns a statement that inserts the new signals of a batch and returns their rows. The caller must pass any rows
      * that were not inserted to {@link #store}.
      *
      * @param batch rows that {@linkplain SignalRow#allowsPlainInsert allow a plain insert}
      */
-    FencedStatement<UUID> insertNewStatement(List<SignalRow> batch) {
+    FencedStatement<NewRow> insertNewStatement(List<SignalRow> batch) {
         return buildInsert(batch, Map.of(), true);
     }
 
-    private FencedStatement<UUID> buildInsert(List<SignalRow> rows, Map<UUID, Use> uses, boolean preferGenericPlan) {
+    private FencedStatement<NewRow> buildInsert(List<SignalRow> rows, Map<UUID, Use> uses, boolean preferGenericPlan) {
         boolean ordered =
                 rows.stream().anyMatch(row -> row.signal().orderingKey().isPresent());
         // If the batch has no body keys, the uses are sent as empty arrays and default to 0.
@@ -200,9 +202,10 @@ class IdempotentInsert {
                         // The idle timeout runs until the first message is complete, so that must be the short Parse.
                         return bound.uncached();
                     }
-                    return preferGenericPlan && !ordered ? FORCE_GENERIC_PLAN.then(bound) : bound;
+                    // Without ordering keys and body keys, the insert scans no table, so one plan suits all batches.
+                    return preferGenericPlan && !ordered ? bound.withGenericPlan() : bound;
                 },
-                _ -> result -> result.getObject(1, UUID.class));
+                _ -> result -> new NewRow(result.getObject(1, UUID.class), result.getBoolean(2)));
     }
 
     /** Finds the stored signals that have the same keys as the given rows, and compares their bodies. */

@@ -13,6 +13,7 @@ import io.incumbent.platform.database.connection.SqlStates;
 import io.incumbent.platform.database.connection.TransactionLimits;
 import io.incumbent.platform.database.locks.BodyTransfer;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.intake.IdempotentInsert.NewRow;
 import io.incumbent.webhook.intake.IdempotentInsert.Stored;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
@@ -24,7 +25,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * Stores a batch of signals in one transaction and completes their requests. The leader uses a fenced transaction. A
@@ -117,25 +117,30 @@ class SignalWriter {
     /** Inserts the new signals and completes their requests, and returns the signals that were not inserted. */
     private List<PendingSignal> insertNew(List<PendingSignal> batch) {
         long startNanos = ticker.nanos();
-        FencedResult<List<UUID>> result;
+        FencedResult<List<NewRow>> result;
         try {
             result = leadership.runFenced(insert.insertNewStatement(rows(batch)));
         } finally {
             meters.recordTransaction(batch.size(), ticker.nanos() - startNanos);
         }
-        if (!(result instanceof FencedResult.Committed(var ids, var term))) {
+        if (!(result instanceof FencedResult.Committed(var inserted, var term))) {
             return batch;
         }
 
         var remaining = new ArrayList<PendingSignal>();
         for (var pending : batch) {
-            if (ids.size() == batch.size() || ids.contains(pending.row().id())) {
+            if (inserted.size() == batch.size()
+                    || inserted.stream()
+                            .anyMatch(row -> row.id().equals(pending.row().id()))) {
                 complete(pending, new Stored.Inserted(pending.row().id()), Optional.of(term));
             } else {
                 remaining.add(pending);
             }
         }
-        recordSuccess(!ids.isEmpty());
+        recordSuccess(inserted.stream().anyMatch(row -> !row.blocked()));
+        if (inserted.stream().anyMatch(NewRow::blocked)) {
+            wakeup.notifySignalsBlocked();
+        }
         return remaining;
     }
 
@@ -241,13 +246,12 @@ class SignalWriter {
     }
 
     private void complete(PendingSignal pending, Stored stored, Optional<Term> term) {
-
         pending.completion().complete(results.resolve(pending.row().signal(), stored, term));
     }
 
-    private void recordSuccess(boolean anyInserted) {
+    private void recordSuccess(boolean anyDue) {
         meters.recordStoreSuccess();
-        if (anyInserted) {
+        if (anyDue) {
             wakeup.notifySignalsDue();
         }
     }

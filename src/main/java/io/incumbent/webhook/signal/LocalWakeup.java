@@ -2,7 +2,10 @@ package io.incumbent.webhook.signal;
 
 import jakarta.inject.Singleton;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Notifies listeners in this process that signals have been stored or requeued. The notification is only a hint. A
@@ -11,9 +14,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 @Singleton
 public class LocalWakeup {
 
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private static final long BLOCKED_DELAY_MILLIS = 50;
 
-    /** Registers a listener. It is called on the committing thread after a commit, so it must not block or throw. */
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean delayedCallPending = new AtomicBoolean();
+
+    /** Registers a listener. It is called after a commit, usually on the same thread, so it must not block or throw. */
     public void onSignalsDue(Runnable listener) {
         listeners.add(listener);
     }
@@ -21,5 +27,20 @@ public class LocalWakeup {
     /** Calls all listeners on the current thread. */
     public void notifySignalsDue() {
         listeners.forEach(Runnable::run);
+    }
+
+    /**
+     * Reports signals that are blocked behind earlier ones with the same ordering key. A claim for each of them would
+     * find nothing and delay the key's next delivery, so they share one delayed notification. It is still needed,
+     * because the earlier signals may have finished without seeing them.
+     */
+    public void notifySignalsBlocked() {
+        if (delayedCallPending.compareAndSet(false, true)) {
+            CompletableFuture.delayedExecutor(BLOCKED_DELAY_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+                    .execute(() -> {
+                        delayedCallPending.set(false);
+                        notifySignalsDue();
+                    });
+        }
     }
 }

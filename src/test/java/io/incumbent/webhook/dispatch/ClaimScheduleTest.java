@@ -1,6 +1,7 @@
 package io.incumbent.webhook.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.incumbent.platform.time.Backoff;
 import io.incumbent.platform.time.TestTicker;
@@ -10,8 +11,11 @@ import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when the dispatcher claims, and how it splits each claim between fresh signals and retries. */
 class ClaimScheduleTest {
@@ -115,12 +119,46 @@ class ClaimScheduleTest {
                 .isEqualTo(Duration.ofMillis(15));
     }
 
-    /** Returns a schedule that claims immediately only when at least nine slots are free. */
+    @ParameterizedTest
+    @CsvSource({"32, 0", "16, 0", "15, 3", "9, 3", "8, 20", "1, 20"})
+    void delaysSmallerClaimsForLonger(int freeSlots, int delayMillis) {
+        var batchingSchedule = batchingSchedule();
+        var fullClaim = batchingSchedule.next(new Capacity(32, 0, 0, false), ticker.nanos());
+        batchingSchedule.recordSuccess(fullClaim.orElseThrow(), 32, 0);
+        var capacity = new Capacity(freeSlots, 0, 0, false);
+
+        assertThat(batchingSchedule.timeUntilNextClaim(capacity, ticker.nanos()))
+                .hasMillis(delayMillis);
+        ticker.advance(Duration.ofMillis(delayMillis));
+        assertThat(batchingSchedule.next(capacity, ticker.nanos())).isPresent();
+    }
+
+    /** An active claim fills its slots and ends just after their number has been read. */
+    @Test
+    void doesNotClaimTwiceForSameSlots() throws InterruptedException {
+        var capacity = new Capacity(32, 0, 0, false);
+        var active = planNextClaim(capacity).orElseThrow();
+        var ending = new Thread(() -> schedule.recordSuccess(active, 32, 0));
+
+        var plans = schedule.planClaims(
+                () -> {
+                    ending.start();
+                    await().until(() -> Set.of(Thread.State.BLOCKED, Thread.State.TERMINATED)
+                            .contains(ending.getState()));
+                    return capacity;
+                },
+                ticker.nanos());
+
+        assertThat(plans).isEmpty();
+        ending.join();
+    }
+
+    /** Returns a schedule whose full claim has 32 signals. */
     private ClaimSchedule batchingSchedule() {
         var batchingSchedule = new ClaimSchedule(
                 Duration.ofMinutes(1),
                 100,
-                8,
+                32,
                 4,
                 new Backoff(Duration.ofMillis(10), Duration.ofMillis(100), new Random(7)),
                 ticker.nanos());

@@ -175,7 +175,7 @@ class DispatcherTest {
                 () -> PostgresServer.connect(queue.url), new Loops(System::nanoTime, new SimpleMeterRegistry()));
         var notifier = new QueueNotifier(
                 queue.newConnectionPool(UnaryOperator.identity()),
-                Thread.ofVirtual().factory(),
+                Thread::startVirtualThread,
                 new Loops(System::nanoTime, new SimpleMeterRegistry()));
         var subscription = listener.subscribe(
                 QueueSubscriber.CHANNEL, new QueueSubscriber("orders", () -> true, wakeups::incrementAndGet));

@@ -70,6 +70,7 @@ class LostExtensionResponsesTest {
                 new ClaimSchedule(STEP, 1, 0, 1, DatabaseCalls.BACKOFF, ticker.nanos()),
                 new OutageLogs(error -> LogMessage.of(error.toString())),
                 ticker,
+                Thread.ofVirtual().name("dispatch-", 0)::start,
                 new Loops(System::nanoTime, worker.meters()),
                 () -> {});
         inProgress.startDelivery(claim(worker).getFirst(), Deadline.after(LEASE, ticker.nanos()));

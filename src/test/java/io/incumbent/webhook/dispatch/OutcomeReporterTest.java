@@ -73,7 +73,7 @@ class OutcomeReporterTest {
                         PostgresFailure::of,
                         error -> LogMessage.of(error.toString()),
                         "outcomes are reported again"),
-                work -> Thread.ofVirtual().unstarted(() -> {
+                work -> Thread.startVirtualThread(() -> {
                     awaitLatch(allAdded);
                     work.run();
                 }),

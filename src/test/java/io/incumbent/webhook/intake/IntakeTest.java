@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.hamcrest.Matchers.equalTo;
 
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.Term;
@@ -430,6 +431,22 @@ class IntakeTest {
         } finally {
             instanceA.execute("ALTER TABLE signals DROP CONSTRAINT test_bad");
         }
+    }
+
+    /** Its predecessor may have finished without seeing it, and then only a claim or maintenance can find it. */
+    @Test
+    void eventuallyNotifiesListenersOfBlockedSignal() throws Exception {
+        var fixture = IntakeFixture.of(instanceA, Map.of("ordering-pointer", "/order"));
+        fixture.sendAndWait("1", "{\"order\": \"x\"}");
+        instanceA.execute("UPDATE deliveries SET due_at = due_at - interval '1 minute'");
+
+        for (int count = 2; count <= 3; count++) {
+            fixture.sendAndWait(Integer.toString(count), "{\"order\": \"x\"}");
+
+            await().untilAtomic(fixture.wakeups, equalTo(count));
+        }
+        assertThat(instanceA.rows("SELECT held FROM deliveries ORDER BY arrival"))
+                .containsExactly("f", "t", "t");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.incumbent.webhook.dispatch.delivery;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toMap;
 
+import io.incumbent.TestClassTracker;
 import io.incumbent.election.Term;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.dispatch.queue.ClaimHandle;
@@ -19,16 +20,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Creates production {@link HttpDelivery} instances with test settings, and signals for them to deliver. */
 public final class TestDelivery {
 
-    public static final Vertx VERTX = Vertx.vertx(new VertxOptions().setUseDaemonThread(true));
+    private static final Map<String, Vertx> VERTX_BY_TEST_CLASS = new ConcurrentHashMap<>();
 
     /** With the production timeouts, a stalled machine would add failed attempts that a test does not expect. */
     private static final Map<String, String> LONG_TIMEOUTS = Map.of("connect-timeout", "1m", "timeout", "1m");
 
     private TestDelivery() {}
+
+    /** Each test class has its own event loop, because {@code LogCapture} attributes messages by their thread. */
+    public static Vertx vertx() {
+        return VERTX_BY_TEST_CLASS.computeIfAbsent(
+                String.valueOf(TestClassTracker.current()),
+                _ -> Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setUseDaemonThread(true)));
+    }
 
     /**
      * Returns a delivery handler that posts to the given URL.
@@ -47,7 +56,7 @@ public final class TestDelivery {
                 config,
                 new RetrySchedule(config),
                 _ -> CompletableFuture.completedStage(true),
-                VERTX,
+                vertx(),
                 System::nanoTime,
                 meters);
     }

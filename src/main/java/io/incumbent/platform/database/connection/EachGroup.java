@@ -52,8 +52,13 @@ public record EachGroup(Map<String, Long> terms) {
         values.addAll(subquery.values());
         var sql = TEMPLATE.formatted(subquery.text());
         // The best plan depends on the number of groups.
-        var request = new Sql.Request(sql, values, /* cached= */ false, /* atomic= */ true);
-        return Sql.query(connection, request, row -> Map.entry(row.getString("each_name"), mapper.read(row)), 0)
+        var request = new Sql.Request(sql, values, /* cached= */ false, /* indivisible= */ true);
+        return Sql.query(
+                        connection,
+                        request,
+                        row -> Map.entry(row.getString("each_name"), mapper.read(row)),
+                        0,
+                        List.of())
                 .stream()
                 .collect(Collectors.groupingBy(
                         Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));

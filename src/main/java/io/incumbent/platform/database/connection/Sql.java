@@ -38,6 +38,15 @@ public final class Sql {
         T read(ResultSet row) throws SQLException;
     }
 
+    /** Processes the current row of a result set. */
+    @FunctionalInterface
+    public interface RowConsumer {
+        void accept(ResultSet row) throws SQLException;
+    }
+
+    /** Receives the rows of the statement at a position in a round trip, counting from zero. */
+    record Listener(int position, RowConsumer rows) {}
+
     /** Extracts the value of one column from an item. */
     @FunctionalInterface
     public interface ColumnExtractor<T> {
@@ -49,18 +58,18 @@ public final class Sql {
      * The SQL of one round trip.
      *
      * @param cached whether the SQL may be prepared under a name
-     * @param atomic whether its statements must form one transaction in autocommit mode
+     * @param indivisible whether the driver must not split its statements into several round trips
      */
-    record Request(String sql, List<@Nullable Object> values, boolean cached, boolean atomic) {
+    record Request(String sql, List<@Nullable Object> values, boolean cached, boolean indivisible) {
 
-        Request(String sql, @Nullable Object[] values, boolean cached, boolean atomic) {
-            this(sql, Arrays.<@Nullable Object>asList(values), cached, atomic);
+        Request(String sql, @Nullable Object[] values, boolean cached, boolean indivisible) {
+            this(sql, Arrays.<@Nullable Object>asList(values), cached, indivisible);
         }
 
-        private Request precededBy(TransactionTimeouts timeouts) {
+        private Request precededBy(TransactionTimeouts timeouts, boolean autoCommit) {
             var allValues = new ArrayList<@Nullable Object>(timeouts.values());
             allValues.addAll(values);
-            return new Request(TransactionTimeouts.SQL + ";\n" + sql, allValues, cached, true);
+            return new Request(TransactionTimeouts.SQL + ";\n" + sql, allValues, cached, indivisible || autoCommit);
         }
     }
 
@@ -81,18 +90,25 @@ public final class Sql {
     /** Executes the SQL and returns the rows of its last query. */
     public static <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... values)
             throws SQLException {
-        return query(connection, new Request(sql, values, true, false), mapper, 0);
+        return query(connection, new Request(sql, values, true, false), mapper, 0, List.of());
     }
 
     /** @param ignoredQueries the number of queries at the end of the statement whose rows are not wanted */
-    static <T> List<T> query(Connection connection, Request request, RowMapper<T> mapper, int ignoredQueries)
+    static <T> List<T> query(
+            Connection connection, Request request, RowMapper<T> mapper, int ignoredQueries, List<Listener> listeners)
             throws SQLException {
         return send(connection, request, statement -> {
             var results = new ArrayList<ResultSet>();
             boolean isQuery = statement.getUpdateCount() < 0;
-            while (isQuery || statement.getUpdateCount() >= 0) {
+            for (int position = 0; isQuery || statement.getUpdateCount() >= 0; position++) {
                 if (isQuery) {
                     results.add(statement.getResultSet());
+                    for (var listener : listeners) {
+                        while (listener.position() == position
+                                && results.getLast().next()) {
+                            listener.rows().accept(results.getLast());
+                        }
+                    }
                 }
                 isQuery = statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
             }
@@ -140,15 +156,14 @@ public final class Sql {
 
     private static <T> T send(Connection connection, Request request, ResultReader<T> reader) throws SQLException {
         var timeouts = TransactionTimeouts.neededBefore(connection, request.sql());
-        var complete = timeouts.map(request::precededBy).orElse(request);
+        var complete = timeouts.isPresent() ? request.precededBy(timeouts.get(), connection.getAutoCommit()) : request;
         try (var statement = connection.prepareStatement(complete.sql())) {
             if (!complete.cached()) {
                 statement.unwrap(PGStatement.class).setPrepareThreshold(0);
             }
-            boolean needsTypedNulls = complete.atomic() && connection.getAutoCommit();
             for (int i = 0; i < complete.values().size(); i++) {
                 var value = toJdbcValue(connection, complete.values().get(i));
-                statement.setObject(i + 1, value == null && needsTypedNulls ? typedNull() : value);
+                statement.setObject(i + 1, value == null && complete.indivisible() ? typedNull() : value);
             }
             statement.execute();
             ReplicationWaits.requireNotCanceled(statement);

@@ -32,6 +32,7 @@ public final class SqlStatement {
             | (?<lineComment> ^\\h*--[^\\n]*\\n | \\h*--[^\\n]* )
             | /\\* (?<blockComment>.*?) \\*/
             | (?<![\\w)]) : (?<parameter>[A-Za-z_]\\w*)
+            | (?<separator>;)
             | [?'"] | /\\* | (?<!\\w)\\$
             """, Pattern.COMMENTS | Pattern.DOTALL | Pattern.MULTILINE);
 
@@ -46,6 +47,14 @@ public final class SqlStatement {
     private static final String REQUIRE_DURABLE_COMMIT = """
             SELECT set_config('synchronous_commit', 'on', true)
              WHERE current_setting('synchronous_commit') IN ('off', 'local') FOR KEY SHARE""";
+
+    /**
+     * A plan that was chosen while a table was small would scan all of it, so sequential scans are ruled out. The
+     * locking clause routes the settings to the primary.
+     */
+    private static final SqlStatement USE_GENERIC_PLANS = SqlStatement.of("""
+            SELECT set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true),
+                   set_config('jit', 'off', true) FOR KEY SHARE""");
 
     private enum Option {
         UNCACHED,
@@ -62,12 +71,22 @@ public final class SqlStatement {
     private final @Nullable Object[] values;
 
     private final Set<Option> options;
+    private final int statementCount;
+    private final List<Sql.Listener> listeners;
 
-    private SqlStatement(String text, List<String> names, @Nullable Object[] values, Set<Option> options) {
+    private SqlStatement(
+            String text,
+            List<String> names,
+            @Nullable Object[] values,
+            Set<Option> options,
+            int statementCount,
+            List<Sql.Listener> listeners) {
         this.text = text;
         this.names = names;
         this.values = values;
         this.options = options;
+        this.statementCount = statementCount;
+        this.listeners = listeners;
     }
 
     /** Parses one statement, or several that are separated by semicolons. Comments are not sent to the server. */
@@ -77,7 +96,7 @@ public final class SqlStatement {
             if (token.group("parameter") != null) {
                 names.add(token.group("parameter"));
                 return "?";
-            } else if (token.group("verbatim") != null) {
+            } else if (token.group("verbatim") != null || token.group("separator") != null) {
                 return Matcher.quoteReplacement(token.group());
             } else if (token.group("lineComment") != null) {
                 return "";
@@ -89,11 +108,18 @@ public final class SqlStatement {
                     "positional parameter, unclosed quote, or unclosed or nested comment at: "
                             + sql.substring(token.start()));
         });
+        text = text.strip().replaceFirst(";$", "");
+        long separators = TOKEN.matcher(text)
+                .results()
+                .filter(token -> token.group().equals(";"))
+                .count();
         return new SqlStatement(
-                text.strip().replaceFirst(";$", ""),
+                text,
                 List.copyOf(names),
                 new Object[names.size()],
-                WRITE.matcher(text).find() ? Set.of(Option.DURABLE) : Set.of());
+                WRITE.matcher(text).find() ? Set.of(Option.DURABLE) : Set.of(),
+                Math.toIntExact(separators + 1),
+                List.of());
     }
 
     /** Parses the statement that follows the line {@code -- name: <name>} in a file of the resource directory sql. */
@@ -117,19 +143,42 @@ public final class SqlStatement {
      * can drop a filter such as {@code :source IS NULL OR source = :source} and use a partial index.
      */
     public SqlStatement uncached() {
-        return new SqlStatement(text, names, values, optionsPlus(Set.of(Option.UNCACHED)));
+        return withOptions(optionsPlus(Set.of(Option.UNCACHED)));
+    }
+
+    /**
+     * Returns a copy that PostgreSQL plans once for all values, as it then does for the rest of the transaction. Use it
+     * for a frequent query that finds its rows by index, if planning takes longer than running it. It must be
+     * completely bound.
+     */
+    public SqlStatement withGenericPlan() {
+        return USE_GENERIC_PLANS.then(this);
     }
 
     /** Returns a copy that does not require a durable commit. No guarantee may depend on what it writes. */
     public SqlStatement expendable() {
         var remaining = new HashSet<>(options);
         remaining.remove(Option.DURABLE);
-        return new SqlStatement(text, names, values, remaining);
+        return withOptions(remaining);
     }
 
     /** Returns a copy that commits the connection's open transaction at the end of the same round trip. */
     public SqlStatement thenCommit() {
-        return new SqlStatement(text, names, values, optionsPlus(Set.of(Option.COMMITS)));
+        return withOptions(optionsPlus(Set.of(Option.COMMITS)));
+    }
+
+    /**
+     * Returns a copy that passes the rows of its last statement to the consumer, even if other statements are appended.
+     * That happens once the whole round trip has succeeded, in {@link #query} or {@link #run}.
+     */
+    public SqlStatement onEachRow(Sql.RowConsumer consumer) {
+        var all = new ArrayList<>(listeners);
+        all.add(new Sql.Listener(statementCount - 1, consumer));
+        return new SqlStatement(text, names, values, options, statementCount, all);
+    }
+
+    private SqlStatement withOptions(Set<Option> newOptions) {
+        return new SqlStatement(text, names, values, newOptions, statementCount, listeners);
     }
 
     private Set<Option> optionsPlus(Set<Option> additional) {
@@ -151,7 +200,7 @@ public final class SqlStatement {
                 bound[i] = value;
             }
         }
-        return new SqlStatement(text, names, bound, options);
+        return new SqlStatement(text, names, bound, options, statementCount, listeners);
     }
 
     /**
@@ -162,7 +211,17 @@ public final class SqlStatement {
     public SqlStatement then(SqlStatement next) {
         var allValues = Arrays.copyOf(boundValues(), values.length + next.values.length);
         System.arraycopy(next.boundValues(), 0, allValues, values.length, next.values.length);
-        return new SqlStatement(text + ";\n" + next.text, List.of(), allValues, optionsPlus(next.options));
+        var allListeners = new ArrayList<>(listeners);
+        for (var listener : next.listeners) {
+            allListeners.add(new Sql.Listener(statementCount + listener.position(), listener.rows()));
+        }
+        return new SqlStatement(
+                text + ";\n" + next.text,
+                List.of(),
+                allValues,
+                optionsPlus(next.options),
+                statementCount + next.statementCount,
+                allListeners);
     }
 
     /** Returns the update count of the first statement, or -1 if that statement is a query. */
@@ -170,9 +229,14 @@ public final class SqlStatement {
         return Sql.execute(connection, prepare(connection));
     }
 
+    /** Runs a statement whose rows are read only by the consumers of {@link #onEachRow}. */
+    public void run(Connection connection) throws SQLException {
+        query(connection, _ -> true);
+    }
+
     /** Returns the rows of the last query. */
     public <T> List<T> query(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
-        return Sql.query(connection, prepare(connection), mapper, options.contains(Option.DURABLE) ? 1 : 0);
+        return Sql.query(connection, prepare(connection), mapper, options.contains(Option.DURABLE) ? 1 : 0, listeners);
     }
 
     public <T> Optional<T> queryFirst(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
@@ -193,8 +257,9 @@ public final class SqlStatement {
         if (options.contains(Option.COMMITS)) {
             sql.add("COMMIT");
         }
-        return new Sql.Request(
-                sql.toString(), boundValues(), !options.contains(Option.UNCACHED), options.contains(Option.DURABLE));
+        boolean indivisible =
+                options.contains(Option.COMMITS) || (options.contains(Option.DURABLE) && connection.getAutoCommit());
+        return new Sql.Request(sql.toString(), boundValues(), !options.contains(Option.UNCACHED), indivisible);
     }
 
     @Nullable

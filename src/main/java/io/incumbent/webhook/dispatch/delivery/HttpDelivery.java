@@ -19,15 +19,14 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/**
- * Delivers signals to one target with HTTP POST. Each delivery runs on a virtual thread, so a slow target uses up
- * delivery capacity but no platform threads.
- */
+/** Delivers signals to one target with HTTP POST. A slow target uses up delivery capacity, but no threads. */
 public final class HttpDelivery implements DeliveryHandler {
 
     private static final Log LOG = Log.of(HttpDelivery.class);
@@ -92,12 +91,12 @@ public final class HttpDelivery implements DeliveryHandler {
         var startNanos = ticker.nanos();
         return switch (admission.admit(signal)) {
             case Admission.Admitted delivery -> {
-                var outcome = new CompletableFuture<Outcome>();
-                Thread.ofVirtual().name("delivery").start(() -> {
-                    outcome.complete(recordOutcome(signal, attemptDelivery(delivery, permission), startNanos));
-                    capacityListeners.forEach(Runnable::run);
-                });
-                yield outcome;
+                // Within thenCompose, an exception fails the future, so the slot is always released.
+                var outcome = CompletableFuture.completedFuture(delivery)
+                        .thenCompose(admitted -> attempt(admitted, permission, startNanos))
+                        .exceptionally(error -> failAfterInternalError(delivery, error))
+                        .thenApply(result -> recordOutcome(signal, result, startNanos));
+                yield outcome.whenComplete((_, _) -> capacityListeners.forEach(Runnable::run));
             }
             case Admission.Rejected(var delay) -> {
                 var outcome = new Outcome.Requeued(delay);
@@ -107,32 +106,35 @@ public final class HttpDelivery implements DeliveryHandler {
         };
     }
 
-    /**
-     * Sends the signal and blocks until there is an outcome. Unexpected errors also become an outcome, because
-     * otherwise the slot would stay occupied and the claim would be extended forever.
-     */
-    private Outcome attemptDelivery(Admission.Admitted delivery, SendPermission permission) {
+    private CompletableFuture<Outcome> attempt(
+            Admission.Admitted delivery, SendPermission permission, long startNanos) {
         var signal = delivery.signal();
-        long startNanos = ticker.nanos();
-        try {
-            var result = client.send(
-                    headers.headers(signal),
-                    signal.body().bytes(),
-                    timeouts.find(signal.source(), signal.key()).orElse(defaultTimeout),
-                    () -> admission.isValid(delivery) && permission.maySend());
-            if (!termRejections.isStaleTermRejection(signal, result)) {
-                return complete(result, delivery, Duration.ofNanos(ticker.nanos() - startNanos));
-            }
-            admission.completeInconclusive(delivery);
-            return new Outcome.Requeued(initialBackoff);
-        } catch (RuntimeException | Error e) {
-            LOG.error(
-                    LogMessage.of("delivery failed; the signal will be retried")
-                            .with("signal", signal.handle().signal()),
-                    e);
-            admission.completeInconclusive(delivery);
-            return new Outcome.Failed(initialBackoff, LogText.detail("internal error: " + e));
-        }
+        return client.send(
+                        headers.headers(signal),
+                        signal.body().bytes(),
+                        timeouts.find(signal.source(), signal.key()).orElse(defaultTimeout),
+                        () -> admission.isValid(delivery) && permission.maySend())
+                .thenCompose(result -> termRejections
+                        .isStaleTermRejection(signal, result)
+                        .thenApply(stale -> stale
+                                ? requeueAfterStaleTerm(delivery)
+                                : complete(result, delivery, Duration.ofNanos(ticker.nanos() - startNanos))));
+    }
+
+    private Outcome requeueAfterStaleTerm(Admission.Admitted delivery) {
+        admission.completeInconclusive(delivery);
+        return new Outcome.Requeued(initialBackoff);
+    }
+
+    /** Without an outcome, the slot would stay occupied and the claim would be extended forever. */
+    private Outcome failAfterInternalError(Admission.Admitted delivery, Throwable error) {
+        var cause = error instanceof CompletionException ? Objects.requireNonNullElse(error.getCause(), error) : error;
+        LOG.error(
+                LogMessage.of("delivery failed; the signal will be retried")
+                        .with("signal", delivery.signal().handle().signal()),
+                cause);
+        admission.completeInconclusive(delivery);
+        return new Outcome.Failed(initialBackoff, LogText.detail("internal error: " + cause));
     }
 
     private Outcome recordOutcome(ClaimedSignal signal, Outcome outcome, long startNanos) {

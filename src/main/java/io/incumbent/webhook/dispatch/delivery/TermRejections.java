@@ -8,6 +8,7 @@ import io.incumbent.webhook.dispatch.delivery.http.SendResult;
 import io.incumbent.webhook.dispatch.delivery.http.SendResult.Response;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -34,19 +35,25 @@ record TermRejections(
     private static final int PRECONDITION_FAILED = 412;
 
     /**
-     * Returns whether the target rejected the signal's term and this instance cannot confirm that the term is still
-     * current. Blocks while the term is checked.
+     * Determines whether the target rejected the signal's term and this instance cannot confirm that the term is still
+     * current. Does not block.
      */
-    boolean isStaleTermRejection(ClaimedSignal signal, SendResult result) {
+    CompletableFuture<Boolean> isStaleTermRejection(ClaimedSignal signal, SendResult result) {
         boolean rejected = result instanceof Response response && response.status() == PRECONDITION_FAILED;
         if (!rejected || signal.term().isEmpty()) {
-            return false;
+            return CompletableFuture.completedFuture(false);
         }
         var term = signal.term().get();
-        var confirmation = termCheck.apply(term).toCompletableFuture().copy();
-        boolean confirmed = confirmation
+        return termCheck
+                .apply(term)
+                .toCompletableFuture()
+                .copy()
                 .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
+                // The caller's work must not delay the election's thread, which completes the check.
+                .thenApplyAsync(confirmed -> isStale(term, confirmed), Thread::startVirtualThread);
+    }
+
+    private boolean isStale(Term term, boolean confirmed) {
         if (confirmed && warningLimit.shouldLog("")) {
             LOG.warn(LogMessage.of("delivery target rejected the current term as stale. If the database was"
                             + " restored, reset the highest term stored by the target.")

@@ -15,9 +15,16 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param newestFirst whether to take the signals that became due most recently, instead of the oldest
  * @param sources the sources whose signals are claimed
  * @param excluded the IDs of signals that must not be claimed, even if they are due
+ * @param completions the outcomes to record before claiming
  */
 public record ClaimRequest(
-        int max, int retries, int retryShare, boolean newestFirst, SourceSelection sources, Set<UUID> excluded) {
+        int max,
+        int retries,
+        int retryShare,
+        boolean newestFirst,
+        SourceSelection sources,
+        Set<UUID> excluded,
+        Completions completions) {
 
     public ClaimRequest {
         if (retryShare < 0 || retryShare > retries || retries > max) {
@@ -28,17 +35,22 @@ public record ClaimRequest(
 
     /** Creates a request for signals from all sources. */
     public ClaimRequest(int max, int retries, int share, boolean newestFirst) {
-        this(max, retries, share, newestFirst, SourceSelection.ALL, Set.of());
+        this(max, retries, share, newestFirst, SourceSelection.ALL, Set.of(), Completions.NONE);
     }
 
     /** Returns a copy of this request for the given sources. */
     public ClaimRequest withSources(SourceSelection selection) {
-        return new ClaimRequest(max, retries, retryShare, newestFirst, selection, excluded);
+        return new ClaimRequest(max, retries, retryShare, newestFirst, selection, excluded, completions);
     }
 
     /** Returns a copy of this request that does not claim the given signals. */
     public ClaimRequest excluding(Set<UUID> signals) {
-        return new ClaimRequest(max, retries, retryShare, newestFirst, sources, signals);
+        return new ClaimRequest(max, retries, retryShare, newestFirst, sources, signals, completions);
+    }
+
+    /** Returns a copy of this request that first records the given outcomes. */
+    public ClaimRequest after(Completions outcomes) {
+        return new ClaimRequest(max, retries, retryShare, newestFirst, sources, excluded, outcomes);
     }
 
     /** Returns the part of this request that remains after the given signals were claimed for it. */
@@ -48,7 +60,8 @@ public record ClaimRequest(
         int remaining = max - claimed.size();
         int remainingRetries = Math.clamp(retries - claimedRetries, 0, remaining);
         int remainingShare = Math.clamp(retryShare - claimedRetries, 0, remainingRetries);
-        return new ClaimRequest(remaining, remainingRetries, remainingShare, newestFirst, sources, excluded);
+        return new ClaimRequest(
+                remaining, remainingRetries, remainingShare, newestFirst, sources, excluded, completions);
     }
 
     /** Returns a request that is split evenly between retries and fresh signals. */

@@ -91,7 +91,8 @@ class ClaimStatement {
                 .with("owner", owner)
                 .with("lease_ms", lease);
         return new FencedStatement<>(
-                term -> statement.with("term", term.map(Term::number)), term -> row -> readRow(row, owner, term));
+                term -> statement.with("term", term.map(Term::number)).withGenericPlan(),
+                term -> row -> readRow(row, owner, term));
     }
 
     /** Chooses the form of the statement, and binds the parameters that only some forms have. */

@@ -84,6 +84,12 @@ final class ClaimTransactions {
         var paused = lastSeenPauses;
         while (true) {
             var sources = paused.removeFrom(request.sources());
+            var completions = request.completions();
+            if (!completions.areRecorded() && marks.markFor(sources).isPresent()) {
+                // The signals that they unblock can be below the mark, which must be lowered before the claim.
+                settle(completions.unrecorded());
+                completions.markRecorded();
+            }
             var statement = claimStatement.build(
                     identity.group(),
                     owner,
@@ -92,7 +98,7 @@ final class ClaimTransactions {
                     marks.markFor(sources),
                     lease,
                     limit);
-            var result = runRetryingConflicts(statement).map(Claimed::merge);
+            var result = runAfter(completions, statement).map(Claimed::merge);
             var changedPauses = result.flatMap(Claimed::changedPauses);
             if (changedPauses.isEmpty()) {
                 result.ifPresent(batch -> {
@@ -115,6 +121,23 @@ final class ClaimTransactions {
                 query,
                 row -> Map.entry(row.getObject("id", UUID.class), row.getBytes("body"))));
         return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, row -> new SignalBody(row.getValue())));
+    }
+
+    /** Runs a claim statement, and records the completions before it in the same transaction. */
+    private Optional<List<Claimed>> runAfter(Completions completions, FencedStatement<Claimed> claim)
+            throws SQLException {
+        if (completions.areRecorded()) {
+            return runRetryingConflicts(claim);
+        }
+        var outcomes = completions.unrecorded();
+        var settled = new HashSet<ClaimHandle>();
+        var complete = OutcomeStatement.complete(identity.group(), outcomes, settled::add, marks::lowerTo);
+        var result = runRetryingConflicts(claim.after(complete));
+        if (result.isPresent()) {
+            completions.markRecorded();
+            meters.recordSettled(outcomes, settled);
+        }
+        return result;
     }
 
     private Optional<List<Claimed>> runRetryingConflicts(FencedStatement<Claimed> statement) throws SQLException {
@@ -147,48 +170,51 @@ final class ClaimTransactions {
 
     /** See {@link ClaimStore#settle}. */
     Settlement settle(Map<ClaimHandle, Outcome> outcomes) throws SQLException {
-        var unfenced = new HashMap<ClaimHandle, Outcome>();
-        var fenced = new HashMap<ClaimHandle, Outcome>();
-        boolean allInstancesProcess = config.workers() == DispatchConfig.Workers.ALL;
-        outcomes.forEach((claim, outcome) -> {
-            if (allInstancesProcess || outcome instanceof Outcome.Completed) {
-                unfenced.put(claim, outcome);
-            } else {
-                fenced.put(claim, outcome);
-            }
-        });
+        var completed = new HashMap<ClaimHandle, Outcome>();
+        var others = new HashMap<ClaimHandle, Outcome>();
+        outcomes.forEach(
+                (claim, outcome) -> (outcome instanceof Outcome.Completed ? completed : others).put(claim, outcome));
 
         var dueTimes = new ArrayList<Instant>();
-        var settled = new HashSet<>(settleUnfenced(unfenced, dueTimes::add));
-        var settledFenced = settleFenced(fenced, dueTimes::add);
-        settledFenced.ifPresent(settled::addAll);
+        var settled = new HashSet<>(complete(completed, dueTimes::add));
+        var settledOthers = settleOthers(others, dueTimes::add);
+        settledOthers.ifPresent(settled::addAll);
 
         dueTimes.stream().min(Instant::compareTo).ifPresent(marks::lowerTo);
         meters.recordSettled(outcomes, settled);
-        return new Settlement(settled, settledFenced.isEmpty());
+        return new Settlement(settled, settledOthers.isEmpty());
     }
 
-    private Set<ClaimHandle> settleUnfenced(Map<ClaimHandle, Outcome> outcomes, Consumer<Instant> onDue)
-            throws SQLException {
+    private Set<ClaimHandle> complete(Map<ClaimHandle, Outcome> outcomes, Consumer<Instant> onDue) throws SQLException {
         if (outcomes.isEmpty()) {
             return Set.of();
         }
         return connections.withConnection(connection -> {
-            connection.setAutoCommit(false);
-            var settled = OutcomeStatement.run(connection, identity, Optional.empty(), outcomes, onDue);
-            connection.commit();
+            var settled = new HashSet<ClaimHandle>();
+            OutcomeStatement.complete(identity.group(), outcomes, settled::add, onDue)
+                    .run(connection);
             return settled;
         });
     }
 
-    /** Returns the claims that were still held, or empty if there are outcomes but this instance is not the leader. */
-    private Optional<Set<ClaimHandle>> settleFenced(Map<ClaimHandle, Outcome> outcomes, Consumer<Instant> onDue)
+    /** Returns the claims that were still held, or empty if they must be fenced and this instance is not the leader. */
+    private Optional<Set<ClaimHandle>> settleOthers(Map<ClaimHandle, Outcome> outcomes, Consumer<Instant> onDue)
             throws SQLException {
         if (outcomes.isEmpty()) {
             return Optional.of(Set.of());
         }
-        return runFenced(
-                (connection, term) -> OutcomeStatement.run(connection, identity, Optional.of(term), outcomes, onDue));
+        return switch (config.workers()) {
+            case ALL ->
+                Optional.of(connections.withConnection(connection -> {
+                    connection.setAutoCommit(false);
+                    var settled = OutcomeStatement.settle(connection, identity, Optional.empty(), outcomes, onDue);
+                    connection.commit();
+                    return settled;
+                }));
+            case LEADER ->
+                runFenced((connection, term) ->
+                        OutcomeStatement.settle(connection, identity, Optional.of(term), outcomes, onDue));
+        };
     }
 
     /** Extends one claim, waiting for its row lock if necessary. Returns whether the claim is still held. */

@@ -22,6 +22,7 @@ final class OutcomeStatement {
 
     private static final String FILE = "webhook/claimed_signals.sql";
     private static final SqlStatement COMPLETE = SqlStatement.load(FILE, "complete");
+    private static final SqlStatement UNBLOCK_AFTER_COMPLETED = SqlStatement.load(FILE, "unblock_after_completed");
     private static final SqlStatement SETTLE = SqlStatement.load(FILE, "settle");
     private static final SqlStatement ALREADY_SETTLED = SqlStatement.load(FILE, "already_settled");
     private static final SqlStatement UNBLOCK_NEXT = SqlStatement.load(FILE, "unblock_next");
@@ -32,14 +33,38 @@ final class OutcomeStatement {
     private record OrderingKey(String source, String name) {}
 
     /**
-     * Records the outcomes in the caller's transaction, without committing it.
+     * Returns the statement that records successful deliveries. It takes one round trip, which is also one transaction
+     * in autocommit mode.
      *
-     * @param term the term that fences the transaction, or empty if it is not fenced. Outcomes other than completion
-     *     are recorded only for claims that were made under this term or that this instance owns.
+     * @param onSettled receives each claim that was still held, or had already been completed
+     * @param onDue receives the earliest due time of the signals that become claimable
+     */
+    static SqlStatement complete(
+            String group,
+            Map<ClaimHandle, Outcome> outcomes,
+            Consumer<ClaimHandle> onSettled,
+            Consumer<Instant> onDue) {
+        var handles = ClaimHandles.of(outcomes.keySet());
+        var details = Sql.column(handles.list().stream().map(outcomes::get).toList(), String[]::new, Outcome::detail);
+        return withHandles(COMPLETE, group, handles)
+                .with("details", details)
+                .then(withHandles(UNBLOCK_AFTER_COMPLETED, group, handles))
+                .withGenericPlan()
+                .onEachRow(row -> {
+                    onSettled.accept(handles.handleForRow(row));
+                    Sql.optionalInstant(row, "due_at").ifPresent(onDue);
+                });
+    }
+
+    /**
+     * Records outcomes other than completion in the caller's transaction, without committing it.
+     *
+     * @param term the term that fences the transaction, or empty if it is not fenced. The outcomes are recorded only
+     *     for claims that were made under this term or that this instance owns.
      * @param onDue receives the due time of each signal that these outcomes make claimable
      * @return the claims that were still held
      */
-    static Set<ClaimHandle> run(
+    static Set<ClaimHandle> settle(
             Connection connection,
             InstanceIdentity identity,
             Optional<Term> term,
@@ -48,28 +73,15 @@ final class OutcomeStatement {
             throws SQLException {
         var group = identity.group();
         var handles = ClaimHandles.of(outcomes.keySet());
-        var settled = new HashSet<ClaimHandle>();
+        var ordered = handles.list().stream().map(outcomes::get).toList();
         var finishedKeys = new TreeSet<>(comparing(OrderingKey::source).thenComparing(OrderingKey::name));
-
-        var completed = handles.filter(handle -> outcomes.get(handle) instanceof Outcome.Completed);
-        if (!completed.list().isEmpty()) {
-            var ordered = completed.list().stream().map(outcomes::get).toList();
-            settled.addAll(withHandles(COMPLETE, group, completed)
-                    .with("details", Sql.column(ordered, String[]::new, Outcome::detail))
-                    .query(connection, rowReader(completed, finishedKeys, onDue)));
-        }
-
-        var others = handles.filter(handle -> !(outcomes.get(handle) instanceof Outcome.Completed));
-        if (!others.list().isEmpty()) {
-            var ordered = others.list().stream().map(outcomes::get).toList();
-            settled.addAll(withHandles(SETTLE, group, others)
-                    .with("term", term.map(Term::number))
-                    .with("instance", identity.instance())
-                    .with("outcomes", Sql.column(ordered, String[]::new, Outcome::code))
-                    .with("delays_ms", Sql.column(ordered, Long[]::new, OutcomeStatement::delayMillis))
-                    .with("details", Sql.column(ordered, String[]::new, Outcome::detail))
-                    .query(connection, rowReader(others, finishedKeys, onDue)));
-        }
+        var settled = new HashSet<>(withHandles(SETTLE, group, handles)
+                .with("term", term.map(Term::number))
+                .with("instance", identity.instance())
+                .with("outcomes", Sql.column(ordered, String[]::new, Outcome::code))
+                .with("delays_ms", Sql.column(ordered, Long[]::new, OutcomeStatement::delayMillis))
+                .with("details", Sql.column(ordered, String[]::new, Outcome::detail))
+                .query(connection, rowReader(handles, finishedKeys, onDue)));
 
         if (!finishedKeys.isEmpty()) {
             unblockNext(connection, group, List.copyOf(finishedKeys), onDue);

@@ -3,10 +3,12 @@ package io.incumbent.platform.database.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.incumbent.platform.database.waits.TransactionTimeouts;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +87,41 @@ class SqlStatementTest {
 
             assertThat(both.query(connection, row -> row.getString(1))).containsExactly("ba1000b");
             assertThatThrownBy(() -> set.execute(connection)).hasMessageStartingWith("parameter :value is not bound");
+        }
+    }
+
+    @Test
+    void passesRowsOfEarlierStatementsToTheirConsumers() throws SQLException {
+        var rows = new ArrayList<String>();
+        var first = SqlStatement.of("SET jit = off; SELECT ';' /* ; */; SELECT unnest('{a,b}'::text[]); -- ;\n")
+                .onEachRow(row -> rows.add("first " + row.getString(1)));
+        var second = SqlStatement.of("SELECT 'c'").onEachRow(row -> rows.add("second " + row.getString(1)));
+
+        try (var connection = PostgresServer.connect(PostgresServer.shared().url())) {
+            new TransactionTimeouts(Duration.ofMinutes(1)).applyTo(connection);
+            var all = first.then(second).then(SqlStatement.of("SELECT 'd'")).withGenericPlan();
+
+            assertThat(all.query(connection, row -> row.getString(1))).containsExactly("d");
+            assertThat(rows).containsExactly("first a", "first b", "second c");
+        }
+    }
+
+    /** The driver would send a prepared statement that has a null parameter and returns text in its own round trip. */
+    @Test
+    void commitsInSameRoundTripDespiteNullParameter() throws SQLException {
+        var statement = SqlStatement.of("SELECT 1; SELECT :value::text")
+                .with("value", Optional.empty())
+                .thenCommit();
+        var url = PostgresServer.shared().url() + "?socketFactory=" + CountingSocketFactory.class.getName();
+
+        try (var connection = PostgresServer.connect(url)) {
+            connection.setAutoCommit(false);
+            for (int i = 0; i < 10; i++) {
+                CountingSocketFactory.WRITES.set(0);
+                statement.run(connection);
+            }
+
+            assertThat(CountingSocketFactory.WRITES).hasValue(1);
         }
     }
 

@@ -107,7 +107,7 @@ class FailureLogTest {
                 config,
                 new RetrySchedule(config),
                 _ -> CompletableFuture.completedStage(true),
-                TestDelivery.VERTX,
+                TestDelivery.vertx(),
                 ticker,
                 new SimpleMeterRegistry());
     }

@@ -532,7 +532,7 @@ class HttpDeliveryTest {
                     }
                     return CompletableFuture.completedStage(termConfirmed);
                 },
-                TestDelivery.VERTX,
+                TestDelivery.vertx(),
                 System::nanoTime,
                 meters);
     }

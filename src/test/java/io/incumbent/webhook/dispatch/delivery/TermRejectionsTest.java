@@ -22,9 +22,11 @@ class TermRejectionsTest {
                 "http://target",
                 new LogRateLimiter(Duration.ofMinutes(1), System::nanoTime));
 
-        assertThat(rejections.isStaleTermRejection(
-                        TestDelivery.signal("shop", 1, "{}"),
-                        new SendResult.Response(412, Optional.empty(), Optional.empty(), "")))
+        assertThat(rejections
+                        .isStaleTermRejection(
+                                TestDelivery.signal("shop", 1, "{}"),
+                                new SendResult.Response(412, Optional.empty(), Optional.empty(), ""))
+                        .join())
                 .isTrue();
         assertThat(termCheck).as("the check stays pending for other callers").isNotDone();
     }

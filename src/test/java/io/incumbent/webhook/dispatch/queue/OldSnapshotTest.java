@@ -121,6 +121,20 @@ class OldSnapshotTest {
     }
 
     @Test
+    void claimsSuccessorBelowLowWaterMarkAfterItsOwnCompletions() throws SQLException {
+        var ordered = queue.insertSignals("k", "k");
+        queue.execute("UPDATE deliveries SET due_at = due_at - interval '30 min' WHERE status = 'QUEUED'");
+        var first = claim(SourceSelection.ALL, 1).getFirst();
+        awaitLowWaterMark(SourceSelection.ALL);
+        var completions = new Completions(Map.of(first.handle(), new Outcome.Completed("done")));
+
+        var result = worker.claims().claim("a", ClaimRequest.of(9).after(completions), LEASE);
+
+        assertThat(ids(((ClaimStore.ClaimResult.Claimed) result).signals())).containsExactly(ordered.getLast());
+        assertThat(completions.areRecorded()).isTrue();
+    }
+
+    @Test
     void lowWaterMarkDoesNotAdvancePastSkippedSignal() throws SQLException {
         var locked = queue.insertSignals(1);
         queue.advanceTime("30 min");

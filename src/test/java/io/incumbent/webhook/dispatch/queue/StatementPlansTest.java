@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.stores.NeedsServers;
@@ -60,7 +61,13 @@ class StatementPlansTest {
     @ValueSource(strings = {"SELECT 'never analyzed'", "ANALYZE deliveries"})
     void looksUpSignalsByIdRegardlessOfStatistics(String setupSql) {
         queue.execute(setupSql);
-        var statements = Stream.of("complete", "settle", "already_settled", "extend_unlocked", "select_held_claims")
+        var statements = Stream.of(
+                        "complete",
+                        "unblock_after_completed",
+                        "settle",
+                        "already_settled",
+                        "extend_unlocked",
+                        "select_held_claims")
                 .map(name -> SqlStatement.load("webhook/claimed_signals.sql", name));
 
         assertThat(statements).allSatisfy(statement -> assertThat(explain(statement))
@@ -69,23 +76,38 @@ class StatementPlansTest {
     }
 
     @Test
+    void claimOnSmallQueueDoesNotScanTable() throws SQLException {
+        try (var smallQueue = smallAnalyzedQueue();
+                var connection = PostgresServer.connect(smallQueue.url)) {
+            assertThat(countSeqScans(connection, StatementPlansTest::claim)).isZero();
+        }
+    }
+
+    @Test
     void replansAfterSmallQueueGrows() throws SQLException {
-        try (var smallQueue = new QueueDatabase()) {
-            smallQueue.insertSignals(5);
-            smallQueue.execute(
-                    "ALTER TABLE signals SET (autovacuum_enabled = off)",
-                    "ALTER TABLE deliveries SET (autovacuum_enabled = off)",
-                    "ANALYZE");
+        try (var smallQueue = smallAnalyzedQueue()) {
             var pool = smallQueue.newConnectionPool(UnaryOperator.identity());
+            var lookup =
+                    SqlStatement.of("SELECT body FROM signals WHERE id = :id").with("id", UUID.randomUUID());
+            ConnectionPool.Work<Long> scans = connection -> countSeqScans(connection, lookup::execute);
             for (int i = 0; i < 15; i++) { // enough executions for PostgreSQL to cache a generic plan
-                assertThat(pool.withConnection(StatementPlansTest::countSeqScansForClaim))
-                        .isPositive();
+                assertThat(pool.withConnection(scans)).isPositive();
             }
 
             smallQueue.insertSignals(20_000);
 
-            await().until(() -> pool.withConnection(StatementPlansTest::countSeqScansForClaim) == 0);
+            await().pollInterval(Duration.ofMillis(1)).until(() -> pool.withConnection(scans) == 0);
         }
+    }
+
+    private static QueueDatabase smallAnalyzedQueue() {
+        var smallQueue = new QueueDatabase();
+        smallQueue.insertSignals(5);
+        smallQueue.execute(
+                "ALTER TABLE signals SET (autovacuum_enabled = off)",
+                "ALTER TABLE deliveries SET (autovacuum_enabled = off)",
+                "ANALYZE");
+        return smallQueue;
     }
 
     static List<SourceSelection> selections() {
@@ -117,9 +139,10 @@ class StatementPlansTest {
                     assertThat(statement.run(connection, Optional.empty())).hasSize(32);
                 }
 
-                var genericPlans = "SELECT sum(generic_plans) FROM pg_prepared_statements";
-                assertThat(Sql.<Long>queryOne(connection, genericPlans, row -> row.getLong(1)))
-                        .isPositive();
+                var plans = "SELECT generic_plans > 0 AND custom_plans = 0 FROM pg_prepared_statements"
+                        + " WHERE strpos(statement, 'due_' || 'fresh') > 0";
+                assertThat(Sql.query(connection, plans, row -> row.getBoolean(1)))
+                        .containsExactly(true);
             }
         }
     }
@@ -161,14 +184,17 @@ class StatementPlansTest {
         }
     }
 
-    /**
-     * Returns the number of sequential scans of {@code signals} that one claim causes. The pool rolls the claim back.
-     */
-    private static Long countSeqScansForClaim(Connection connection) throws SQLException {
+    /** Returns the number of sequential scans of {@code signals} that the work causes. It leaves a transaction open. */
+    private static Long countSeqScans(Connection connection, ConnectionPool.Work<?> work) throws SQLException {
         var scanCountSql = "SELECT pg_stat_get_xact_numscans('signals'::regclass)";
         connection.setAutoCommit(false);
         long before = Sql.queryOne(connection, scanCountSql, row -> row.getLong(1));
-        new ClaimStatement(TestConfig.of(DispatchConfig.class, Map.of()))
+        work.run(connection);
+        return Sql.<Long>queryOne(connection, scanCountSql, row -> row.getLong(1)) - before;
+    }
+
+    private static List<ClaimStatement.Claimed> claim(Connection connection) throws SQLException {
+        return new ClaimStatement(TestConfig.of(DispatchConfig.class, Map.of()))
                 .build(
                         LeadershipStoreFixture.GROUP,
                         "a",
@@ -178,7 +204,6 @@ class StatementPlansTest {
                         Duration.ofMinutes(1),
                         new SizeLimit.InOrder(1 << 20))
                 .run(connection, Optional.empty());
-        return Sql.<Long>queryOne(connection, scanCountSql, row -> row.getLong(1)) - before;
     }
 
     /**

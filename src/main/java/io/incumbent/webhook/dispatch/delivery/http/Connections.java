@@ -5,6 +5,7 @@ import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.platform.tls.TlsMaterial;
 import io.netty.channel.socket.nio.NioChannelOption;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
@@ -17,13 +18,15 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import jdk.net.ExtendedSocketOptions;
 
-/** A pool of connections to a target, for one set of resolved addresses and one version of the TLS files. */
+/**
+ * A pool of connections to a target, for one set of resolved addresses and one version of the TLS files. It is confined
+ * to the event loop of its {@link TargetClient}.
+ */
 final class Connections {
 
     /** Shorter than the idle timeout of most servers, which might otherwise close a connection as it is reused. */
@@ -44,9 +47,9 @@ final class Connections {
     private final Ticker ticker;
     private final HttpClient client;
     private final FailedAddresses failedAddresses;
-    private final Set<HttpConnection> newConnections = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger activeRequests = new AtomicInteger();
-    private volatile boolean retired;
+    private final Set<HttpConnection> newConnections = new HashSet<>();
+    private int activeRequests;
+    private boolean retired;
 
     Connections(
             Route route,
@@ -79,10 +82,9 @@ final class Connections {
      *
      * @param reused whether the connection has been used for an earlier request
      */
-    record PendingRequest(Connections pool, HttpClientRequest request, boolean reused) implements AutoCloseable {
+    record PendingRequest(Connections pool, HttpClientRequest request, boolean reused) {
 
-        @Override
-        public void close() {
+        void close() {
             pool.release();
         }
     }
@@ -102,45 +104,46 @@ final class Connections {
      * Obtains a new or pooled connection for one request. Each address gets an equal share of the remaining time, so
      * that an unresponsive address leaves time for the others. Addresses that have failed before are tried last.
      *
-     * @throws IOException if all addresses fail, with the error of the last one
+     * @return a future that fails with an {@link IOException} if all addresses fail. Its cause is the last error.
      */
-    PendingRequest open(Deadline deadline) throws IOException {
-        var failure = new IOException("no address found for host " + route.firstHop());
-        var candidates = failedAddresses.sortFailedLast(addresses);
-        activeRequests.incrementAndGet();
-        for (int i = 0; i < candidates.size(); i++) {
-            long now = ticker.nanos();
-            var addressDeadline = Deadline.after(deadline.remaining(now).dividedBy(candidates.size() - i), now);
-            try {
-                var request = createRequest(candidates.get(i), addressDeadline);
-                failedAddresses.remove(candidates.get(i));
-                return new PendingRequest(this, request, !newConnections.remove(request.connection()));
-            } catch (IOException e) {
-                failure = e;
-                failedAddresses.add(candidates.get(i));
-            } catch (IllegalStateException e) {
-                // The pool was retired concurrently.
-                failure = new IOException(e);
+    Future<PendingRequest> open(Deadline deadline) {
+        var request = openAny(failedAddresses.sortFailedLast(addresses), deadline);
+        activeRequests++;
+        return request.andThen(result -> {
+            if (result.failed()) {
+                release();
             }
-        }
-        release();
-        throw failure;
+        });
+    }
+
+    private Future<PendingRequest> openAny(List<InetAddress> candidates, Deadline deadline) {
+        long now = ticker.nanos();
+        var address = candidates.getFirst();
+        var addressDeadline = Deadline.after(deadline.remaining(now).dividedBy(candidates.size()), now);
+        return createRequest(address, addressDeadline, MAX_RETRIES_AFTER_CLOSE)
+                .compose(
+                        request -> {
+                            failedAddresses.remove(address);
+                            boolean reused = !newConnections.remove(request.connection());
+                            return Future.succeededFuture(new PendingRequest(this, request, reused));
+                        },
+                        failure -> {
+                            failedAddresses.add(address);
+                            return candidates.size() == 1
+                                    ? Future.failedFuture(new IOException(failure))
+                                    : openAny(candidates.subList(1, candidates.size()), deadline);
+                        });
     }
 
     /**
      * Creates a request to one address. Retries if the target closes the pooled connection at the same moment, because
      * the address itself is still usable.
      */
-    private HttpClientRequest createRequest(InetAddress address, Deadline deadline) throws IOException {
-        for (int retriesLeft = MAX_RETRIES_AFTER_CLOSE; ; retriesLeft--) {
-            try {
-                return Blocking.await(client.request(requestOptions(address, deadline.remaining(ticker.nanos()))));
-            } catch (IOException e) {
-                if (!(e.getCause() instanceof HttpClosedException) || retriesLeft == 0) {
-                    throw e;
-                }
-            }
-        }
+    private Future<HttpClientRequest> createRequest(InetAddress address, Deadline deadline, int retriesLeft) {
+        return client.request(requestOptions(address, deadline.remaining(ticker.nanos())))
+                .recover(failure -> failure instanceof HttpClosedException && retriesLeft > 0
+                        ? createRequest(address, deadline, retriesLeft - 1)
+                        : Future.failedFuture(failure));
     }
 
     private RequestOptions requestOptions(InetAddress address, Duration timeout) {
@@ -156,12 +159,12 @@ final class Connections {
     }
 
     private void release() {
-        activeRequests.decrementAndGet();
+        activeRequests--;
         closeIfUnused();
     }
 
     private void closeIfUnused() {
-        if (retired && activeRequests.get() == 0) {
+        if (retired && activeRequests == 0) {
             client.close();
         }
     }

@@ -33,7 +33,7 @@ final class EarlyResponseHandler extends ChannelInboundHandlerAdapter {
 
     /**
      * Reports a connection reset that follows a response as a normal close. Vert.x delivers a close in order with the
-     * response, but an exception can overtake a response that is still queued for another event loop.
+     * response, but an exception can overtake a response that is still queued.
      */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {

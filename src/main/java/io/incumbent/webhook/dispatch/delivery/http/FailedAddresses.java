@@ -5,20 +5,19 @@ import io.incumbent.platform.time.Ticker;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Remembers the addresses that recently failed to connect. It outlives the connection pools, because an unresponsive
- * address would otherwise delay deliveries again each time the pool is replaced.
+ * address would otherwise delay deliveries again each time the pool is replaced. Not thread-safe.
  */
 final class FailedAddresses {
 
     private static final Duration RETENTION = Duration.ofMinutes(5);
 
-    private final Map<InetAddress, Deadline> expiries = new ConcurrentHashMap<>();
+    private final Map<InetAddress, Deadline> expiries = new HashMap<>();
     private final Ticker ticker;
 
     FailedAddresses(Ticker ticker) {
@@ -39,8 +38,8 @@ final class FailedAddresses {
             return addresses;
         }
         expiries.values().removeIf(expiry -> expiry.hasPassed(ticker.nanos()));
-        // Sort by a snapshot, because other threads modify the map and a sort requires a stable order.
-        var failed = Set.copyOf(expiries.keySet());
-        return addresses.stream().sorted(Comparator.comparing(failed::contains)).toList();
+        return addresses.stream()
+                .sorted(Comparator.comparing(expiries::containsKey))
+                .toList();
     }
 }

@@ -4,11 +4,8 @@ import io.incumbent.webhook.dispatch.delivery.http.SendResult.Response;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.net.impl.ConnectionBase;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -51,27 +48,15 @@ final class ResponseReader {
         if (HttpStatusClass.SUCCESS.contains(response.statusCode())) {
             promise.tryFail(cause);
         } else {
-            promise.tryComplete(result());
+            complete();
         }
     }
 
-    private Response result() {
-        return new Response(
+    private void complete() {
+        promise.tryComplete(new Response(
                 response.statusCode(),
                 Optional.ofNullable(response.getHeader("Retry-After")),
                 Optional.ofNullable(response.getHeader("Location")),
-                excerpt.toString());
-    }
-
-    /**
-     * Completes the promise after the event loops of the request and the connection have finished their current tasks.
-     * Otherwise the connection would not be back in the pool yet, and the next request would open a new one.
-     */
-    private void complete() {
-        var result = result();
-        var eventLoop =
-                ((ConnectionBase) response.request().connection()).channel().eventLoop();
-        Objects.requireNonNull(Vertx.currentContext())
-                .runOnContext(_ -> eventLoop.execute(() -> promise.tryComplete(result)));
+                excerpt.toString()));
     }
 }

@@ -20,7 +20,7 @@ final class ClientClock {
                 ClientFixture.direct(URI.create("http://127.0.0.1:" + port + "/")),
                 ClientFixture.NO_TLS_FILES,
                 ClientFixture.LONG_TIMEOUT,
-                TestDelivery.VERTX,
+                TestDelivery.vertx(),
                 now::get,
                 InetAddress::getAllByName);
     }

@@ -32,7 +32,7 @@ final class ClientFixture {
 
     static TargetClient client(URI url, TargetClient.Resolver resolver) {
         return new TargetClient(
-                direct(url), NO_TLS_FILES, LONG_TIMEOUT, TestDelivery.VERTX, System::nanoTime, resolver);
+                direct(url), NO_TLS_FILES, LONG_TIMEOUT, TestDelivery.vertx(), System::nanoTime, resolver);
     }
 
     static Route direct(URI url) {
@@ -68,9 +68,7 @@ final class ClientFixture {
     }
 
     static CompletableFuture<SendResult> sendAsync(TargetClient client, String body, BooleanSupplier permission) {
-        return CompletableFuture.supplyAsync(
-                () -> client.send(Map.of("Idempotency-Key", "k"), body.getBytes(ISO_8859_1), LONG_TIMEOUT, permission),
-                Thread::startVirtualThread);
+        return client.send(Map.of("Idempotency-Key", "k"), body.getBytes(ISO_8859_1), LONG_TIMEOUT, permission);
     }
 
     static SendResult.Response assertResponse(SendResult result) {

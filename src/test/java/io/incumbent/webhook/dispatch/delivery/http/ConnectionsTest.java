@@ -108,7 +108,7 @@ class ConnectionsTest {
                     ClientFixture.direct(URI.create("http://target.example:" + server.port() + "/")),
                     NO_TLS_FILES,
                     Duration.ofSeconds(4),
-                    TestDelivery.VERTX,
+                    TestDelivery.vertx(),
                     System::nanoTime,
                     _ -> new InetAddress[] {InetAddress.ofLiteral("127.0.0.77"), InetAddress.ofLiteral("127.0.0.1")});
             assertThat(assertResponse(send(client, "x")).body()).isEqualTo("x");
@@ -145,7 +145,7 @@ class ConnectionsTest {
                     ClientFixture.direct(URI.create("http://target.example:" + server.port() + "/")),
                     NO_TLS_FILES,
                     Duration.ofSeconds(1),
-                    TestDelivery.VERTX,
+                    TestDelivery.vertx(),
                     System::nanoTime,
                     _ -> {
                         if (lookupCount.incrementAndGet() <= 3) {

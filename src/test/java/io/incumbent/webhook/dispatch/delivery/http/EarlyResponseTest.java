@@ -72,7 +72,7 @@ class EarlyResponseTest {
                 direct(URI.create(scheme + "://127.0.0.1:" + port)),
                 trusting("here"),
                 LONG_TIMEOUT,
-                TestDelivery.VERTX,
+                TestDelivery.vertx(),
                 System::nanoTime);
     }
 }

@@ -141,7 +141,7 @@ class HostNamesTest {
                 direct(URI.create(url)),
                 tls,
                 LONG_TIMEOUT,
-                TestDelivery.VERTX,
+                TestDelivery.vertx(),
                 System::nanoTime,
                 host -> namedAddresses(host, "127.0.0.1"));
     }
@@ -151,7 +151,7 @@ class HostNamesTest {
                 direct(URI.create(scheme + "://elsewhere.example:" + port)),
                 trusting("elsewhere"),
                 connectTimeout,
-                TestDelivery.VERTX,
+                TestDelivery.vertx(),
                 clock::get,
                 host -> namedAddresses(host, BAD_ADDRESS, "127.0.0.1"));
     }

@@ -149,7 +149,7 @@ class ProxyDeliveryTest {
                 new Route(target, proxy),
                 trusting(trustedCertificate),
                 LONG_TIMEOUT,
-                TestDelivery.VERTX,
+                TestDelivery.vertx(),
                 System::nanoTime,
                 host -> {
                     if (!host.equals("proxy.example")) {

@@ -96,11 +96,11 @@ class TlsTest {
                     ClientFixture.direct(URI.create("https://127.0.0.1:" + server.port() + "/")),
                     tlsFiles("here", "", ""),
                     Duration.ofSeconds(60),
-                    TestDelivery.VERTX,
+                    TestDelivery.vertx(),
                     System::nanoTime,
                     InetAddress::getAllByName);
-            assertThat(assertNoResponse(
-                            client.send(Map.of(), new byte[12_000_000], Duration.ofMillis(300), () -> true)))
+            assertThat(assertNoResponse(client.send(Map.of(), new byte[12_000_000], Duration.ofMillis(300), () -> true)
+                            .join()))
                     .isEqualTo("no response within 300 ms");
             released.countDown();
         }
@@ -123,7 +123,7 @@ class TlsTest {
                     ClientFixture.direct(URI.create("https://localhost:" + server.port() + "/")),
                     tlsFiles("here", "", ""),
                     Duration.ofSeconds(6),
-                    TestDelivery.VERTX,
+                    TestDelivery.vertx(),
                     System::nanoTime,
                     _ -> new InetAddress[] {InetAddress.ofLiteral("127.0.0.77"), InetAddress.ofLiteral("127.0.0.1")});
             for (int i = 0; i < 3; i++) {
@@ -261,7 +261,7 @@ class TlsTest {
                 ClientFixture.direct(URI.create("https://" + host + ":" + port + "/")),
                 files,
                 Duration.ofSeconds(60),
-                TestDelivery.VERTX,
+                TestDelivery.vertx(),
                 System::nanoTime,
                 InetAddress::getAllByName);
     }
