@@ -77,7 +77,7 @@ final class DeliveryScenarios {
         return measure(relay, url, (running, target) -> {
             target.await(1);
             long start = System.nanoTime();
-            long remaining = backlogSize - target.arrivals().size();
+            int remaining = backlogSize - target.arrivals().size();
             if (remaining < backlogSize / 2) {
                 throw new IllegalStateException("the backlog is too small to measure; increase SIGNALS");
             }
