@@ -24,6 +24,7 @@ import static io.incumbent.process.CutSteps.MIGRATE;
 import static io.incumbent.process.CutSteps.MISSED_RUN;
 import static io.incumbent.process.CutSteps.NOTHING;
 import static io.incumbent.process.CutSteps.ORDERED_BUFFER;
+import static io.incumbent.process.CutSteps.ORDERING_KEY;
 import static io.incumbent.process.CutSteps.OTHER_GROUPS_JOB;
 import static io.incumbent.process.CutSteps.POSTGRES_LEASE;
 import static io.incumbent.process.CutSteps.PULL;
@@ -106,6 +107,11 @@ enum CutScenario {
     DELIVERY_CLAIM("SET status = 'PROCESSING'", PUSH.then(AS_LEADER), LARGE_WEBHOOK, DELIVERED),
     DELIVERY_READ("\\bs\\.body(,| FROM)", PUSH.then(AS_LEADER), HUGE_WEBHOOK, DELIVERED),
     DELIVERY_COMPLETION("SET status = 'COMPLETED'", PUSH.then(AS_LEADER), WEBHOOK, DELIVERED),
+    COMPLETION_IN_CLAIM(
+            "SET status = 'COMPLETED'.*SET status = 'PROCESSING'",
+            PUSH.then(ORDERING_KEY).then(AS_LEADER),
+            WEBHOOK,
+            DELIVERED),
     SIGNAL_RETENTION(
             "DELETE FROM signals",
             PUSH.then(SHORT_RETENTION).then(AS_LEADER).then(victim(WEBHOOK)),
