@@ -77,6 +77,11 @@ unblocked AS (
     RETURNING d.due_at)
 SELECT n, (SELECT min(due_at) FROM unblocked) AS due_at FROM completed;
 
+-- name: limit_lock_wait
+-- Precedes the completions that a claim records. If another transaction has locked one of their rows, the claim gives
+-- them up and runs alone, because all signals of its target would otherwise wait.
+SELECT set_config('lock_timeout', '50ms', true) FOR KEY SHARE;
+
 -- name: settle
 -- Records all outcomes other than completion. A signal that is requeued without a delay keeps its position in the
 -- queue, so a fresh signal's due time is reset to when it was received. Using the claim time would make it look like

@@ -91,6 +91,10 @@ public final class SqlStates {
         return isAnyOf(e, QUERY_CANCELED, LOCK_NOT_AVAILABLE, TRANSACTION_TIMEOUT);
     }
 
+    public static boolean isLockTimeout(SQLException e) {
+        return isAnyOf(e, LOCK_NOT_AVAILABLE);
+    }
+
     /**
      * Returns whether a value in the statement caused the error, so that a retry would fail again. The value is
      * invalid, violates a constraint, or exceeds a PostgreSQL limit such as the size of an index row.

@@ -38,6 +38,7 @@ final class ClaimTransactions {
     private static final String FILE = "webhook/claimed_signals.sql";
     private static final SqlStatement SELECT_HELD_CLAIMS = SqlStatement.load(FILE, "select_held_claims");
     private static final SqlStatement SELECT_BODIES = SqlStatement.load(FILE, "select_bodies");
+    private static final SqlStatement LIMIT_LOCK_WAIT = SqlStatement.load(FILE, "limit_lock_wait");
     private static final SqlStatement EXTEND = SqlStatement.load(FILE, "extend");
     private static final SqlStatement EXTEND_UNLOCKED = SqlStatement.load(FILE, "extend_unlocked");
 
@@ -132,12 +133,19 @@ final class ClaimTransactions {
         var outcomes = completions.unrecorded();
         var settled = new HashSet<ClaimHandle>();
         var complete = OutcomeStatement.complete(identity.group(), outcomes, settled::add, marks::lowerTo);
-        var result = runRetryingConflicts(claim.after(complete));
-        if (result.isPresent()) {
-            completions.markRecorded();
-            meters.recordSettled(outcomes, settled);
+        try {
+            var result = runRetryingConflicts(claim.after(LIMIT_LOCK_WAIT.then(complete)));
+            if (result.isPresent()) {
+                completions.markRecorded();
+                meters.recordSettled(outcomes, settled);
+            }
+            return result;
+        } catch (SQLException e) {
+            if (!SqlStates.isLockTimeout(e)) {
+                throw e;
+            }
+            return runRetryingConflicts(claim);
         }
-        return result;
     }
 
     private Optional<List<Claimed>> runRetryingConflicts(FencedStatement<Claimed> statement) throws SQLException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.stores.NeedsServers;
+import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase.Worker;
@@ -99,6 +100,20 @@ class CompletionsTest {
         assertThat(first.areRecorded()).isFalse();
         assertThat(queue.statusCounts()).isEqualTo("PROCESSING=1 QUEUED=2");
         assertThat(settledCount(worker, "completed")).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void claimsOtherSignalsWhileCompletedRowIsLocked(Workers workers) throws SQLException {
+        var worker = leader(workers);
+        var first = claimFirst(worker);
+        var others = queue.insertSignals(2);
+        try (var holder = PostgresServer.connect(queue.url)) {
+            holder.createStatement().execute("BEGIN; SELECT FROM deliveries WHERE status = 'PROCESSING' FOR UPDATE");
+
+            assertThat(claimAfter(worker, first)).isEqualTo(others);
+            assertThat(first.areRecorded()).isFalse();
+        }
     }
 
     private Worker leader(Workers workers) {
