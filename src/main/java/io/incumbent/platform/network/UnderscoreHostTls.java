@@ -45,7 +45,7 @@ public final class UnderscoreHostTls extends JdkSSLEngineOptions {
 
     @Override
     public JdkSSLEngineOptions copy() {
-        return new UnderscoreHostTls(host);
+        return new UnderscoreHostTls(host).setUseWorkerThread(getUseWorkerThread());
     }
 
     @Override

@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /**
  * The event loop that sends all deliveries. On an HTTP event loop, a flood of requests would delay the deliveries, and
- * their TLS handshakes could delay the probes. An instance without a delivery target never starts it.
+ * many deliveries could delay the probes. Two other threads compute the TLS handshakes. An instance without a delivery
+ * target starts none of them.
  */
 @Singleton
 class DeliveryEventLoop {

@@ -14,6 +14,7 @@ import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -67,9 +68,12 @@ final class Connections {
         var options = new HttpClientOptions()
                 .setSsl(route.target().secure())
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
-                .setTcpKeepAlive(true);
+                .setTcpKeepAlive(true)
+                .setSslEngineOptions(new JdkSSLEngineOptions());
         tls.applyTo(options);
         UnderscoreHostTls.configure(options, route.target().host());
+        // A burst of handshakes on the event loop would delay the requests of all targets.
+        options.getSslEngineOptions().setUseWorkerThread(true);
         this.client = vertx.httpClientBuilder()
                 .with(options)
                 .with(new PoolOptions().setHttp1MaxSize(MAX_POOL_SIZE))

@@ -33,6 +33,12 @@ final class CurrentConnections {
     /** Connections are replaced this often, so that DNS changes and connection-level load balancing take effect. */
     private static final Duration POOL_LIFETIME = Duration.ofSeconds(30);
 
+    /**
+     * How long a request waits for another request's lookup before it starts its own. While one lookup hangs, the JVM
+     * returns the last known address to the others.
+     */
+    private static final long SHARED_LOOKUP_MILLIS = 200;
+
     private final Route route;
     private final FailedAddresses failedAddresses;
     private final ReloadingTls tls;
@@ -46,6 +52,7 @@ final class CurrentConnections {
             Thread.ofPlatform().name("delivery-lookup-", 0).daemon().factory());
 
     private Optional<Pool> current = Optional.empty();
+    private Optional<Future<Lookup>> lastLookup = Optional.empty();
 
     private record Pool(Connections connections, Deadline deadline) {}
 
@@ -115,22 +122,34 @@ final class CurrentConnections {
         current = Optional.empty();
     }
 
+    /** Joins a lookup in progress, so that a burst of requests does not start a thread each. */
     private Future<Lookup> lookUp(Deadline deadline) {
-        var lookup = new CompletableFuture<Lookup>();
-        lookupThreads.execute(() -> {
-            try {
-                lookup.complete(new Lookup(resolve(), tls.current()));
-            } catch (IOException | RuntimeException | Error e) {
-                lookup.completeExceptionally(e);
-            }
-        });
-        return Future.fromCompletionStage(lookup, eventLoop)
+        return lastLookup
+                .filter(lookup -> !lookup.isComplete())
+                .map(lookup -> lookup.timeout(SHARED_LOOKUP_MILLIS, TimeUnit.MILLISECONDS)
+                        .recover(failure ->
+                                failure instanceof TimeoutException ? startLookup() : Future.failedFuture(failure)))
+                .orElseGet(this::startLookup)
                 .timeout(Math.max(1, deadline.remaining(ticker.nanos()).toMillis()), TimeUnit.MILLISECONDS)
                 .recover(failure -> Future.failedFuture(
                         failure instanceof TimeoutException
                                 ? new IOException("DNS lookup of " + route.firstHop() + " timed out after "
                                         + DurationText.of(connectTimeout))
                                 : failure));
+    }
+
+    private Future<Lookup> startLookup() {
+        var result = new CompletableFuture<Lookup>();
+        lookupThreads.execute(() -> {
+            try {
+                result.complete(new Lookup(resolve(), tls.current()));
+            } catch (IOException | RuntimeException | Error e) {
+                result.completeExceptionally(e);
+            }
+        });
+        var lookup = Future.fromCompletionStage(result, eventLoop);
+        lastLookup = Optional.of(lookup);
+        return lookup;
     }
 
     private List<InetAddress> resolve() throws IOException {
