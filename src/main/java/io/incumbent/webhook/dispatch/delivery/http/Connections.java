@@ -96,6 +96,9 @@ final class Connections {
     private void initializeConnection(HttpConnection connection) {
         newConnections.add(connection);
         var channel = ((ConnectionBase) connection).channel();
+        if (!channel.isOpen()) {
+            return; // The target has already closed it, so setting an option would throw.
+        }
         channel.config().setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), TCP_KEEPALIVE_SECONDS);
         channel.config().setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), TCP_KEEPALIVE_SECONDS);
         LenientResponses.install(channel.pipeline());
