@@ -17,7 +17,8 @@ import java.util.function.Supplier;
  * their own limit, and so do requests for a lease in PostgreSQL.
  *
  * <p>The limit doubles after a notification or a stop request. Runs with operator commands allow ten more requests,
- * because two commands can be issued at once.
+ * because two commands can be issued at once. The end of a promise allows one more request, because the standby then
+ * bids at once, in addition to its scheduled bids and its reads of the leader's consent requests.
  */
 final class RequestRateChecker {
 
@@ -30,6 +31,7 @@ final class RequestRateChecker {
     private final int operatorAllowance;
     private final Map<Target, Deque<Request>> requests = new EnumMap<>(Target.class);
     private long notifiedAt = -2 * NANOS_PER_SECOND;
+    private long promiseEndedAt = -2 * NANOS_PER_SECOND;
 
     private record Request(CallKind target, long at) {}
 
@@ -44,6 +46,10 @@ final class RequestRateChecker {
 
     void onNotification() {
         notifiedAt = scheduler.now();
+    }
+
+    void onPromiseEnded() {
+        promiseEndedAt = scheduler.now();
     }
 
     /** Returns the number of requests sent to the store in the last second. */
@@ -63,7 +69,8 @@ final class RequestRateChecker {
         // The higher limit applies for two seconds, because a one-second burst stays in the sliding window for another
         // second.
         int limit = now - notifiedAt < 2 * NANOS_PER_SECOND ? MAX_REQUESTS_AFTER_NOTIFICATION : MAX_REQUESTS_PER_SECOND;
-        if (recent.size() > limit + operatorAllowance) {
+        int promiseAllowance = now - promiseEndedAt < NANOS_PER_SECOND ? 1 : 0;
+        if (recent.size() > limit + operatorAllowance + promiseAllowance) {
             throw new InvariantViolation(
                     Invariant.P6_NO_BUSY_LOOP,
                     instanceId.get() + " sent " + recent.size() + " requests in one second: "

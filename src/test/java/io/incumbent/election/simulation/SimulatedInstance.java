@@ -202,6 +202,8 @@ final class SimulatedInstance {
         for (var next = events.poll(); next != null; next = events.poll()) {
             if (next instanceof Event.ReleaseNotified) {
                 requestRate.onNotification();
+            } else if (next instanceof Event.PromiseEnded) {
+                requestRate.onPromiseEnded();
             }
             if (election.driver().isTickDue(now())) {
                 election.driver().handle(new Event.Tick());
