@@ -3,6 +3,7 @@ package io.incumbent.election.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.database.connection.LoginDriver;
+import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.io.FilterOutputStream;
@@ -13,6 +14,7 @@ import java.net.Socket;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.SocketFactory;
@@ -43,6 +45,25 @@ class SingleWriteTest {
                     .as("the sizes of the writes")
                     .hasSize(2);
             assertThat(WRITES).allSatisfy(write -> assertThat(write).endsWith(SYNC));
+        }
+    }
+
+    /** The driver would send a prepared statement that has a null parameter and returns text in its own round trip. */
+    @Test
+    void commitsInSameWriteDespiteNullParameter() throws SQLException {
+        var statement = SqlStatement.of("SELECT 1; SELECT :value::text")
+                .with("value", Optional.empty())
+                .thenCommit();
+        var url = PostgresServer.shared().url() + "?socketFactory=" + RecordingSockets.class.getName();
+
+        try (var connection = PostgresServer.connect(url)) {
+            connection.setAutoCommit(false);
+            for (int i = 0; i < 10; i++) {
+                WRITES.clear();
+                statement.run(connection);
+            }
+
+            assertThat(WRITES).hasSize(1);
         }
     }
 

@@ -106,25 +106,6 @@ class SqlStatementTest {
         }
     }
 
-    /** The driver would send a prepared statement that has a null parameter and returns text in its own round trip. */
-    @Test
-    void commitsInSameRoundTripDespiteNullParameter() throws SQLException {
-        var statement = SqlStatement.of("SELECT 1; SELECT :value::text")
-                .with("value", Optional.empty())
-                .thenCommit();
-        var url = PostgresServer.shared().url() + "?socketFactory=" + CountingSocketFactory.class.getName();
-
-        try (var connection = PostgresServer.connect(url)) {
-            connection.setAutoCommit(false);
-            for (int i = 0; i < 10; i++) {
-                CountingSocketFactory.WRITES.set(0);
-                statement.run(connection);
-            }
-
-            assertThat(CountingSocketFactory.WRITES).hasValue(1);
-        }
-    }
-
     @Test
     void preparesOnlyCachedStatementsOnServer() throws SQLException {
         try (var connection = PostgresServer.connect(PostgresServer.shared().url())) {
