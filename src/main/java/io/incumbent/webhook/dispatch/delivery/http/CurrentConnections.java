@@ -47,7 +47,7 @@ final class CurrentConnections {
     private final Ticker ticker;
     private final Resolver resolver;
 
-    /** Runs DNS lookups on platform threads, because the native call would pin a virtual thread's carrier. */
+    /** Lookups block, so they must not run on the event loop. A DNS call would also pin a virtual thread's carrier. */
     private final Executor lookupThreads = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("delivery-lookup-", 0).daemon().factory());
 
