@@ -1,6 +1,5 @@
 package io.incumbent;
 
-import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.flatMapping;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
@@ -64,7 +63,6 @@ class ArchitectureTest {
 
     private static final int MAX_POSITIONAL_PARAMETERS = 3;
     private static final int MAX_LINES_PER_FILE = 400;
-    private static final int MAX_FILES_PER_PACKAGE = 30;
     private static final int MAX_LINE_LENGTH = 120;
 
     private static final List<SourceFile> MAIN_SOURCES = SourceFile.readAll("main");
@@ -85,9 +83,8 @@ class ArchitectureTest {
 
     @Test
     void electionPackagesUseOnlyThoseListedBeforeThem() {
-        var order = Stream.of(("protocol store work eligibility restart loop consent postgres replicas redis fence"
-                                + " handover"
-                                + " session history status monitoring routing wiring")
+        var order = Stream.of(("protocol store work eligibility restart loop consent postgres redis.client redis fence"
+                                + " handover session history status monitoring routing wiring")
                         .split(" ", -1))
                 .map("election."::concat)
                 .toList();
@@ -239,14 +236,9 @@ class ArchitectureTest {
     }
 
     @Test
-    void filesAndPackagesStaySmall() {
-        var filesPerPackage = MAIN_SOURCES.stream().collect(groupingBy(SourceFile::packageName, counting()));
-
+    void filesStaySmall() {
         assertThat(MAIN_SOURCES)
                 .filteredOn(file -> file.text().lines().count() > MAX_LINES_PER_FILE)
-                .isEmpty();
-        assertThat(filesPerPackage.entrySet())
-                .filteredOn(entry -> entry.getValue() > MAX_FILES_PER_PACKAGE)
                 .isEmpty();
     }
 

@@ -1,7 +1,7 @@
 package io.incumbent.bench;
 
 import io.incumbent.load.HttpConnection;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.process.InstanceProcess;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;

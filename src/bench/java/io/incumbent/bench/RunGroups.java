@@ -1,6 +1,6 @@
 package io.incumbent.bench;
 
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.process.InstanceProcess;
 import io.incumbent.stores.ProcessGroup;
 import java.io.IOException;

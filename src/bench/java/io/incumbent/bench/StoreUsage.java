@@ -1,6 +1,6 @@
 package io.incumbent.bench;
 
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.RedisServer;
 import java.sql.Connection;
 import java.sql.SQLException;

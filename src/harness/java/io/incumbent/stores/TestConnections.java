@@ -1,7 +1,7 @@
 package io.incumbent.stores;
 
 import io.incumbent.platform.database.connection.ConnectionPool.Work;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

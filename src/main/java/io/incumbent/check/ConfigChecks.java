@@ -1,7 +1,7 @@
 package io.incumbent.check;
 
 import io.incumbent.check.Result.Status;
-import io.incumbent.platform.config.ConfigFiles;
+import io.incumbent.platform.config.file.ConfigFiles;
 import io.quarkus.runtime.ImageMode;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.incumbent.check;
 
 import io.incumbent.platform.database.connection.PoolStates;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 

@@ -2,9 +2,9 @@ package io.incumbent.check;
 
 import io.agroal.api.AgroalDataSource;
 import io.incumbent.platform.config.DataSourceUrl;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.SearchPath;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.database.schema.SchemaConfig;
 import io.quarkus.agroal.DataSource;
 import jakarta.inject.Singleton;

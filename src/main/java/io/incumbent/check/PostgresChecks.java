@@ -2,14 +2,14 @@ package io.incumbent.check;
 
 import io.incumbent.check.Result.Status;
 import io.incumbent.election.store.LeaseStoreType;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.PoolerCheck;
 import io.incumbent.platform.database.connection.SearchPath;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.database.schema.SchemaInspection;
 import io.incumbent.platform.database.schema.SchemaVersion;
 import io.incumbent.platform.database.schema.SchemaVersion.Compatibility;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,17 +1,17 @@
 package io.incumbent.check;
 
-import static io.incumbent.election.replicas.InfoFields.parseField;
+import static io.incumbent.election.redis.InfoFields.parseField;
 
 import io.incumbent.check.Result.Status;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.redis.LeaseInspection;
-import io.incumbent.election.redis.RedisClient;
-import io.incumbent.election.redis.RedisConfig;
-import io.incumbent.election.redis.RedisErrorMessage;
 import io.incumbent.election.redis.RedisEvictionCheck;
-import io.incumbent.election.redis.RedisFailure;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.RedisRecordLog;
+import io.incumbent.election.redis.client.RedisClient;
+import io.incumbent.election.redis.client.RedisConfig;
+import io.incumbent.election.redis.client.RedisErrorMessage;
+import io.incumbent.election.redis.client.RedisFailure;
 import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,7 +137,7 @@ final class RedisChecks implements Check {
             results.add(unavailable(
                     commands.denied(),
                     "The user may not run these commands on the group's keys or channel",
-                    LeaseInspection.PERMISSION_ADVICE));
+                    RedisErrorMessage.PERMISSION_ADVICE));
         }
         if (!commands.unknown().isEmpty()) {
             results.add(unavailable(

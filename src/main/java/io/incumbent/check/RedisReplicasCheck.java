@@ -2,9 +2,9 @@ package io.incumbent.check;
 
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.redis.LeaseInspection;
-import io.incumbent.election.redis.RedisClient;
 import io.incumbent.election.redis.RedisKeys;
-import io.incumbent.election.replicas.ReplicaCounter;
+import io.incumbent.election.redis.ReplicaCounter;
+import io.incumbent.election.redis.client.RedisClient;
 import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.time.Ticker;

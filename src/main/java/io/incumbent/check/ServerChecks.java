@@ -1,8 +1,8 @@
 package io.incumbent.check;
 
 import io.incumbent.check.Result.Status;
-import io.incumbent.platform.database.connection.Sql;
 import io.incumbent.platform.database.schema.SchemaInspection;
+import io.incumbent.platform.database.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.incumbent.check;
 
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.redis.RedisClient;
-import io.incumbent.election.redis.RedisConfig;
 import io.incumbent.election.redis.RedisKeys;
+import io.incumbent.election.redis.client.RedisClient;
+import io.incumbent.election.redis.client.RedisConfig;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.platform.config.InstanceIdentity;

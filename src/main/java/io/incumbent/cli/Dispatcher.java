@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.cli.smoke.SmokeTestCommand;
-import io.incumbent.platform.config.ConfigOption;
+import io.incumbent.platform.config.file.ConfigOption;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.run.portable.PortableCopy;

@@ -2,8 +2,8 @@ package io.incumbent.metrics;
 
 import io.incumbent.election.history.GroupSnapshotQuery;
 import io.incumbent.election.status.Roles;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.query.QueueCounts;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,7 +2,7 @@ package io.incumbent.proxy;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.network.ServerAddress;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.incumbent.run;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.Term;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Log;
 
 /** Records the program's exit code in the leadership history. */

@@ -3,7 +3,7 @@ package io.incumbent.run;
 import io.incumbent.election.Term;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Recurrence;
 import java.sql.Connection;

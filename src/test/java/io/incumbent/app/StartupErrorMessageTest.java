@@ -3,11 +3,11 @@ package io.incumbent.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.incumbent.election.redis.RedisConfig;
+import io.incumbent.election.redis.client.RedisConfig;
 import io.incumbent.election.routing.RoutingConfig;
 import io.incumbent.election.wiring.ElectionConfig;
-import io.incumbent.platform.database.connection.DatabaseConfig;
 import io.incumbent.platform.database.connection.PoolConfig;
+import io.incumbent.platform.database.driver.DatabaseConfig;
 import io.quarkus.runtime.QuarkusBindException;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.net.BindException;

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.incumbent.election.redis.RedisClients;
-import io.incumbent.election.redis.RedisConfig;
 import io.incumbent.election.redis.RedisKeys;
+import io.incumbent.election.redis.client.RedisClients;
+import io.incumbent.election.redis.client.RedisConfig;
 import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;

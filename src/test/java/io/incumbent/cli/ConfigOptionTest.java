@@ -3,8 +3,8 @@ package io.incumbent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.incumbent.platform.config.ConfigFiles;
-import io.incumbent.platform.config.ConfigOption;
+import io.incumbent.platform.config.file.ConfigFiles;
+import io.incumbent.platform.config.file.ConfigOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.platform.config.ConfigOption;
+import io.incumbent.platform.config.file.ConfigOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.AdministratorSetup;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;

@@ -5,7 +5,7 @@ import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
-import io.incumbent.platform.database.connection.TlsPostgres;
+import io.incumbent.platform.database.driver.TlsPostgres;
 import io.incumbent.platform.tls.NeedsOpenssl;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;

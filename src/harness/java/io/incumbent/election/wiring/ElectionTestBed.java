@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.election.Term;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.platform.config.TestConfig;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.incumbent.stores.TestConnections;

@@ -2,7 +2,7 @@ package io.incumbent.api.http;
 
 import io.incumbent.election.FenceException;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
-import io.incumbent.platform.database.connection.SqlStates;
+import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;

@@ -1,7 +1,7 @@
 package io.incumbent.api.observer;
 
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.logging.Log;

@@ -12,7 +12,7 @@ import io.incumbent.api.operator.OperatorService.Outcome;
 import io.incumbent.election.OperatorAction;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;

@@ -1,7 +1,7 @@
 package io.incumbent.election.history;
 
-import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.platform.database.sql.SqlStatement;
 import java.util.Collection;
 import java.util.Map;
 import java.util.stream.Collectors;

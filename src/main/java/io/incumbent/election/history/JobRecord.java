@@ -1,9 +1,9 @@
 package io.incumbent.election.history;
 
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.time.Recurrence;
 import java.sql.ResultSet;
 import java.sql.SQLException;

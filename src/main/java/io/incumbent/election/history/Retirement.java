@@ -1,6 +1,6 @@
 package io.incumbent.election.history;
 
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -4,7 +4,7 @@ import io.incumbent.election.RecentFailures;
 import io.incumbent.election.work.FailureBackoff;
 import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

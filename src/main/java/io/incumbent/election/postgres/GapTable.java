@@ -2,7 +2,7 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.store.GapCause;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 

@@ -20,7 +20,7 @@ import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.FreshConnections;
-import io.incumbent.platform.database.connection.SqlStates;
+import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;

@@ -6,7 +6,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseHolder.Origin;
 import io.incumbent.election.protocol.LeaseResponse;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.store.ClaimPreparation;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.FreshConnections;
-import io.incumbent.platform.database.connection.SqlStates;
+import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.sql.Connection;

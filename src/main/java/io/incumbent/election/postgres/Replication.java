@@ -1,6 +1,6 @@
 package io.incumbent.election.postgres;
 
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

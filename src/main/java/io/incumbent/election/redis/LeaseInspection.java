@@ -9,11 +9,6 @@ import java.util.Optional;
 /** Reads the lease and the user's permissions. Unlike {@link RedisLease#probe}, it never writes. */
 public final class LeaseInspection {
 
-    /** Says how to grant the permissions that Incumbent needs. */
-    public static final String PERMISSION_ADVICE = "Grant them with `ACL SETUSER <user> ~incumbent:* &incumbent:* +eval"
-            + " +get +set +type +pttl +del +hget +hset +hmget +publish +subscribe"
-            + " +hello +info +select +asking +wait`";
-
     /**
      * Tests each command against the ACL without running it, and returns the denied and the unknown commands. Redis 7.0
      * added the function that does this, which raises an error for a command that was renamed.

@@ -5,7 +5,6 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.ConsentMailbox;
 import io.incumbent.election.protocol.ConsentReply;
 import io.incumbent.election.protocol.ConsentRequest;
-import io.incumbent.election.replicas.ReplicatedRequest;
 import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.RedisReplicas;

@@ -1,7 +1,8 @@
 package io.incumbent.election.redis;
 
-import static io.incumbent.election.replicas.InfoFields.parseField;
+import static io.incumbent.election.redis.InfoFields.parseField;
 
+import io.incumbent.election.redis.client.RedisClient;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
 import io.vertx.mutiny.redis.client.RedisAPI;

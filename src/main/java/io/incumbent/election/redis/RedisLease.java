@@ -11,7 +11,7 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseResponse;
-import io.incumbent.election.replicas.ReplicaCounter;
+import io.incumbent.election.redis.client.RedisClient;
 import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.SyncMeters;

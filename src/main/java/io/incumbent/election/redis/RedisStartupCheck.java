@@ -2,6 +2,7 @@ package io.incumbent.election.redis;
 
 import io.incumbent.election.loop.CurrentRole;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.redis.client.RedisClient;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.election.store.Threads;

@@ -4,6 +4,8 @@ import io.incumbent.election.loop.NotificationDispatcher;
 import io.incumbent.election.loop.NotificationSubscription;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.redis.client.RedisClient;
+import io.incumbent.election.redis.client.RedisFailure;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;

@@ -1,10 +1,11 @@
 /**
- * Keeps the lease in Redis. Start with {@link io.incumbent.election.redis.RedisLease}, and see {@code LeaseScripts} for
- * the Lua scripts that it runs.
+ * Keeps the lease and the messages about consent in Redis. Start with {@code RedisLease}, and see {@code LeaseScripts}
+ * for the Lua scripts that it runs.
  *
  * <p>Data in Redis is validated before it is used. The lease identifies the database of its service, and the copy of
- * the term has a checksum. Values written by other programs are detected and reported by
- * {@link io.incumbent.election.redis.RedisRecordLog}. Sentinel and Cluster are configured with the standard Quarkus
- * settings.
+ * the term has a checksum. {@code RedisRecordLog} reports values that other programs have written.
+ *
+ * <p>While the leader rides through a PostgreSQL outage, the replicas of Redis must have the lease too. {@code
+ * ReplicaCounter} counts them, and {@code ReplicatedRequest} collects their acknowledgments.
  */
 package io.incumbent.election.redis;

@@ -90,7 +90,7 @@ public final class SettingNames {
     }
 
     /** Returns whether the name starts like an Incumbent or Quarkus setting. */
-    static boolean hasKnownPrefix(String name) {
+    public static boolean hasKnownPrefix(String name) {
         return KNOWN_PREFIX.matcher(baseName(name)).matches();
     }
 
@@ -129,7 +129,7 @@ public final class SettingNames {
     }
 
     /** Returns whether any character can be a meaningful part of the value, including quotes and whitespace. */
-    static boolean isLiteral(String name) {
+    public static boolean isLiteral(String name) {
         var baseName = baseName(name);
         return isSecret(name)
                 || FREE_TEXT.matcher(baseName).matches()

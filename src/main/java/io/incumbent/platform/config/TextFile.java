@@ -57,7 +57,7 @@ public final class TextFile {
         return text.substring(start, end);
     }
 
-    static boolean isInvisible(int character) {
+    public static boolean isInvisible(int character) {
         return Character.isWhitespace(character)
                 || Character.isSpaceChar(character)
                 || Character.getType(character) == Character.FORMAT;

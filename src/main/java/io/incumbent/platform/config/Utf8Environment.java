@@ -22,7 +22,7 @@ public final class Utf8Environment implements ConfigSourceFactory {
                 : List.of();
     }
 
-    static Map<String, String> variables() {
+    public static Map<String, String> variables() {
         if (!Kernel.hasDecodingErrors(System.getenv())) {
             return System.getenv();
         }

@@ -1,6 +1,7 @@
 package io.incumbent.platform.logging;
 
 import java.util.List;
+import java.util.Map;
 import org.jboss.logging.Logger;
 import org.jboss.logging.Logger.Level;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +20,12 @@ public final class Log {
     private static final List<String> GROUPING_PACKAGES =
             List.of(ROOT_PACKAGE + "election.", ROOT_PACKAGE + "platform.", ROOT_PACKAGE + "webhook.");
 
-    /** Logs changes of leadership under the documented category {@code io.incumbent.coordinator}. */
-    private static final String LEADERSHIP_LOG_PACKAGE = ROOT_PACKAGE + "election.monitoring";
+    /** The packages whose category differs from their name. Operators rely on a category even if its code moves. */
+    private static final Map<String, String> RENAMED_PACKAGES = Map.of(
+            "election.monitoring", "coordinator",
+            "election.redis.client", "redis",
+            "platform.config.file", "config",
+            "platform.database.driver", "database.connection");
 
     private static volatile Level progressLevel = Level.INFO;
 
@@ -46,8 +51,11 @@ public final class Log {
      * levels by category, so the documented categories must not change.
      */
     public static String category(String name) {
-        if (name.startsWith(LEADERSHIP_LOG_PACKAGE)) {
-            return ROOT_PACKAGE + "coordinator" + name.substring(LEADERSHIP_LOG_PACKAGE.length());
+        for (var renamed : RENAMED_PACKAGES.entrySet()) {
+            var prefix = ROOT_PACKAGE + renamed.getKey();
+            if (name.startsWith(prefix)) {
+                return ROOT_PACKAGE + renamed.getValue() + name.substring(prefix.length());
+            }
         }
         for (var prefix : GROUPING_PACKAGES) {
             if (name.startsWith(prefix)) {

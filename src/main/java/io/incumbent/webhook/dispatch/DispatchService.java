@@ -7,7 +7,7 @@ import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ChannelListener;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.delivery.DeliveryConfig;

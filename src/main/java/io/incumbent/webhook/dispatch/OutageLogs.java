@@ -1,6 +1,6 @@
 package io.incumbent.webhook.dispatch;
 
-import io.incumbent.platform.database.connection.PostgresFailure;
+import io.incumbent.platform.database.driver.PostgresFailure;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.OutageLog;

@@ -2,7 +2,7 @@ package io.incumbent.webhook.dispatch;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.incumbent.platform.database.connection.SqlStates;
+import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.OutageLog;

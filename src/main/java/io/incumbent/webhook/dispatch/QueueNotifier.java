@@ -1,7 +1,7 @@
 package io.incumbent.webhook.dispatch;
 
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.BatchQueue;
 import io.incumbent.platform.loop.Loops;

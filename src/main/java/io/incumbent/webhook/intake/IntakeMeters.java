@@ -2,7 +2,7 @@ package io.incumbent.webhook.intake;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.incumbent.platform.database.connection.PostgresFailure;
+import io.incumbent.platform.database.driver.PostgresFailure;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;

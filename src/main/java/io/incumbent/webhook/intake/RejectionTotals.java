@@ -2,7 +2,7 @@ package io.incumbent.webhook.intake;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.BatchQueue;
 import io.incumbent.platform.loop.Loops;

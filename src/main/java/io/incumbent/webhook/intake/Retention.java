@@ -4,7 +4,7 @@ import io.incumbent.election.FenceException;
 import io.incumbent.election.Leadership;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.RetentionJob;

@@ -2,7 +2,7 @@ package io.incumbent.webhook.operations;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.signal.LocalWakeup;
 import java.sql.Connection;
 import java.sql.SQLException;

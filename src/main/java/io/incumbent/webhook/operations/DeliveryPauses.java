@@ -2,7 +2,7 @@ package io.incumbent.webhook.operations;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.operations.QueueOperations.PauseState;
 import io.incumbent.webhook.query.DeliveryPause;
 import io.incumbent.webhook.signal.LocalWakeup;

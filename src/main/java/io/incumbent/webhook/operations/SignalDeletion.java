@@ -2,8 +2,8 @@ package io.incumbent.webhook.operations;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.operations.QueueOperations.DeleteResult;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.incumbent.webhook.signal.LocalWakeup;

@@ -1,7 +1,7 @@
 package io.incumbent.webhook.query;
 
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package io.incumbent.webhook.query;
 
-import io.incumbent.platform.database.connection.EachGroup;
-import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.platform.database.sql.EachGroup;
+import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;

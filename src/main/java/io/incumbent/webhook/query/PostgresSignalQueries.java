@@ -1,8 +1,8 @@
 package io.incumbent.webhook.query;
 
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.incumbent.webhook.signal.EmbeddedJson;
 import io.incumbent.webhook.signal.SignalBody;

@@ -1,11 +1,11 @@
 package io.incumbent.webhook.query;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.incumbent.platform.database.connection.EachGroup;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.platform.database.sql.EachGroup;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

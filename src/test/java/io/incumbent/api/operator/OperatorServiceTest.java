@@ -13,7 +13,7 @@ import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.wiring.ElectionTestBed;
 import io.incumbent.election.wiring.TestCoordinator;
 import io.incumbent.platform.config.TestConfig;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;

@@ -8,7 +8,7 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
 import io.incumbent.election.protocol.TermResponse.Granted;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.Connection;

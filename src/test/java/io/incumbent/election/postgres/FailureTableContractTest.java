@@ -11,7 +11,7 @@ import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.history.WorkSnapshotQuery;
 import io.incumbent.election.work.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.TestConnections;
 import java.time.Duration;

@@ -18,7 +18,7 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.status.StatusReader;
 import io.incumbent.election.wiring.LeadershipStoreProfile;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.stores.NeedsServers;

@@ -2,8 +2,8 @@ package io.incumbent.election.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.platform.database.connection.LoginDriver;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.driver.LoginDriver;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.io.FilterOutputStream;

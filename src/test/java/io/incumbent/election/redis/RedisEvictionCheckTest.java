@@ -2,6 +2,7 @@ package io.incumbent.election.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.redis.client.RedisClients;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.RedisServer;

@@ -13,6 +13,7 @@ import io.incumbent.election.protocol.LeaseHolder.Origin;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.LeaseResponse.Granted;
 import io.incumbent.election.protocol.LeaseResponse.Rejected;
+import io.incumbent.election.redis.client.RedisClients;
 import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.election.wiring.ChannelSubscriber;

@@ -8,6 +8,7 @@ import io.incumbent.election.loop.NotificationDispatcher;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.redis.client.RedisClients;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.LogCapture;
 import io.incumbent.platform.time.Deadline;

@@ -9,7 +9,7 @@ import io.incumbent.election.protocol.Acknowledgment;
 import io.incumbent.election.protocol.ConsentRequest;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.replicas.ReplicaCounter;
+import io.incumbent.election.redis.client.RedisClients;
 import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;

@@ -2,13 +2,13 @@ package io.incumbent.election.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.redis.RedisConfig;
-import io.incumbent.election.redis.RedisErrorMessage;
+import io.incumbent.election.redis.client.RedisConfig;
+import io.incumbent.election.redis.client.RedisErrorMessage;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.platform.config.TestConfig;
-import io.incumbent.platform.database.connection.DatabaseConfig;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.DatabaseConfig;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.FailureKind;
 import io.incumbent.platform.logging.FailureMessage;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.protocol.LeaseResponse.Granted;
-import io.incumbent.election.redis.RedisClients;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.RedisLease;
+import io.incumbent.election.redis.client.RedisClients;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.RedisServer;
 import io.incumbent.stores.TcpProxy;

@@ -3,8 +3,8 @@ package io.incumbent.platform.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.documentation.Document;
-import io.incumbent.election.redis.RedisFailure;
-import io.incumbent.platform.database.connection.PostgresFailure;
+import io.incumbent.election.redis.client.RedisFailure;
+import io.incumbent.platform.database.driver.PostgresFailure;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;

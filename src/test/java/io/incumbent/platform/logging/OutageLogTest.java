@@ -2,7 +2,7 @@ package io.incumbent.platform.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.election.redis.RedisFailure;
+import io.incumbent.election.redis.client.RedisFailure;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.incumbent.webhook.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.incumbent.platform.database.connection.PostgresFailure;
+import io.incumbent.platform.database.driver.PostgresFailure;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.OutageLog;

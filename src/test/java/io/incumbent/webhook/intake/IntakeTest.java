@@ -12,7 +12,7 @@ import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.Term;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.intake.IdempotentInsert.Stored;

@@ -1,6 +1,7 @@
 package io.incumbent.platform.database.connection;
 
 import io.agroal.api.AgroalDataSource;
+import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.logging.DurationText;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,6 +3,8 @@ package io.incumbent.platform.database.connection;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.AgroalDataSource.FlushMode;
 import io.incumbent.platform.config.ConfigRules;
+import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogRateLimiter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,6 +1,7 @@
 package io.incumbent.platform.database.connection;
 
 import io.agroal.api.AgroalDataSource;
+import io.incumbent.platform.database.driver.PostgresFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

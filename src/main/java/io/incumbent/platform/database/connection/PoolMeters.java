@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.connection;
 
+import io.incumbent.platform.database.driver.PostgresFailure;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.OutageLog;

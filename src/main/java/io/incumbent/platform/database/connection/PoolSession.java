@@ -1,6 +1,8 @@
 package io.incumbent.platform.database.connection;
 
 import io.agroal.api.AgroalPoolInterceptor;
+import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.database.waits.ReplicationWaits;
 import io.incumbent.platform.database.waits.TransactionTimeouts;
 import jakarta.inject.Inject;

@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.connection;
 
+import io.incumbent.platform.database.driver.LoginDriver;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -21,10 +22,8 @@ import org.postgresql.PGConnection;
  */
 public final class PoolerCheck {
 
-    /** The URL parameter in which {@link LoginDriver} keeps the configured {@code prepareThreshold}. */
-    static final String DIRECT_THRESHOLD = "directPrepareThreshold";
-
-    private static final Pattern DIRECT_THRESHOLD_VALUE = Pattern.compile("&" + DIRECT_THRESHOLD + "=(-?\\d+)");
+    private static final Pattern DIRECT_THRESHOLD_VALUE =
+            Pattern.compile("&" + LoginDriver.DIRECT_THRESHOLD + "=(-?\\d+)");
 
     private static final Duration NOTIFICATION_TIMEOUT = Duration.ofSeconds(3);
 
@@ -34,7 +33,7 @@ public final class PoolerCheck {
      * Returns whether other clients may share the session, and enables named prepared statements if not. A pooler is
      * missed only if it passes on the server's key, or if its random process ID happens to equal the backend's.
      *
-     * @param connection a connection from {@link LoginDriver}, or a wrapper around one, in autocommit mode
+     * @param connection a connection from {@code LoginDriver}, or a wrapper around one, in autocommit mode
      */
     public static boolean adaptToPooler(Connection connection) throws SQLException {
         boolean mayBeShared = connection.unwrap(PGConnection.class).getBackendPID() != backendPid(connection);
@@ -45,7 +44,7 @@ public final class PoolerCheck {
     }
 
     /** Applies the configured {@code prepareThreshold} to a connection that is known to be direct. */
-    static void enableNamedStatements(Connection connection) throws SQLException {
+    public static void enableNamedStatements(Connection connection) throws SQLException {
         var configured = DIRECT_THRESHOLD_VALUE.matcher(connection.getMetaData().getURL());
         if (configured.find()) {
             connection.unwrap(PGConnection.class).setPrepareThreshold(Integer.parseInt(configured.group(1)));

@@ -1,5 +1,7 @@
 package io.incumbent.platform.database.connection;
 
+import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,11 +2,11 @@ package io.incumbent.platform.database.query;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.EachGroup;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
-import io.incumbent.platform.database.connection.SqlStates;
+import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.sql.EachGroup;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.database.waits.TransactionTimeouts;
 import io.smallrye.faulttolerance.api.Guard;
 import jakarta.inject.Inject;

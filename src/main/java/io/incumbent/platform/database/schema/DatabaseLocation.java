@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.platform.config.DataSourceUrl;
-import io.incumbent.platform.database.connection.PostgresUri;
+import io.incumbent.platform.database.driver.PostgresUri;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.SearchPath;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;

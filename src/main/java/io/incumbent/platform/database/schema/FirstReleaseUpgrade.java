@@ -1,9 +1,9 @@
 package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.config.Resources;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.schema.DatabaseStatus.MigrationProgress;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.config.Resources;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
 import java.sql.Connection;

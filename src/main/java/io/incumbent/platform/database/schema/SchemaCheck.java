@@ -1,9 +1,9 @@
 package io.incumbent.platform.database.schema;
 
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
-import io.incumbent.platform.database.connection.PostgresFailure;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.PostgresFailure;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package io.incumbent.platform.database.schema;
 
-import io.incumbent.platform.database.connection.DatabaseConfig;
+import io.incumbent.platform.database.driver.DatabaseConfig;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;

@@ -1,8 +1,8 @@
 package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;

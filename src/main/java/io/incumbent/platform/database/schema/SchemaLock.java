@@ -1,8 +1,8 @@
 package io.incumbent.platform.database.schema;
 
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.locks.LockHolders;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Diagnosis;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.incumbent.platform.database.schema;
 
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStates;
+import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.LogMessage;
 import java.sql.Connection;

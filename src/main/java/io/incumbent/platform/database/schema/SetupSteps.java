@@ -2,8 +2,8 @@ package io.incumbent.platform.database.schema;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.RunMode;
-import io.incumbent.platform.database.connection.DatabaseErrorMessage;
 import io.incumbent.platform.database.connection.PoolerCheck;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.database.locks.LockInspector;
 import io.incumbent.platform.database.locks.StallLimits;
 import io.incumbent.platform.database.schema.DatabaseStatus.DatabaseState;

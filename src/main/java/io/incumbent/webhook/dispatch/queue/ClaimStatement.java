@@ -2,9 +2,9 @@ package io.incumbent.webhook.dispatch.queue;
 
 import io.incumbent.election.FencedStatement;
 import io.incumbent.election.Term;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
 import io.incumbent.platform.database.locks.BodyTransfer;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.dispatch.queue.LowWaterMarks.Mark;
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.StoredHeaders;

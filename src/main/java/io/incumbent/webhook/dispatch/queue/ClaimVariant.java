@@ -1,6 +1,6 @@
 package io.incumbent.webhook.dispatch.queue;
 
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;

@@ -4,8 +4,8 @@ import static java.util.Comparator.comparing;
 
 import io.incumbent.election.Term;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;

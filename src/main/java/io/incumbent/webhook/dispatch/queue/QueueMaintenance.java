@@ -2,7 +2,7 @@ package io.incumbent.webhook.dispatch.queue;
 
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;

@@ -1,8 +1,8 @@
 package io.incumbent.webhook.intake.arrival;
 
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.intake.row.SignalArrival;
 import io.incumbent.webhook.intake.row.SignalColumns;
 import io.incumbent.webhook.intake.row.SignalRow;

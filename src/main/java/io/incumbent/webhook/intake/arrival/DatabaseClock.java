@@ -1,6 +1,6 @@
 package io.incumbent.webhook.intake.arrival;
 
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;
 import java.sql.Connection;

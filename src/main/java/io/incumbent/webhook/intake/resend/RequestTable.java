@@ -1,8 +1,8 @@
 package io.incumbent.webhook.intake.resend;
 
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.intake.row.SignalArrival;
 import io.incumbent.webhook.intake.row.SignalColumns;

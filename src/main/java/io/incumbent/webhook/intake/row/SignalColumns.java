@@ -1,6 +1,6 @@
 package io.incumbent.webhook.intake.row;
 
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.incumbent.webhook.signal.TraceContext;
 import java.time.Instant;

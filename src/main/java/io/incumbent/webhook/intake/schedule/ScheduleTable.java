@@ -1,8 +1,8 @@
 package io.incumbent.webhook.intake.schedule;
 
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.database.connection.Sql;
-import io.incumbent.platform.database.connection.SqlStatement;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.stores.CancelKeyProxy;
 import io.incumbent.stores.NeedsServers;

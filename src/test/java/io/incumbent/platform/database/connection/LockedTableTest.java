@@ -6,8 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.database.driver.PostgresFailure;
 import io.incumbent.platform.database.query.QueryConfig;
 import io.incumbent.platform.database.query.QueryRunner;
+import io.incumbent.platform.database.sql.EachGroup;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.platform.database.sql.TransactionLimits;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.postgres.LeadershipStoreFixture;
+import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.platform.database.sql.TransactionLimits;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;

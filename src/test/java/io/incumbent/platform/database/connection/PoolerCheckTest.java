@@ -2,6 +2,8 @@ package io.incumbent.platform.database.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.platform.database.driver.LoginDriver;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.election.postgres.LeadershipStoreFixture;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.time.TestTicker;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Pgpool;

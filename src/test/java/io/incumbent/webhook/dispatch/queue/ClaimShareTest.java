@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.platform.config.TestConfig;
-import io.incumbent.platform.database.connection.Sql;
+import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;

@@ -1,0 +1,113 @@
+package io.incumbent.election.redis;
+
+import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.store.RedisReplicas;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import io.smallrye.mutiny.Uni;
+import io.vertx.mutiny.redis.client.RedisAPI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Counts the replicas of Redis. The lease scripts return {@code INFO replication} with their reply, so this normally
+ * takes no request. WAIT is used only where a ride-through would depend on it.
+ */
+public final class ReplicaCounter {
+
+    /** The first count delays the status and {@code incumbent check}. Later ones leave more time for a slow replica. */
+    private static final Duration FIRST_WAIT = Duration.ofMillis(500);
+
+    /** Ends the count on a server that merely echoes the requested number. */
+    private static final int MAX_REPLICAS = 100;
+
+    private static final int RENEWALS_UNTIL_RETRY = 10;
+
+    private final RedisAPI redis;
+    private final RedisReplicas replicas;
+    private final Timing timing;
+    private final Ticker ticker;
+    private CompletableFuture<Void> waiting = CompletableFuture.completedFuture(null);
+    private volatile Deadline retryAt;
+    private volatile boolean lacksInfo;
+    private volatile boolean waitWorks;
+
+    public ReplicaCounter(RedisAPI redis, RedisReplicas replicas, Timing timing, Ticker ticker) {
+        this.redis = redis;
+        this.replicas = replicas;
+        this.timing = timing;
+        this.ticker = ticker;
+        this.retryAt = new Deadline(ticker.nanos());
+    }
+
+    /** An instance that does not ride through counts for those that will, unless Redis would log a denial each time. */
+    public boolean wantsReport() {
+        return !lacksInfo || timing.ridesThroughDatabaseOutage();
+    }
+
+    /**
+     * Evaluates a report without blocking.
+     *
+     * @param report the output of {@code INFO replication}, or an empty string if the command is unavailable
+     * @return completes when the count is up to date
+     */
+    public synchronized CompletableFuture<Void> onReport(String report) {
+        lacksInfo = report.isEmpty();
+        var info = ReplicationInfo.parse(report);
+        info.ifPresent(it -> replicas.onCount(it.replicas().size(), it.respondingReplicas()));
+        boolean offsetsSuffice =
+                info.filter(ReplicationInfo::hasPosition).isPresent() && timing.allowsPeriodicAcknowledgments();
+        if (info.isPresent()
+                && (offsetsSuffice || waitWorks || replicas.expected().orElse(0) == 0)) {
+            replicas.setLacksWait(false);
+        } else if (timing.ridesThroughDatabaseOutage()
+                && !replicas.isConfiguredAsNone()
+                && waiting.isDone()
+                && retryAt.hasPassed(ticker.nanos())) {
+            var call = info.isPresent()
+                    ? redis.wait("0", "1").replaceWithVoid()
+                    : countWithWait(
+                            waitWorks ? timing.renewInterval().multipliedBy(3).dividedBy(4) : FIRST_WAIT);
+            waiting = call.onItemOrFailure()
+                    .invoke((_, error) -> onWaitResult(error == null))
+                    .onFailure()
+                    .recoverWithNull()
+                    .subscribeAsCompletionStage();
+        }
+        return waiting;
+    }
+
+    /** Returns whether this instance stops acting as the leader when its lease expires. */
+    public boolean leaderNeedsLease() {
+        return timing.redisOutage() == Timing.RedisOutage.STEP_DOWN;
+    }
+
+    /** Returns the witness for a grant of the lease, after {@link #onReport} has evaluated the same report. */
+    public Optional<String> witness(String report, String synchronizations, String epoch) {
+        return ReplicationInfo.parse(report)
+                .filter(info -> info.identifiesServer() && !synchronizations.isEmpty())
+                .flatMap(info -> replicas.witness(info.id(), epoch, synchronizations, info.respondingReplicas()));
+    }
+
+    /** Waits for one more replica than is known. WAIT returns as soon as there is one, or else at its timeout. */
+    private Uni<Void> countWithWait(Duration timeout) {
+        int sought = replicas.mostSeen() + 1;
+        return redis.wait(Integer.toString(sought), Long.toString(Math.max(1, timeout.toMillis())))
+                .chain(reply -> {
+                    int count = reply.toInteger();
+                    replicas.onCount(count, count);
+                    return count >= sought && count < MAX_REPLICAS
+                            ? countWithWait(timeout)
+                            : Uni.createFrom().voidItem();
+                });
+    }
+
+    private void onWaitResult(boolean works) {
+        if (!works && !waitWorks) {
+            retryAt = Deadline.after(timing.renewInterval().multipliedBy(RENEWALS_UNTIL_RETRY), ticker.nanos());
+        }
+        waitWorks = works;
+        replicas.setLacksWait(!works);
+    }
+}

@@ -1,0 +1,102 @@
+package io.incumbent.election.redis;
+
+import io.incumbent.election.protocol.Acknowledgment;
+import io.incumbent.election.protocol.ConsentRequest;
+import io.incumbent.election.store.RedisReplicas;
+import io.smallrye.mutiny.Uni;
+import io.vertx.mutiny.redis.client.Command;
+import io.vertx.mutiny.redis.client.Redis;
+import io.vertx.mutiny.redis.client.Request;
+import io.vertx.mutiny.redis.client.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Runs the script that requests consent, and finds out how many replicas have the grant that the script has seen.
+ * Replication preserves the order of writes, so a replica that has the script's write also has that grant.
+ */
+public final class ReplicatedRequest {
+
+    // The positions in the script's reply, after those of the mailbox.
+    private static final int LEASE_VALUE = 3;
+    private static final int LEASE_PTTL = 4;
+    private static final int REPLICATION = 5;
+
+    /** Each wait occupies a connection, and the leader repeats its request four times per second. */
+    private static final long MAX_WAIT_MILLIS = 1_000;
+
+    private final Redis redis;
+    private final RedisReplicas replicas;
+
+    /** The offset that the replicas must reach. Unlike a wait, it lasts across requests, which suits slow links. */
+    private Optional<Target> target = Optional.empty();
+
+    /** The request that relies on the offset alone, because WAIT has failed. */
+    private volatile Optional<ConsentRequest> waitFailedFor = Optional.empty();
+
+    private record Target(String leaseValue, ReplicationInfo position) {}
+
+    public record Reply(List<String> fields, Acknowledgment acknowledgment) {}
+
+    public ReplicatedRequest(Redis redis, RedisReplicas replicas) {
+        this.redis = redis;
+        this.replicas = replicas;
+    }
+
+    public Reply send(ConsentRequest request, Request script, Duration timeout) {
+        int expected = replicas.expected().orElse(0);
+        if (expected == 0 || skipsWait(request)) {
+            return sendWithoutWait(script).await().atMost(timeout);
+        }
+        // WAIT covers only the writes of its own connection, and a batch never spans two connections. It fails if WAIT
+        // is denied, and also after a redirect, which only a single request follows.
+        var wait = Request.cmd(Command.WAIT).arg(expected).arg(Math.clamp(timeout.toMillis() / 2, 1, MAX_WAIT_MILLIS));
+        return redis.batch(List.of(script, wait))
+                .map(replies ->
+                        toReply(fields(replies.getFirst()), replies.getLast().toInteger()))
+                .onFailure()
+                .recoverWithUni(_ -> {
+                    waitFailedFor = Optional.of(request);
+                    return sendWithoutWait(script);
+                })
+                .await()
+                .atMost(timeout);
+    }
+
+    private synchronized boolean skipsWait(ConsentRequest request) {
+        return target.isPresent()
+                && waitFailedFor
+                        .filter(it -> it.bid().equals(request.bid()) && it.number() == request.number())
+                        .isPresent();
+    }
+
+    private Uni<Reply> sendWithoutWait(Request script) {
+        return redis.send(script).map(reply -> toReply(fields(reply), 0));
+    }
+
+    private synchronized int countByOffset(List<String> fields) {
+        var info = ReplicationInfo.parse(fields.get(REPLICATION)).filter(ReplicationInfo::hasPosition);
+        if (info.isEmpty()) {
+            target = Optional.empty();
+            return 0;
+        }
+        var leaseValue = fields.get(LEASE_VALUE);
+        var position = target.filter(it -> it.leaseValue().equals(leaseValue))
+                .map(Target::position)
+                .filter(earlier -> earlier.id().equals(info.get().id()))
+                .orElse(info.get());
+        target = Optional.of(new Target(leaseValue, position));
+        return info.get().replicasThatReached(position);
+    }
+
+    private Reply toReply(List<String> fields, int countedByWait) {
+        int received = Math.max(countedByWait, countByOffset(fields));
+        var remaining = Duration.ofMillis(Math.max(0, Long.parseLong(fields.get(LEASE_PTTL))));
+        return new Reply(fields, new Acknowledgment(replicas.expected(), received, remaining));
+    }
+
+    public static List<String> fields(Response reply) {
+        return reply.getDelegate().stream().map(String::valueOf).toList();
+    }
+}

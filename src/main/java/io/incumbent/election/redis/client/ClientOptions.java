@@ -1,0 +1,91 @@
+package io.incumbent.election.redis.client;
+
+import io.incumbent.election.protocol.Timing;
+import io.quarkus.arc.Unremovable;
+import io.quarkus.redis.client.RedisOptionsCustomizer;
+import io.quarkus.runtime.configuration.ConfigurationException;
+import io.vertx.core.Vertx;
+import io.vertx.redis.client.Redis;
+import io.vertx.redis.client.RedisClientType;
+import io.vertx.redis.client.RedisOptions;
+import jakarta.inject.Singleton;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Captures the client options that Quarkus builds from {@code quarkus.redis.*}, which it exposes only to customizers.
+ */
+@Singleton
+@Unremovable
+class ClientOptions implements RedisOptionsCustomizer {
+
+    private final Timing timing;
+    private volatile RedisOptions options = new RedisOptions();
+
+    ClientOptions(Timing timing) {
+        this.timing = timing;
+    }
+
+    /** Raises the read idle timeout if necessary, because a subscription may be silent between two lease renewals. */
+    @Override
+    public void customize(String client, RedisOptions clientOptions) {
+        var network = clientOptions.getNetClientOptions();
+        int seconds = network.getReadIdleTimeout();
+        int minSeconds = Math.toIntExact(timing.renewInterval().multipliedBy(3).toSeconds());
+        network.setReadIdleTimeout(seconds == 0 ? 0 : Math.max(seconds, minSeconds));
+        options = clientOptions;
+    }
+
+    /** Returns the options of the most recently created client. */
+    RedisOptions options() {
+        return options;
+    }
+
+    /** Creates a client for the given options. */
+    static Redis createClient(Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
+        var servers = singleServer(vertx, options, credentials);
+        return switch (options.getType()) {
+            case CLUSTER -> new ClusterClient(vertx, options, servers);
+            case SENTINEL ->
+                new SentinelClient(vertx, options, sentinelWithRedisCredentials(vertx, options, credentials), servers);
+            case STANDALONE, REPLICATION -> new ReconnectingClient(vertx, options, credentials);
+        };
+    }
+
+    /** Creates a client for Sentinels that do not use the Redis credentials. */
+    static Redis createSentinelClient(
+            Vertx vertx, RedisOptions options, Supplier<RedisCredentials> redis, Supplier<RedisCredentials> sentinel) {
+        if (options.getType() != RedisClientType.SENTINEL) {
+            throw new ConfigurationException("A Sentinel password is set, but quarkus.redis.client-type is not"
+                    + " sentinel. Set the client type, or remove incumbent.redis.sentinel-password and"
+                    + " incumbent.redis.sentinel-password-file.");
+        }
+        return new SentinelClient(
+                vertx,
+                options,
+                singleServer(vertx, options, sentinel).compose(SentinelAddress::withoutCredentials),
+                singleServer(vertx, options, redis));
+    }
+
+    /** Existing configurations rely on a Sentinel on a Unix socket receiving only the password from the settings. */
+    private static Function<SentinelAddress, Redis> sentinelWithRedisCredentials(
+            Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
+        var tcp = singleServer(vertx, options, credentials);
+        var unix = singleServer(
+                vertx,
+                options,
+                () -> RedisCredentials.ofPassword(credentials.get().password()));
+        return address -> address.isUnixSocket()
+                ? unix.apply(address.withoutCredentials())
+                : tcp.apply(address.withCredentials());
+    }
+
+    private static Function<String, Redis> singleServer(
+            Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
+        return address -> new ReconnectingClient(
+                vertx,
+                new RedisOptions(options).setType(RedisClientType.STANDALONE).setEndpoints(List.of(address)),
+                credentials);
+    }
+}

@@ -1,0 +1,78 @@
+package io.incumbent.election.redis.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.incumbent.platform.config.SecretFile;
+import io.vertx.redis.client.RedisOptions;
+import java.net.URLEncoder;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The username and password for new connections. An empty string means that there is none. */
+record RedisCredentials(String username, String password) {
+
+    static RedisCredentials ofPassword(String password) {
+        return new RedisCredentials("", password);
+    }
+
+    /** Returns the current credentials for Redis itself. */
+    static Supplier<RedisCredentials> forRedis(RedisConfig config, Optional<String> configuredPassword) {
+        var username = fromFile("incumbent.redis.username-file", config.usernameFile(), Optional.empty());
+        var password = fromFile(RedisErrorMessage.PASSWORD_FILE, config.passwordFile(), configuredPassword);
+        return () -> new RedisCredentials(username.get(), password.get());
+    }
+
+    /** Returns the current credentials for the Sentinels, or empty if they use the Redis credentials. */
+    static Optional<Supplier<RedisCredentials>> forSentinels(RedisConfig config) {
+        if (config.sentinelPassword().isEmpty() && config.sentinelPasswordFile().isEmpty()) {
+            return Optional.empty();
+        }
+        var password = fromFile(
+                "incumbent.redis.sentinel-password-file", config.sentinelPasswordFile(), config.sentinelPassword());
+        return Optional.of(
+                () -> new RedisCredentials(config.sentinelUsername().orElse("").strip(), password.get()));
+    }
+
+    private static Supplier<String> fromFile(String key, Optional<String> path, Optional<String> fallback) {
+        var file = path.map(name -> new SecretFile(key, name));
+        return () -> file.map(SecretFile::read).or(() -> fallback).orElse("");
+    }
+
+    /** Returns a copy of the options with these credentials. Credentials in an address take precedence. */
+    RedisOptions applyTo(RedisOptions options) {
+        var endpoints = options.getEndpoints().stream()
+                .map(RedisCredentials::withoutBareUsername)
+                .map(address -> username.isEmpty() ? address : withUsername(address))
+                .toList();
+        return new RedisOptions(options)
+                .setPassword(password.isEmpty() ? null : password)
+                .setEndpoints(endpoints);
+    }
+
+    /** Existing configurations rely on {@code user@host} being ignored, but the client would log in as that user. */
+    private static String withoutBareUsername(String address) {
+        return address.replaceFirst("^(\\w+://)[^:/?#@]+@", "$1");
+    }
+
+    /** The Vert.x client accepts a username only as part of an address. */
+    private String withUsername(String address) {
+        if (address.matches("\\w+://[^:/?#@]+:[^/?#]*@.*|.*[?&]user=.*")) {
+            return address;
+        }
+        if (address.startsWith("unix:") || address.matches(".*[?&]password=.*")) {
+            return address + (address.contains("?") ? "&" : "?") + "user=" + encode(username);
+        }
+        return address.matches("\\w+://:[^/?#]*@.*")
+                ? address.replaceFirst("://", "://" + encode(username))
+                : address.replaceFirst("://([^/?#]*@)?", "://" + encode(username) + ":" + encode(password) + "@");
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+    }
+
+    @Override
+    public String toString() {
+        return "RedisCredentials[username=" + username + "]";
+    }
+}

@@ -1,0 +1,123 @@
+package io.incumbent.election.redis.client;
+
+import io.incumbent.platform.logging.Log;
+import io.quarkus.redis.runtime.client.config.TlsConfig;
+import io.vertx.core.net.NetClientOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Warns about TLS settings of the Redis client that have no effect, or that another setting weakens.
+ *
+ * @param addresses the addresses that the client uses
+ * @param legacy the {@code quarkus.redis.tls.*} settings
+ * @param hasNamed whether {@code quarkus.redis.tls-configuration-name} is set
+ */
+record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig legacy, boolean hasNamed) {
+
+    private static final Log LOG = Log.of(RedisTlsWarnings.class);
+
+    private static final String NAMED_KEY = "quarkus.redis.tls-configuration-name";
+    private static final String LEGACY_KEYS = "quarkus.redis.tls.*";
+
+    /** Matches the parameters with which other clients, such as redis-py, configure TLS. */
+    private static final Pattern TLS_PARAMETER = Pattern.compile("(?i)[?&](ssl|tls)\\w*=");
+
+    /** Matches the files of a trust store. The key of an environment variable may have dots in place of hyphens. */
+    private static final Pattern TRUST_STORE =
+            Pattern.compile("(quarkus\\.tls\\.(?:.+\\.)?)trust[.-]store\\.(?:pem\\.cert|(?:p12|jks)\\.path)");
+
+    /** Takes the options as Quarkus has built them. */
+    void checkLegacyFiles(NetClientOptions options) {
+        if (hasNamed && (hasLegacyCa() || hasLegacyKey())) {
+            LOG.warn(NAMED_KEY + " overrides the certificates in " + LEGACY_KEYS + ". Move them into the named"
+                    + " configuration.");
+        } else if ((hasLegacyCa() && options.getTrustOptions() == null)
+                || (hasLegacyKey() && options.getKeyCertOptions() == null)) {
+            LOG.warn("a certificate store in " + LEGACY_KEYS + " has a path but is not enabled. Enable it, as in"
+                    + " quarkus.redis.tls.trust-certificate-jks=true.");
+        }
+    }
+
+    void checkAddresses() {
+        if (addresses.stream().anyMatch(TLS_PARAMETER.asPredicate())) {
+            LOG.warn("TLS parameters in incumbent.redis.hosts are ignored. Use a rediss:// address, incumbent.redis.ca"
+                    + " and incumbent.redis.verify-hostname instead.");
+        }
+        var unused = new ArrayList<String>();
+        if (hasNamed) {
+            unused.add(NAMED_KEY);
+        }
+        if (legacy.enabled() || hasLegacyCa() || hasLegacyKey()) {
+            unused.add(LEGACY_KEYS);
+        }
+        if (config.verifyHostname().orElse(false)) {
+            unused.add("incumbent.redis.verify-hostname");
+        }
+        boolean isOverridden = config.hosts().stream().allMatch(host -> host.startsWith("rediss:"));
+        if (isOverridden) {
+            unused.add("rediss:// in incumbent.redis.hosts");
+        }
+        if (!unused.isEmpty() && addresses.stream().anyMatch(address -> address.startsWith("redis:"))) {
+            LOG.warn("a redis:// address in %s does not use TLS, despite %s. Change it to rediss://."
+                    .formatted(
+                            isOverridden ? "quarkus.redis.hosts" : "incumbent.redis.hosts",
+                            String.join(" and ", unused)));
+        }
+    }
+
+    /** Takes the final options, and whether the Quarkus settings provide a CA. */
+    void checkVerification(NetClientOptions options, boolean hasOwnCa) {
+        if (!usesTls()) {
+            return;
+        }
+        boolean verifiesHost = !options.getHostnameVerificationAlgorithm().isEmpty();
+        if (options.isTrustAll()) {
+            LOG.warn("a trust-all setting in quarkus.redis.tls or quarkus.tls accepts any Redis certificate"
+                    + (verifiesHost
+                            ? ", despite incumbent.redis.verify-hostname or hostname-verification-algorithm"
+                            : "")
+                    + ". Remove it, and set a CA if the server has a private one.");
+        } else if (!verifiesHost && !hasOwnCa && config.verifyHostname().isEmpty()) {
+            LOG.warn("incumbent.redis.hosts uses rediss://, but a certificate that a public CA issued for any host is"
+                    + " accepted. Set incumbent.redis.verify-hostname=true.");
+        }
+    }
+
+    /** Takes the names of all settings. Call this if Redis has no CA, because the client ignores other trust stores. */
+    void checkUnusedCas(Iterable<String> settings) {
+        var stores = new TreeSet<String>();
+        for (var setting : settings) {
+            var store = TRUST_STORE.matcher(setting);
+            if (store.lookingAt()) {
+                stores.add(store.group(1) + "trust-store");
+            }
+        }
+        if (usesTls() && !stores.isEmpty()) {
+            LOG.warn("the Redis client does not use the CA in %s. If that CA is meant for Redis, %s."
+                    .formatted(
+                            String.join(" or ", stores),
+                            hasNamed
+                                    ? "move it into the configuration that " + NAMED_KEY + " selects"
+                                    : "set incumbent.redis.ca to it"));
+        }
+    }
+
+    private boolean usesTls() {
+        return addresses.stream().anyMatch(address -> address.startsWith("rediss:"));
+    }
+
+    private boolean hasLegacyCa() {
+        return legacy.trustCertificatePem().certs().isPresent()
+                || legacy.trustCertificateJks().path().isPresent()
+                || legacy.trustCertificatePfx().path().isPresent();
+    }
+
+    private boolean hasLegacyKey() {
+        return legacy.keyCertificatePem().keys().isPresent()
+                || legacy.keyCertificateJks().path().isPresent()
+                || legacy.keyCertificatePfx().path().isPresent();
+    }
+}

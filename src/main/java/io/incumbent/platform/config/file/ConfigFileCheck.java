@@ -1,0 +1,248 @@
+package io.incumbent.platform.config.file;
+
+import io.incumbent.platform.config.SettingNames;
+import io.incumbent.platform.config.TextFile;
+import io.incumbent.platform.config.file.ConfigFile.Entry;
+import io.incumbent.platform.config.file.ConfigFile.Remark;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the lines of a configuration file that look like settings, but would be ignored or misread.
+ * Messages never include values, which may be secrets.
+ */
+final class ConfigFileCheck {
+
+    /** Captures the name that a line is meant to set, skipping export, -D and punctuation. */
+    private static final Pattern INTENDED_NAME = Pattern.compile(
+            "(?i)(?:export\\s+|-D|[-\\s\"'`\\[{\\uFFFD])*+((?:%[\\w,-]+\\.)?[\\w.\\p{Pd}]+(?:\\[\\d+])?)");
+
+    /** Matches a line that sets an Incumbent or Quarkus key, with an optional export or profile prefix. */
+    private static final Pattern SETTING_LINE =
+            Pattern.compile("(?i)\\W*(export\\s+|[\\w,-]+[._])?(incumbent|quarkus)[._][\\w.-]+\\s*(=|:\\s).*");
+
+    /** Matches a name that seems to run into its secret value, such as {@code incumbent.database.passwordhunter2}. */
+    private static final Pattern NAME_WITH_SECRET = Pattern.compile("(?i).*(password|secret|token)[^s_.-].*");
+
+    private static final Pattern QUOTED = Pattern.compile("[\"'\\u201C\\u2018].*[\"'\\u201D\\u2019]");
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{([\\w.-]+)}");
+    private static final Pattern INLINE_COMMENT = Pattern.compile("\\s#");
+
+    /** A problem with the setting {@code name}. A fatal problem prevents startup; any other is a warning. */
+    record Problem(String name, boolean fatal, String message) {}
+
+    private final ConfigFile file;
+    private final Set<String> referenced;
+    private final Map<String, String> environment;
+    private final Predicate<String> isDefined;
+    private final Map<String, Entry> seen = new HashMap<>();
+    private final List<Problem> problems = new ArrayList<>();
+
+    private ConfigFileCheck(
+            ConfigFile file, Set<String> referenced, Map<String, String> environment, Predicate<String> isDefined) {
+        this.file = file;
+        this.referenced = referenced;
+        this.environment = environment;
+        this.isDefined = isDefined;
+    }
+
+    /**
+     * Checks a file.
+     *
+     * @param referenced the names that are used in expressions, in environment variable form
+     * @param isDefined whether a name is set in the environment or in any file
+     */
+    static List<Problem> findProblems(
+            ConfigFile file, Set<String> referenced, Map<String, String> environment, Predicate<String> isDefined) {
+        var check = new ConfigFileCheck(file, referenced, environment, isDefined);
+        file.entries().forEach(check::checkEntry);
+        return check.problems;
+    }
+
+    /** Returns the name that a line is meant to set, or an empty string for a comment or a blank line. */
+    static String intendedName(String line) {
+        var matcher = INTENDED_NAME.matcher(line.replaceAll("\\p{Cf}", "").replaceAll("\\p{Z}", " "));
+        return matcher.lookingAt() ? matcher.group(1) : "";
+    }
+
+    private void checkEntry(Entry entry) {
+        boolean usesPropertiesSyntax = !file.dotEnv() || entry.remark() == Remark.EARLIER_MEANING;
+        if (usesPropertiesSyntax) {
+            checkContinuationLines(entry);
+        }
+        var name = intendedName(entry.lines().getFirst());
+        if (name.isEmpty() || (file.dotEnv() && environment.containsKey(name))) {
+            return; // A shell or Docker Compose has read this line with its own syntax, and that value is used.
+        }
+        if (isSetting(entry.key())) {
+            checkDuplicate(entry);
+            checkValue(entry);
+        } else if (isReferenced(entry.key())) {
+            checkValue(entry);
+        } else {
+            checkUnknownName(entry, name);
+        }
+    }
+
+    /** Finds settings that have become part of a value, because the previous line ends with a backslash. */
+    private void checkContinuationLines(Entry entry) {
+        for (int i = 1; i < entry.lines().size(); i++) {
+            var line = entry.lines().get(i);
+            if (SETTING_LINE.matcher(line).matches()) {
+                int lineWithBackslash = entry.lineNumber() + i - 1;
+                var cause = "the backslash at the end of the line makes the next setting part of this value."
+                        + " Remove the backslash, or write a literal backslash as \\\\.";
+                var message = ConfigFile.errorMessage(file.path(), lineWithBackslash, cause);
+                problems.add(new Problem(intendedName(line), true, message));
+            }
+        }
+    }
+
+    private boolean isReferenced(String name) {
+        return referenced.contains(SettingNames.toVariable(name));
+    }
+
+    private boolean isSetting(String key) {
+        var baseName = SettingNames.baseName(key);
+        return SettingNames.isKey(key)
+                || baseName.matches("quarkus\\.[!-~]+")
+                || (file.dotEnv() && (SettingNames.isVariable(key) || baseName.matches("(?i)quarkus_\\w+")));
+    }
+
+    private void checkUnknownName(Entry entry, String name) {
+        var baseName = SettingNames.baseName(name);
+        var similar = SettingNames.similarKey(name);
+        if (isSetting(name) || isReferenced(name)) {
+            // The name is valid, so the characters around it caused the parser to read a different key.
+            error(entry, name, describeSyntax(entry));
+        } else if (baseName.matches("(?i)incumbent|quarkus") && !file.dotEnv()) {
+            error(entry, "", "YAML, JSON and INI sections are not supported. Write one key=value pair per line.");
+        } else if (similar.isPresent() || SettingNames.hasKnownPrefix(name)) {
+            // Other tools also read .env, so it may contain a variable such as INCUMBENT_IMAGE.
+            boolean fatal = !file.dotEnv() || similar.isPresent();
+            var hint = SettingNames.hint(name, file.dotEnv()) + (fatal ? "" : SettingNames.caution(name));
+            report(entry, similar.orElse(name), fatal, unknownSetting(entry, name) + hint);
+        } else if (!file.dotEnv() && SettingNames.isKey("incumbent." + baseName)) {
+            warn(
+                    entry,
+                    name,
+                    "%s is ignored. Did you mean incumbent.%s?%s"
+                            .formatted(name, baseName, SettingNames.caution(name)));
+        }
+    }
+
+    /** Omits the name if a missing separator may have made the value part of it. */
+    private static String unknownSetting(Entry entry, String name) {
+        boolean hasSeparator = Pattern.compile(Pattern.quote(name) + "\\s*[=:]")
+                .matcher(entry.lines().getFirst())
+                .find();
+        boolean mayIncludeValue =
+                !hasSeparator || NAME_WITH_SECRET.matcher(name).matches();
+        return mayIncludeValue ? "unknown setting. " : "unknown setting " + name + ". ";
+    }
+
+    private static String describeSyntax(Entry entry) {
+        var line = EditorArtifacts.withoutByteOrderMark(entry.lines().getFirst());
+        return line.split("=", 2)[0]
+                .chars()
+                .filter(character -> character > '~' && (TextFile.isInvisible(character) || character == '\uFFFD'))
+                .mapToObj("the key contains an invisible or invalid character (U+%04X). Retype the key."::formatted)
+                .findFirst()
+                .orElse("the line must start with the key. Write key=value, without 'export' or quotes.");
+    }
+
+    private void checkDuplicate(Entry entry) {
+        var earlier = seen.put(file.dotEnv() ? SettingNames.toVariable(entry.key()) : entry.key(), entry);
+        if (earlier != null && !TextFile.strip(earlier.value()).equals(TextFile.strip(entry.value()))) {
+            error(
+                    entry,
+                    entry.key(),
+                    "%s is already set to a different value on line %d. Remove one of the lines."
+                            .formatted(entry.key(), earlier.lineNumber()));
+        }
+    }
+
+    private void checkValue(Entry entry) {
+        var key = entry.key();
+        if (entry.value().contains("\uFFFD")) {
+            error(entry, key, "the value of " + key + " is not valid UTF-8. Save the file as UTF-8.");
+        } else if (file.dotEnv()) {
+            describeRemark(entry.remark())
+                    .ifPresent(cause ->
+                            report(entry, key, entry.remark() == Remark.INVALID, "the value of " + key + cause));
+        } else if (SettingNames.isSecret(key)) {
+            checkSecret(entry);
+        } else if (!SettingNames.isLiteral(key)) {
+            // A Quarkus setting may contain quotes or '#' on purpose, so only an Incumbent setting is rejected.
+            boolean fatal = SettingNames.isKey(key) || SettingNames.isVariable(key);
+            describeDecoration(entry).ifPresent(cause -> report(entry, key, fatal, "the value of " + key + cause));
+        }
+    }
+
+    /** Only warns, because a secret may contain any characters. */
+    private void checkSecret(Entry entry) {
+        var problem = refersToUnsetVariable(entry.value())
+                ? Optional.of(" refers to a variable that is not set, so the reference itself is the secret, which"
+                        + " anyone can guess. Set the variable.")
+                : describeDecoration(entry);
+        problem.ifPresent(cause -> warn(entry, entry.key(), "the value of " + entry.key() + cause));
+    }
+
+    private boolean refersToUnsetVariable(String value) {
+        var reference = REFERENCE.matcher(value.strip());
+        return reference.matches() && !isDefined.test(reference.group(1));
+    }
+
+    private static Optional<String> describeRemark(Remark remark) {
+        return switch (remark) {
+            case NONE -> Optional.empty();
+            case EARLIER_MEANING ->
+                Optional.of(" is read as in a properties file, which differs from Docker Compose in quotes, '#',"
+                        + " '$', backslashes and trailing spaces. If the setting works, you can leave it. To read"
+                        + " the file as Compose does, write each value that must not change as 'exact value',"
+                        + " and add the line: " + DotEnvFile.DIRECTIVE);
+            case UNSET_VARIABLE ->
+                Optional.of(" refers to a variable that is not set. If '$' is part of the value, put the value in"
+                        + " single quotes.");
+            case INVALID ->
+                Optional.of(" has unbalanced quotes or an invalid ${...} expression, or requires a variable that is"
+                        + " not set. To use a value literally, put it in single quotes, and write a single quote in"
+                        + " it as \\'.");
+        };
+    }
+
+    private static Optional<String> describeDecoration(Entry entry) {
+        var stripped = TextFile.strip(entry.value());
+        if (QUOTED.matcher(stripped).matches()) {
+            return Optional.of(" begins and ends with quotes, which are part of the value."
+                    + " If they are not meant to be, remove them.");
+        }
+        if (INLINE_COMMENT.matcher(stripped).find()) {
+            return Optional.of(" includes the text after '#'. If that is a comment, move it to its own line.");
+        }
+        return SettingNames.isSecret(entry.key()) && !stripped.equals(entry.value())
+                ? Optional.of(" has leading or trailing whitespace, which becomes part of the value.")
+                : Optional.empty();
+    }
+
+    private void error(Entry entry, String name, String cause) {
+        report(entry, name, true, cause);
+    }
+
+    private void warn(Entry entry, String name, String cause) {
+        report(entry, name, false, cause);
+    }
+
+    private void report(Entry entry, String name, boolean fatal, String cause) {
+        var message = fatal
+                ? ConfigFile.errorMessage(file.path(), entry.lineNumber(), cause)
+                : "%s, line %d: %s".formatted(file.path(), entry.lineNumber(), cause);
+        problems.add(new Problem(name, fatal, message));
+    }
+}

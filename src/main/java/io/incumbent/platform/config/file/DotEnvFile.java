@@ -1,0 +1,107 @@
+package io.incumbent.platform.config.file;
+
+import io.incumbent.platform.config.SettingNames;
+import io.incumbent.platform.config.file.ConfigFile.Entry;
+import io.incumbent.platform.config.file.ConfigFile.Remark;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Reads a {@code .env} file like Docker Compose, without changing the meaning of a file that already works.
+ *
+ * <p>Earlier versions read these files as properties files, in which quotes, {@code #} and {@code $} are part of a
+ * password. Such a value keeps that meaning, unless the file is evidently written for Compose: it has the
+ * {@link #DIRECTIVE}, or a line that those versions rejected.
+ */
+final class DotEnvFile {
+
+    /** A comment, so that the file stays valid for other readers, such as systemd. */
+    static final String DIRECTIVE = "# syntax=compose";
+
+    private static final Pattern SETTING_LINE = Pattern.compile("\\s*(export\\s+)?([\\w.-]+)\\s*[=:]\\s*(.*)");
+    private static final Pattern QUOTED_OR_COMMENTED = Pattern.compile("([\"']).*\\1\\s*|.* #.*");
+    private static final Pattern NO_VALUE = Pattern.compile("\\h*(#.*|(export\\h+)?[\\w.-]*\\h*)");
+
+    /** Matches text in which every dollar sign starts a variable reference, and that has no backslash. */
+    private static final Pattern REFERENCES = Pattern.compile("(?:[^$\\\\]|\\$[{A-Za-z])*+");
+
+    /** The stricter form for secrets and free text, which also rules out quotes, comments and whitespace. */
+    private static final Pattern BRACED_REFERENCES = Pattern.compile("(?:[^$\\\\'\"#\\s]|\\$\\{\\w+(?:}|:[-?]))*+");
+
+    private DotEnvFile() {}
+
+    static List<Entry> parse(List<String> lines, Map<String, String> environment) {
+        boolean forCompose = lines.stream().anyMatch(line -> requiresCompose(line, environment));
+        var variables = new HashMap<String, String>();
+        var entries = new ArrayList<Entry>();
+        for (int start = 0; start < lines.size(); ) {
+            var rest = lines.subList(start, lines.size());
+            var assignment = Assignment.parse(
+                    rest, name -> Optional.ofNullable(environment.getOrDefault(name, variables.get(name))));
+            var entry = forCompose
+                    ? composeEntry(start + 1, rest, assignment)
+                    : compatibleEntry(start + 1, rest, assignment);
+            entry.ifPresent(entries::add);
+            entry.ifPresent(found -> variables.put(found.key(), found.value()));
+            start += entry.map(found -> found.lines().size()).orElse(1);
+        }
+        return entries;
+    }
+
+    /** Earlier versions did not check a line whose variable is also set in the environment. */
+    private static boolean requiresCompose(String line, Map<String, String> environment) {
+        var setting = SETTING_LINE.matcher(line);
+        if (!setting.matches() || environment.containsKey(setting.group(2))) {
+            return line.strip().equals(DIRECTIVE);
+        }
+        var name = setting.group(2);
+        return (SettingNames.isKey(name) || SettingNames.isVariable(name))
+                && (setting.group(1) != null
+                        || (!SettingNames.isLiteral(name)
+                                && QUOTED_OR_COMMENTED.matcher(setting.group(3)).matches()));
+    }
+
+    private static Optional<Entry> composeEntry(int lineNumber, List<String> rest, Optional<Assignment> assignment) {
+        if (assignment.isPresent()) {
+            var found = assignment.get();
+            var remark = found.usesUnsetVariable() ? Remark.UNSET_VARIABLE : Remark.NONE;
+            return Optional.of(new Entry(lineNumber, found.lines(), found.name(), found.value(), remark));
+        }
+        var line = rest.getFirst();
+        return NO_VALUE.matcher(line).matches()
+                ? Optional.empty()
+                : Optional.of(
+                        new Entry(lineNumber, List.of(line), ConfigFileCheck.intendedName(line), "", Remark.INVALID));
+    }
+
+    private static Optional<Entry> compatibleEntry(int lineNumber, List<String> rest, Optional<Assignment> assignment) {
+        try {
+            var property = ConfigFile.parseProperty(lineNumber, rest);
+            if (property.isEmpty()
+                    || assignment
+                            .filter(found -> supersedes(found, property.get()))
+                            .isEmpty()) {
+                return property.map(entry -> entry.withRemark(Remark.EARLIER_MEANING));
+            }
+        } catch (IllegalArgumentException _) {
+            // The line is not valid in a properties file, so it has no earlier meaning.
+        }
+        return composeEntry(lineNumber, rest, assignment);
+    }
+
+    /** Returns whether both readings of a line agree, or only that of Compose can have been intended. */
+    private static boolean supersedes(Assignment assignment, Entry property) {
+        if (!assignment.name().equals(property.key()) || assignment.value().equals(property.value())) {
+            return true;
+        }
+        var text = assignment.text();
+        return !assignment.usesUnsetVariable()
+                && (SettingNames.isLiteral(assignment.name())
+                        ? BRACED_REFERENCES.matcher(text).matches()
+                        : REFERENCES.matcher(text).matches());
+    }
+}

@@ -1,0 +1,72 @@
+package io.incumbent.platform.config.file;
+
+import io.incumbent.platform.config.SettingNames;
+import io.incumbent.platform.config.TextFile;
+import io.smallrye.config.ConfigSourceInterceptor;
+import io.smallrye.config.ConfigSourceInterceptorContext;
+import io.smallrye.config.ConfigSourceInterceptorFactory;
+import io.smallrye.config.ConfigValue;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes the invisible characters that editors leave in a configuration file: a UTF-8 byte order mark, which SmallRye
+ * Config treats as part of the first key, and whitespace around a value. An environment variable is trimmed only
+ * if it ends with the carriage return of a Windows file. Registered in {@code META-INF/services}.
+ */
+public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
+
+    /** Runs directly on the sources, so that profiles, aliases and expressions all see the corrected keys. */
+    private static final int PRIORITY = 100;
+
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    @Override
+    public ConfigSourceInterceptor getInterceptor(ConfigSourceInterceptorContext context) {
+        return new Interceptor();
+    }
+
+    @Override
+    public OptionalInt getPriority() {
+        return OptionalInt.of(PRIORITY);
+    }
+
+    static String withoutByteOrderMark(String key) {
+        return key.startsWith(BYTE_ORDER_MARK) ? key.substring(1) : key;
+    }
+
+    private static final class Interceptor implements ConfigSourceInterceptor {
+
+        @Override
+        public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
+            var value = context.proceed(name);
+            var marked = context.proceed(BYTE_ORDER_MARK + name);
+            if (marked != null
+                    && isFromFile(marked)
+                    && (value == null || marked.getSourceOrdinal() > value.getSourceOrdinal())) {
+                value = marked.withName(name);
+            }
+            if (value == null || value.getValue() == null) {
+                return value;
+            }
+            var text = value.getValue();
+            var stripped = isFromFile(value) ? TextFile.strip(text) : text.endsWith("\r") ? text.stripTrailing() : text;
+            return stripped.equals(text) || SettingNames.isLiteral(name) ? value : value.withValue(stripped);
+        }
+
+        @Override
+        public Iterator<String> iterateNames(ConfigSourceInterceptorContext context) {
+            var names = new LinkedHashSet<String>();
+            context.iterateNames().forEachRemaining(name -> names.add(withoutByteOrderMark(name)));
+            names.remove("");
+            return names.iterator();
+        }
+
+        private static boolean isFromFile(ConfigValue value) {
+            return value.getValue() != null
+                    && String.valueOf(value.getSourceName()).contains("[source=file:");
+        }
+    }
+}

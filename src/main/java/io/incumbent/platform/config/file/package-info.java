@@ -1,0 +1,5 @@
+/**
+ * Reads and checks the configuration files before Quarkus starts. Start with {@code ConfigFiles}. {@code Assignment}
+ * and {@code Interpolation} parse the syntax of Docker Compose's {@code .env} files.
+ */
+package io.incumbent.platform.config.file;

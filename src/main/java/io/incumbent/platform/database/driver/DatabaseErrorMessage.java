@@ -1,0 +1,172 @@
+package io.incumbent.platform.database.driver;
+
+import static java.util.stream.Collectors.joining;
+
+import io.incumbent.platform.config.DataSourceUrl;
+import io.incumbent.platform.logging.Causes;
+import io.incumbent.platform.logging.Diagnosis;
+import io.incumbent.platform.logging.FailureKind;
+import io.incumbent.platform.logging.FailureMessage;
+import io.incumbent.platform.logging.LogText;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.config.Config;
+import org.postgresql.util.PSQLState;
+
+/** Formats a database error as one line with advice, the relevant setting and the server's message. */
+@Singleton
+public final class DatabaseErrorMessage implements FailureMessage {
+
+    private static final String INVALID_URL = "(invalid)";
+
+    private final DatabaseConfig config;
+
+    private final List<DataSourceUrl> urlsInService;
+    private final DataSourceUrl setupUrl;
+
+    @Inject
+    DatabaseErrorMessage(DatabaseConfig config, Config settings) {
+        this.config = config;
+        this.urlsInService = DataSourceUrl.IN_SERVICE.stream()
+                .map(name -> DataSourceUrl.of(settings, name))
+                .distinct()
+                .toList();
+        this.setupUrl = DataSourceUrl.of(settings, "setup");
+    }
+
+    /** Creates the messages for data sources that all use {@code incumbent.database.url}. */
+    public DatabaseErrorMessage(DatabaseConfig config) {
+        this.config = config;
+        this.setupUrl = new DataSourceUrl(DataSourceUrl.MAIN_KEY, config.url());
+        this.urlsInService = List.of(setupUrl);
+    }
+
+    @Override
+    public FailureKind kind(Throwable error) {
+        return PostgresFailure.of(error);
+    }
+
+    /** Returns a message that never contains a password. */
+    @Override
+    public Diagnosis explain(Throwable error) {
+        var sqlError = PostgresFailure.innermostSqlError(error);
+        var kind = PostgresFailure.of(error);
+        var advice = LoginError.find(error)
+                .map(login -> login.advice() + ".")
+                .or(() -> PostgresSslFactory.NAMES.advice(error))
+                .orElse(kind.advice + ".");
+        var message = explain(kind, advice, describeCause(error), urlsOf(error));
+        return sqlError.map(SQLException::getSQLState)
+                .map(state -> message.with("state", state).withPublicDetails(" (state=" + state + ")"))
+                .orElse(message);
+    }
+
+    /** Explains a problem of a known kind, such as one that the schema validation found. */
+    public Diagnosis explain(PostgresFailure kind, String problem) {
+        return explain(kind, kind.advice + ".", problem, urlsInService);
+    }
+
+    private Diagnosis explain(PostgresFailure kind, String advice, String problem, List<DataSourceUrl> urls) {
+        var setting = relevantSetting(kind, urls);
+        // The details contain hostnames, usernames and database names, which only operators may see.
+        return Diagnosis.ofRetried(kind.summary + ".", advice)
+                .with("key", setting.key())
+                .with("value", setting.value())
+                .withQuoted("error", problem)
+                .withPublicDetails("");
+    }
+
+    /**
+     * Returns whether the error may resolve without intervention; see {@link SqlStates#isTransient}. This includes an
+     * unknown host, because its DNS record may appear later.
+     */
+    public boolean isTransient(Throwable error) {
+        var kind = PostgresFailure.of(error);
+        return kind == PostgresFailure.HOST_UNKNOWN
+                || kind == PostgresFailure.TIMEOUT
+                || PostgresFailure.innermostSqlError(error)
+                        .filter(SqlStates::isTransient)
+                        .isPresent();
+    }
+
+    private record Setting(String key, String value) {}
+
+    /** Returns the URL of a failed login. Other errors, such as timeouts, do not show which URL was used. */
+    private List<DataSourceUrl> urlsOf(Throwable error) {
+        return LoginDriver.failedUrl(error)
+                .flatMap(failed -> Stream.concat(urlsInService.stream(), Stream.of(setupUrl))
+                        .filter(url -> url.value().equals(failed))
+                        .findFirst())
+                .map(List::of)
+                .orElse(urlsInService);
+    }
+
+    private Setting relevantSetting(PostgresFailure kind, List<DataSourceUrl> urls) {
+        return switch (kind) {
+            case PASSWORD_MISSING -> new Setting("incumbent.database.password", "(none)");
+            case PASSWORD_REFUSED -> hasParameter(urls, "password") ? urlSetting(urls) : passwordSetting();
+            case USER_REFUSED, RIGHTS_MISSING, ROW_SECURITY, TABLES_MISSING, SCHEMA_MISSING ->
+                hasParameter(urls, "user") ? urlSetting(urls) : userSetting();
+            default -> urlSetting(urls);
+        };
+    }
+
+    private Setting passwordSetting() {
+        return config.passwordFile()
+                .map(file -> new Setting(DatabaseCredentials.PASSWORD_FILE, file))
+                .orElse(new Setting("incumbent.database.password", "(hidden)"));
+    }
+
+    private Setting userSetting() {
+        return config.usernameFile()
+                .map(file -> new Setting(DatabaseCredentials.USERNAME_FILE, file))
+                .orElse(new Setting("incumbent.database.username", config.username()));
+    }
+
+    private static boolean hasParameter(List<DataSourceUrl> urls, String name) {
+        return urls.stream().anyMatch(url -> PostgresUri.hasParameter(jdbcUrl(url), name));
+    }
+
+    private static Setting urlSetting(List<DataSourceUrl> urls) {
+        // In the JDBC form, the credentials are parameters, so they are removed whichever characters they contain.
+        return new Setting(
+                urls.stream().map(DataSourceUrl::key).collect(joining(",")),
+                urls.stream()
+                        .map(url -> LogText.withoutParameters(jdbcUrl(url)))
+                        .collect(joining(",")));
+    }
+
+    /** A URL that overrides the one of a single data source is not validated at startup. */
+    private static String jdbcUrl(DataSourceUrl url) {
+        try {
+            var jdbcUrl = PostgresUri.toJdbcUrl(url.value());
+            return jdbcUrl.startsWith("jdbc:postgresql:") ? jdbcUrl : INVALID_URL;
+        } catch (IllegalArgumentException _) {
+            return INVALID_URL;
+        }
+    }
+
+    /** Describes the innermost SQL error, or the root cause if there is none. Wrapper exceptions are ignored. */
+    private static String describeCause(Throwable error) {
+        var sqlError = PostgresFailure.innermostSqlError(error);
+        var innermost = sqlError.map(DatabaseErrorMessage::unwrapUnexpectedError)
+                .orElseGet(() -> Causes.of(error).reduce(error, (outer, inner) -> inner));
+        var message = Optional.ofNullable(innermost.getMessage())
+                .orElse(innermost.getClass().getSimpleName());
+        return LogText.detail(message.lines().findFirst().orElse("")).replace('"', '\'');
+    }
+
+    /**
+     * Returns the cause of an "unexpected error" from the driver, whose own message is only "Something unusual has
+     * occurred". Other errors are returned unchanged.
+     */
+    private static Throwable unwrapUnexpectedError(SQLException error) {
+        return PSQLState.UNEXPECTED_ERROR.getState().equals(error.getSQLState())
+                ? Optional.ofNullable(error.getCause()).orElse(error)
+                : error;
+    }
+}

@@ -1,0 +1,193 @@
+package io.incumbent.platform.database.driver;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.postgresql.PGProperty.CHANNEL_BINDING;
+import static org.postgresql.PGProperty.PREPARE_THRESHOLD;
+import static org.postgresql.PGProperty.REQUIRE_AUTH;
+import static org.postgresql.PGProperty.SSL_CERT;
+import static org.postgresql.PGProperty.SSL_FACTORY;
+import static org.postgresql.PGProperty.SSL_KEY;
+import static org.postgresql.PGProperty.SSL_MODE;
+import static org.postgresql.PGProperty.SSL_ROOT_CERT;
+
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.postgresql.Driver;
+import org.postgresql.PGProperty;
+import org.postgresql.jdbc.SslMode;
+
+/**
+ * The result of merging a URL with the driver properties of a data source, which the Helm chart uses for TLS.
+ *
+ * <p>The URL takes precedence, with one exception. Platforms put {@code sslmode=require} or {@code prefer} into URLs
+ * that users cannot edit, so these modes are raised to what a CA or the driver properties call for. An explicit
+ * opt-out, such as {@code sslmode=disable}, is respected and reported by {@link #conflicts}.
+ */
+final class LoginSettings {
+
+    static final String INVALID_URL = "invalid PostgreSQL URL";
+
+    /** The driver property that is present if {@code incumbent.database.ignore-url-credentials} is set. */
+    static final String IGNORE_URL_CREDENTIALS = "incumbent.ignoreUrlCredentials";
+
+    /**
+     * The driver's defaults, which override a URL that was written for another application. With other values, the
+     * statements of one round trip would be neither one transaction nor durable.
+     */
+    private static final String SINGLE_ROUND_TRIPS = "stringtype=varchar&preferQueryMode=extended";
+
+    private final String jdbcUrl;
+    private final Properties defaults;
+    private final Properties properties;
+    private final SslMode mode;
+
+    /** @throws SQLException if the URL or the TLS mode is invalid */
+    LoginSettings(String url, Properties defaults) throws SQLException {
+        this(url, defaults, PostgresSslFactory.defaultFile("root.crt"));
+    }
+
+    /** @param defaultCa the file that libpq reads if {@code sslrootcert} is not set */
+    LoginSettings(String url, Properties defaults, Path defaultCa) throws SQLException {
+        try {
+            this.jdbcUrl = withoutIgnoredCredentials(PostgresUri.toJdbcUrl(url), defaults);
+        } catch (IllegalArgumentException e) {
+            throw new SQLException(INVALID_URL + ": " + e.getMessage(), SqlStates.UNABLE_TO_CONNECT, e);
+        }
+        var merged = Driver.parseURL(jdbcUrl, defaults);
+        if (merged == null) {
+            throw new SQLException(INVALID_URL, SqlStates.UNABLE_TO_CONNECT);
+        }
+        this.defaults = defaults;
+        this.properties = merged;
+        var requested = SslMode.of(merged);
+        boolean usesDefaultCa = requested == SslMode.REQUIRE && PostgresUri.isUri(url) && Files.exists(defaultCa);
+        this.mode = raise(requested, usesDefaultCa);
+        if (mode != requested) {
+            SSL_MODE.set(properties, mode.value);
+        }
+    }
+
+    /**
+     * Removes the user and the password on request. The client certificate is removed only if the properties provide
+     * another one, because a server can require a certificate that all users share.
+     */
+    private static String withoutIgnoredCredentials(String jdbcUrl, Properties defaults) {
+        if (defaults.getProperty(IGNORE_URL_CREDENTIALS) == null) {
+            return jdbcUrl;
+        }
+        var names = SSL_KEY.isPresent(defaults) ? "user|password|sslcert|sslkey|sslpassword" : "user|password";
+        return jdbcUrl.replaceAll("(?<=[?&])(" + names + ")=[^&]*&?", "");
+    }
+
+    private SslMode raise(SslMode requested, boolean usesDefaultCa) throws SQLException {
+        if (requested == SslMode.DISABLE || requested.verifyCertificate() || hasCustomFactory()) {
+            return requested;
+        }
+        var modes = new ArrayList<>(List.of(requested));
+        if (SSL_MODE.isPresent(defaults)) {
+            modes.add(SslMode.of(defaults));
+        }
+        if (isSet(SSL_ROOT_CERT) || usesDefaultCa) {
+            modes.add(
+                    value(SSL_ROOT_CERT).equals(PostgresSslFactory.SYSTEM_CAS)
+                            ? SslMode.VERIFY_FULL
+                            : SslMode.VERIFY_CA);
+        }
+        return Collections.max(modes);
+    }
+
+    /** Returns all driver properties, including the credentials. */
+    Properties properties() {
+        return properties;
+    }
+
+    /** Returns the protection that the connection actually gets. */
+    SslMode protection() {
+        return mode.verifyCertificate() && acceptsAnyCertificate() ? SslMode.REQUIRE : mode;
+    }
+
+    /**
+     * Returns the URL for the driver. It has no credentials, because libraries may log it. It has the TLS settings that
+     * are in effect, because the driver prefers the URL to the properties, and reports only the URL in its metadata.
+     * Named prepared statements are off until {@code PoolerCheck} has found that the connection is direct. A threshold
+     * of -1 counts as 1, because it would split round trips.
+     */
+    String address() throws SQLException {
+        var parts = jdbcUrl.split("\\?", 2);
+        var kept = Stream.of(parts.length > 1 ? parts[1].split("&") : new String[0])
+                .filter(parameter -> isReadByDriver(parameter.split("=", 2)[0]))
+                .filter(parameter ->
+                        !parameter.matches("(user|password|sslpassword|sslmode|sslfactory|prepareThreshold)=.*"));
+        var tls = Stream.of(SSL_MODE, SSL_FACTORY)
+                .filter(this::isSet)
+                .map(property -> property.getName() + "=" + URLEncoder.encode(value(property), UTF_8));
+        var query = String.join("&", Stream.concat(kept, tls).toList());
+        return "%s?%s&%s&prepareThreshold=0&%s=%d"
+                .formatted(
+                        parts[0],
+                        query,
+                        SINGLE_ROUND_TRIPS,
+                        LoginDriver.DIRECT_THRESHOLD,
+                        Math.abs(PREPARE_THRESHOLD.getInt(properties)));
+    }
+
+    /** Any other name may be the rest of a password that contains an ampersand. */
+    private static boolean isReadByDriver(String name) {
+        return PGProperty.forName(name) != null || name.matches("(?i)host|port|dbname");
+    }
+
+    /**
+     * Returns a warning for each security setting that another one overrides.
+     *
+     * @param urlKey the name of the setting that contains the URL
+     */
+    List<String> conflicts(String urlKey) throws SQLException {
+        var warnings = new ArrayList<String>();
+        if (SSL_MODE.isPresent(defaults) && mode.compareTo(SslMode.of(defaults)) < 0) {
+            warnings.add(("sslmode=%s in %s overrides the driver property sslmode=%s (in the Helm chart,"
+                            + " stores.tls.database.mode). Remove sslmode from the URL.")
+                    .formatted(mode.value, urlKey, SslMode.of(defaults).value));
+        }
+        for (var property : List.of(SSL_ROOT_CERT, SSL_CERT, SSL_KEY, CHANNEL_BINDING, REQUIRE_AUTH)) {
+            if (property.isPresent(defaults) && !value(property).equals(property.getOrDefault(defaults))) {
+                warnings.add("%s in %s overrides the driver property %s=%s. Set it in only one place."
+                        .formatted(property.getName(), urlKey, property.getName(), property.getOrDefault(defaults)));
+            }
+        }
+        var unused = new ArrayList<String>();
+        Stream.of(SSL_ROOT_CERT, SSL_CERT, SSL_KEY).filter(this::isSet).forEach(file -> unused.add(file.getName()));
+        if (mode != protection()) {
+            unused.add("sslmode=" + mode.value);
+        }
+        if (!unused.isEmpty() && (mode == SslMode.DISABLE || hasCustomFactory())) {
+            var cause = mode == SslMode.DISABLE ? "sslmode=disable" : "sslfactory";
+            warnings.add("%s overrides %s for %s. Remove %s to verify the server."
+                    .formatted(cause, String.join(", ", unused), urlKey, cause));
+        }
+        return warnings;
+    }
+
+    boolean isSet(PGProperty property) {
+        return !value(property).isEmpty();
+    }
+
+    private String value(PGProperty property) {
+        return properties.getProperty(property.getName(), "");
+    }
+
+    /** Returns whether the user chose a socket factory that does not read the certificate files. */
+    private boolean hasCustomFactory() {
+        return isSet(SSL_FACTORY) && !value(SSL_FACTORY).endsWith(".LibPQFactory");
+    }
+
+    private boolean acceptsAnyCertificate() {
+        return value(SSL_FACTORY).endsWith(".NonValidatingFactory");
+    }
+}

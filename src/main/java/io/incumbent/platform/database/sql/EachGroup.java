@@ -1,0 +1,91 @@
+package io.incumbent.platform.database.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a query that is written for one group on many groups in a single statement, as a lateral subquery. The list of
+ * all groups therefore uses the same SQL as the status of each group, and cannot disagree with it.
+ *
+ * @param terms a term for each group name, which the query can refer to as {@link Column#TERM}
+ */
+public record EachGroup(Map<String, Long> terms) {
+
+    /** The estimated cost grows with the number of groups, and JIT compilation would take longer than the query. */
+    private static final String TEMPLATE = """
+            SELECT set_config('jit', 'off', true) FOR KEY SHARE;
+            SELECT each_group.each_name, q.*
+              FROM (SELECT) route, unnest(?::text[], ?::bigint[]) AS each_group (each_name, each_term), LATERAL (%s) q
+               FOR KEY SHARE OF route""";
+
+    /** Bind one of these to a parameter whose value differs between the groups. */
+    public enum Column {
+        NAME("each_name"),
+        TERM("each_term"),
+        NEXT_TERM("(each_term + 1)");
+
+        private final String expression;
+
+        Column(String expression) {
+            this.expression = expression;
+        }
+    }
+
+    /** Selects groups for a query that needs no term. */
+    public static EachGroup named(Collection<String> names) {
+        return new EachGroup(names.stream().collect(Collectors.toMap(name -> name, _ -> 0L)));
+    }
+
+    /** Returns the rows of each group that has any, in the order of the query. */
+    public <T> Map<String, List<T>> query(Connection connection, SqlStatement query, Sql.RowMapper<T> mapper)
+            throws SQLException {
+        var subquery = Subquery.of(query);
+        var values = new ArrayList<@Nullable Object>();
+        values.add(terms.keySet().toArray(String[]::new));
+        values.add(terms.values().stream().mapToLong(Long::longValue).toArray());
+        values.addAll(subquery.values());
+        var sql = TEMPLATE.formatted(subquery.text());
+        // The best plan depends on the number of groups.
+        var request = new Sql.Request(sql, values, /* cached= */ false, /* indivisible= */ true);
+        return Sql.query(
+                        connection,
+                        request,
+                        row -> Map.entry(row.getString("each_name"), mapper.read(row)),
+                        0,
+                        List.of())
+                .stream()
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+    }
+
+    /**
+     * A query in which each {@link Column} parameter refers to the outer query. For example,
+     * {@code group_name = :group_name LIMIT :limit} becomes {@code group_name = each_name LIMIT ?}.
+     *
+     * @param values the values of the other parameters, which never become part of the text
+     */
+    private record Subquery(String text, List<@Nullable Object> values) {
+
+        static Subquery of(SqlStatement query) {
+            var fragments = query.fragments().iterator();
+            var text = new StringBuilder(fragments.next());
+            var values = new ArrayList<@Nullable Object>();
+            for (var value : query.boundValues()) {
+                if (value instanceof Column column) {
+                    text.append(column.expression);
+                } else {
+                    text.append('?');
+                    values.add(value);
+                }
+                text.append(fragments.next());
+            }
+            return new Subquery(text.toString(), values);
+        }
+    }
+}

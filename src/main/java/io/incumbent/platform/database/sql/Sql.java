@@ -1,0 +1,199 @@
+package io.incumbent.platform.database.sql;
+
+import io.incumbent.platform.database.waits.ReplicationWaits;
+import io.incumbent.platform.database.waits.TransactionTimeouts;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGStatement;
+import org.postgresql.util.PGobject;
+
+/**
+ * Runs short SQL with at most three positional parameters. Everything else, including every change to rows, is a
+ * {@link SqlStatement}. Statements that are separated by semicolons are sent in a single round trip.
+ *
+ * <p>An empty {@code Optional} is bound as null, a {@code Duration} as milliseconds, and an array as an SQL array.
+ */
+public final class Sql {
+    private static final Map<Class<?>, String> SQL_ELEMENT_TYPES = Map.of(UUID[].class, "uuid", String[].class, "text");
+
+    private Sql() {}
+
+    /** Maps the current row of a result set to a value. */
+    @FunctionalInterface
+    public interface RowMapper<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    /** Processes the current row of a result set. */
+    @FunctionalInterface
+    public interface RowConsumer {
+        void accept(ResultSet row) throws SQLException;
+    }
+
+    /** Receives the rows of the statement at a position in a round trip, counting from zero. */
+    record Listener(int position, RowConsumer rows) {}
+
+    /** Extracts the value of one column from an item. */
+    @FunctionalInterface
+    public interface ColumnExtractor<T> {
+        @Nullable
+        Object extract(T item);
+    }
+
+    /**
+     * The SQL of one round trip.
+     *
+     * @param cached whether the SQL may be prepared under a name
+     * @param indivisible whether the driver must not split its statements into several round trips
+     */
+    record Request(String sql, List<@Nullable Object> values, boolean cached, boolean indivisible) {
+
+        Request(String sql, @Nullable Object[] values, boolean cached, boolean indivisible) {
+            this(sql, Arrays.<@Nullable Object>asList(values), cached, indivisible);
+        }
+
+        private Request precededBy(TransactionTimeouts timeouts, boolean autoCommit) {
+            var allValues = new ArrayList<@Nullable Object>(timeouts.values());
+            allValues.addAll(values);
+            return new Request(TransactionTimeouts.SQL + ";\n" + sql, allValues, cached, indivisible || autoCommit);
+        }
+    }
+
+    @FunctionalInterface
+    private interface ResultReader<T> {
+        T read(Statement executed) throws SQLException;
+    }
+
+    /** Executes the SQL and returns the update count of its first statement, or -1 if that statement is a query. */
+    public static int execute(Connection connection, String sql, Object... values) throws SQLException {
+        return execute(connection, new Request(sql, values, true, false));
+    }
+
+    static int execute(Connection connection, Request request) throws SQLException {
+        return send(connection, request, Statement::getUpdateCount);
+    }
+
+    /** Executes the SQL and returns the rows of its last query. */
+    public static <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... values)
+            throws SQLException {
+        return query(connection, new Request(sql, values, true, false), mapper, 0, List.of());
+    }
+
+    /** @param ignoredQueries the number of queries at the end of the statement whose rows are not wanted */
+    static <T> List<T> query(
+            Connection connection, Request request, RowMapper<T> mapper, int ignoredQueries, List<Listener> listeners)
+            throws SQLException {
+        return send(connection, request, statement -> {
+            var results = new ArrayList<ResultSet>();
+            boolean isQuery = statement.getUpdateCount() < 0;
+            for (int position = 0; isQuery || statement.getUpdateCount() >= 0; position++) {
+                if (isQuery) {
+                    results.add(statement.getResultSet());
+                    for (var listener : listeners) {
+                        while (listener.position() == position
+                                && results.getLast().next()) {
+                            listener.rows().accept(results.getLast());
+                        }
+                    }
+                }
+                isQuery = statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
+            }
+            var rows = new ArrayList<T>();
+            int wanted = results.size() - 1 - ignoredQueries;
+            while (wanted >= 0 && results.get(wanted).next()) {
+                rows.add(mapper.read(results.get(wanted)));
+            }
+            return rows;
+        });
+    }
+
+    public static <T> Optional<T> queryFirst(Connection connection, String sql, RowMapper<T> mapper, Object... values)
+            throws SQLException {
+        return query(connection, sql, mapper, values).stream().findFirst();
+    }
+
+    /** Returns the first row of a query that always produces one. */
+    public static <T> T queryOne(Connection connection, String sql, RowMapper<T> mapper, Object... values)
+            throws SQLException {
+        return query(connection, sql, mapper, values).getFirst();
+    }
+
+    /**
+     * Collects one value per item into an array parameter for {@code unnest}. If all values are null, the array is
+     * empty to save bandwidth, because {@code unnest} pads shorter arrays with nulls.
+     */
+    public static <T> Object column(List<T> items, IntFunction<Object[]> newArray, ColumnExtractor<T> extractor) {
+        @Nullable Object[] column = newArray.apply(items.size());
+        boolean hasValue = false;
+        for (int i = 0; i < column.length; i++) {
+            column[i] = extractor.extract(items.get(i));
+            hasValue |= column[i] != null;
+        }
+        return hasValue ? column : newArray.apply(0);
+    }
+
+    public static Optional<String> optionalString(ResultSet row, String column) throws SQLException {
+        return Optional.ofNullable(row.getString(column));
+    }
+
+    public static Optional<Instant> optionalInstant(ResultSet row, String column) throws SQLException {
+        return Optional.ofNullable(row.getObject(column, OffsetDateTime.class)).map(OffsetDateTime::toInstant);
+    }
+
+    private static <T> T send(Connection connection, Request request, ResultReader<T> reader) throws SQLException {
+        var timeouts = TransactionTimeouts.neededBefore(connection, request.sql());
+        var complete = timeouts.isPresent() ? request.precededBy(timeouts.get(), connection.getAutoCommit()) : request;
+        try (var statement = connection.prepareStatement(complete.sql())) {
+            if (!complete.cached()) {
+                statement.unwrap(PGStatement.class).setPrepareThreshold(0);
+            }
+            for (int i = 0; i < complete.values().size(); i++) {
+                var value = toJdbcValue(connection, complete.values().get(i));
+                statement.setObject(i + 1, value == null && complete.indivisible() ? typedNull() : value);
+            }
+            statement.execute();
+            ReplicationWaits.requireNotCanceled(statement);
+            if (timeouts.isPresent()) {
+                statement.getMoreResults();
+            }
+            return reader.read(statement);
+        }
+    }
+
+    /**
+     * If a null has no type, the driver describes the statement, and from then on sends it in a round trip of its own.
+     * In autocommit mode, that is also a transaction of its own. The type {@code unknown} prevents that, and still lets
+     * the server infer the real type.
+     */
+    private static PGobject typedNull() {
+        var value = new PGobject();
+        value.setType("unknown");
+        return value;
+    }
+
+    private static @Nullable Object toJdbcValue(Connection connection, @Nullable Object value) throws SQLException {
+        return switch (value) {
+            case Optional<?> optional -> toJdbcValue(connection, optional.orElse(null));
+            case Duration duration -> duration.toMillis();
+            case Instant instant -> instant.atOffset(ZoneOffset.UTC);
+            case Object[] array
+            when SQL_ELEMENT_TYPES.containsKey(array.getClass()) ->
+                connection.createArrayOf(SQL_ELEMENT_TYPES.get(array.getClass()), array);
+            case null, default -> value;
+        };
+    }
+}

@@ -1,0 +1,299 @@
+package io.incumbent.platform.database.sql;
+
+import io.incumbent.platform.config.Resources;
+import io.incumbent.platform.database.waits.ReplicationWaits;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Immutable SQL with named parameters, such as {@code :group_name}. Keep it in a private constant, so that it is parsed
+ * only once and {@code SqlStatementsTest} can check how it is bound. Values are converted as described in {@link Sql}.
+ *
+ * <p>A statement that inserts, updates or deletes rows makes its transaction commit durably, whatever the server's
+ * default is, unless it is marked {@link #expendable}.
+ */
+public final class SqlStatement {
+
+    /** Matches a parameter, and everything in which a colon does not start one. */
+    private static final Pattern TOKEN = Pattern.compile("""
+              (?<verbatim> :: | \\b[Ee]'(?:[^'\\\\]++|\\\\.|'')*+' | '[^']*+' | "[^"]*+"
+                         | (?<!\\w)(?<tag>\\$\\w*\\$) .*? \\k<tag> )
+            | (?<lineComment> ^\\h*--[^\\n]*\\n | \\h*--[^\\n]* )
+            | /\\* (?<blockComment>.*?) \\*/
+            | (?<![\\w)]) : (?<parameter>[A-Za-z_]\\w*)
+            | (?<separator>;)
+            | [?'"] | /\\* | (?<!\\w)\\$
+            """, Pattern.COMMENTS | Pattern.DOTALL | Pattern.MULTILINE);
+
+    private static final Pattern WRITE =
+            Pattern.compile("(?i)\\b(?:INSERT\\s+INTO|DELETE\\s+FROM|MERGE\\s+INTO|UPDATE(?:\\s+\\S+){1,3}\\s+SET)\\b");
+
+    /**
+     * With {@code synchronous_commit = off}, the server responds before the commit is on disk. With {@code local}, a
+     * synchronous replica may not have it. Stricter settings are left unchanged. The setting is read at commit and ends
+     * with the transaction, so this also works behind a pooler. The locking clause routes it to the primary.
+     */
+    private static final String REQUIRE_DURABLE_COMMIT = """
+            SELECT set_config('synchronous_commit', 'on', true)
+             WHERE current_setting('synchronous_commit') IN ('off', 'local') FOR KEY SHARE""";
+
+    /**
+     * A plan that was chosen while a table was small would scan all of it, so sequential scans are ruled out. The
+     * locking clause routes the settings to the primary.
+     */
+    private static final SqlStatement USE_GENERIC_PLANS = SqlStatement.of("""
+            SELECT set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true),
+                   set_config('jit', 'off', true) FOR KEY SHARE""");
+
+    private enum Option {
+        UNCACHED,
+        DURABLE,
+        COMMITS
+    }
+
+    private final String text;
+
+    /** The name of each placeholder in the text. A name appears once for every use. */
+    private final List<String> names;
+
+    /** The value of each placeholder, or null if it is not bound yet. */
+    private final @Nullable Object[] values;
+
+    private final Set<Option> options;
+    private final int statementCount;
+    private final List<Sql.Listener> listeners;
+
+    private SqlStatement(
+            String text,
+            List<String> names,
+            @Nullable Object[] values,
+            Set<Option> options,
+            int statementCount,
+            List<Sql.Listener> listeners) {
+        this.text = text;
+        this.names = names;
+        this.values = values;
+        this.options = options;
+        this.statementCount = statementCount;
+        this.listeners = listeners;
+    }
+
+    /** Parses one statement, or several that are separated by semicolons. Comments are not sent to the server. */
+    public static SqlStatement of(String sql) {
+        var names = new ArrayList<String>();
+        var text = TOKEN.matcher(sql).replaceAll(token -> {
+            if (token.group("parameter") != null) {
+                names.add(token.group("parameter"));
+                return "?";
+            } else if (token.group("verbatim") != null || token.group("separator") != null) {
+                return Matcher.quoteReplacement(token.group());
+            } else if (token.group("lineComment") != null) {
+                return "";
+            } else if (token.group("blockComment") != null
+                    && !token.group("blockComment").contains("/*")) {
+                return " ";
+            }
+            throw new IllegalArgumentException(
+                    "positional parameter, unclosed quote, or unclosed or nested comment at: "
+                            + sql.substring(token.start()));
+        });
+        text = text.strip().replaceFirst(";$", "");
+        long separators = TOKEN.matcher(text)
+                .results()
+                .filter(token -> token.group().equals(";"))
+                .count();
+        return new SqlStatement(
+                text,
+                List.copyOf(names),
+                new Object[names.size()],
+                WRITE.matcher(text).find() ? Set.of(Option.DURABLE) : Set.of(),
+                Math.toIntExact(separators + 1),
+                List.of());
+    }
+
+    /** Parses the statement that follows the line {@code -- name: <name>} in a file of the resource directory sql. */
+    public static SqlStatement load(String file, String name) {
+        return of(source(file, name));
+    }
+
+    /** Returns the text that {@link #load} would parse, including its comments. */
+    public static String source(String file, String name) {
+        var sections = Arrays.stream(Resources.readString("/sql/" + file).split("(?m)^-- name: "))
+                .filter(section -> section.lines().limit(1).anyMatch(name::equals))
+                .toList();
+        if (sections.size() != 1) {
+            throw new IllegalArgumentException(file + " has " + sections.size() + " statements named " + name);
+        }
+        return sections.getFirst().substring(name.length());
+    }
+
+    /**
+     * Returns a copy that is never prepared under a name. PostgreSQL plans each execution for its actual values, so it
+     * can drop a filter such as {@code :source IS NULL OR source = :source} and use a partial index.
+     */
+    public SqlStatement uncached() {
+        return withOptions(optionsPlus(Set.of(Option.UNCACHED)));
+    }
+
+    /**
+     * Returns a copy that PostgreSQL plans once for all values, as it then does for the rest of the transaction. Use it
+     * for a frequent query that finds its rows by index, if planning takes longer than running it. It must be
+     * completely bound.
+     */
+    public SqlStatement withGenericPlan() {
+        return USE_GENERIC_PLANS.then(this);
+    }
+
+    /** Returns a copy that does not require a durable commit. No guarantee may depend on what it writes. */
+    public SqlStatement expendable() {
+        var remaining = new HashSet<>(options);
+        remaining.remove(Option.DURABLE);
+        return withOptions(remaining);
+    }
+
+    /** Returns a copy that commits the connection's open transaction at the end of the same round trip. */
+    public SqlStatement thenCommit() {
+        return withOptions(optionsPlus(Set.of(Option.COMMITS)));
+    }
+
+    /**
+     * Returns a copy that passes the rows of its last statement to the consumer, even if other statements are appended.
+     * That happens once the whole round trip has succeeded, in {@link #query} or {@link #run}.
+     */
+    public SqlStatement onEachRow(Sql.RowConsumer consumer) {
+        var all = new ArrayList<>(listeners);
+        all.add(new Sql.Listener(statementCount - 1, consumer));
+        return new SqlStatement(text, names, values, options, statementCount, all);
+    }
+
+    private SqlStatement withOptions(Set<Option> newOptions) {
+        return new SqlStatement(text, names, values, newOptions, statementCount, listeners);
+    }
+
+    private Set<Option> optionsPlus(Set<Option> additional) {
+        var all = EnumSet.noneOf(Option.class);
+        all.addAll(options);
+        all.addAll(additional);
+        return all;
+    }
+
+    /** Returns a copy in which every use of the parameter is bound to the value. */
+    public SqlStatement with(String name, Object value) {
+        int first = names.indexOf(name);
+        if (first < 0 || values[first] != null) {
+            throw new IllegalArgumentException("parameter :" + name + " is unused or already bound in: " + text);
+        }
+        var bound = values.clone();
+        for (int i = first; i < bound.length; i++) {
+            if (names.get(i).equals(name)) {
+                bound[i] = value;
+            }
+        }
+        return new SqlStatement(text, names, bound, options, statementCount, listeners);
+    }
+
+    /**
+     * Appends a statement that is sent in the same round trip. Both must be completely bound.
+     *
+     * <p>In autocommit mode, they form one transaction if they include a durable write or have no null value.
+     */
+    public SqlStatement then(SqlStatement next) {
+        var allValues = Arrays.copyOf(boundValues(), values.length + next.values.length);
+        System.arraycopy(next.boundValues(), 0, allValues, values.length, next.values.length);
+        var allListeners = new ArrayList<>(listeners);
+        for (var listener : next.listeners) {
+            allListeners.add(new Sql.Listener(statementCount + listener.position(), listener.rows()));
+        }
+        return new SqlStatement(
+                text + ";\n" + next.text,
+                List.of(),
+                allValues,
+                optionsPlus(next.options),
+                statementCount + next.statementCount,
+                allListeners);
+    }
+
+    /** Returns the update count of the first statement, or -1 if that statement is a query. */
+    public int execute(Connection connection) throws SQLException {
+        return Sql.execute(connection, prepare(connection));
+    }
+
+    /** Runs a statement whose rows are read only by the consumers of {@link #onEachRow}. */
+    public void run(Connection connection) throws SQLException {
+        query(connection, _ -> true);
+    }
+
+    /** Returns the rows of the last query. */
+    public <T> List<T> query(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
+        return Sql.query(connection, prepare(connection), mapper, options.contains(Option.DURABLE) ? 1 : 0, listeners);
+    }
+
+    public <T> Optional<T> queryFirst(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
+        return query(connection, mapper).stream().findFirst();
+    }
+
+    /** Returns the first row of a query that always produces one. */
+    public <T> T queryOne(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
+        return query(connection, mapper).getFirst();
+    }
+
+    private Sql.Request prepare(Connection connection) throws SQLException {
+        var sql = new StringJoiner(";\n").add(text);
+        if (options.contains(Option.DURABLE)) {
+            ReplicationWaits.requireNoStall(connection);
+            sql.add(REQUIRE_DURABLE_COMMIT);
+        }
+        if (options.contains(Option.COMMITS)) {
+            sql.add("COMMIT");
+        }
+        boolean indivisible =
+                options.contains(Option.COMMITS) || (options.contains(Option.DURABLE) && connection.getAutoCommit());
+        return new Sql.Request(sql.toString(), boundValues(), !options.contains(Option.UNCACHED), indivisible);
+    }
+
+    @Nullable
+    Object[] boundValues() {
+        int missing = Arrays.asList(values).indexOf(null);
+        if (missing >= 0) {
+            throw new IllegalStateException("parameter :" + names.get(missing) + " is not bound in: " + text);
+        }
+        return values;
+    }
+
+    /** Returns the SQL before, between and after the placeholders. A quoted question mark is not a placeholder. */
+    List<String> fragments() {
+        var fragments = new ArrayList<String>();
+        var token = TOKEN.matcher(text);
+        int start = 0;
+        while (token.find()) {
+            if (token.group().equals("?")) {
+                fragments.add(text.substring(start, token.start()));
+                start = token.end();
+            }
+        }
+        fragments.add(text.substring(start));
+        return fragments;
+    }
+
+    /** Returns the name of each placeholder in {@link #toString}. */
+    public List<String> parameters() {
+        return names;
+    }
+
+    /** Returns the SQL with placeholders instead of values. */
+    @Override
+    public String toString() {
+        return text;
+    }
+}

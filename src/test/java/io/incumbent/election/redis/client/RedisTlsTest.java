@@ -1,0 +1,220 @@
+package io.incumbent.election.redis.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.incumbent.platform.config.TestConfig;
+import io.incumbent.platform.logging.LogCapture;
+import io.incumbent.platform.tls.NeedsOpenssl;
+import io.incumbent.platform.tls.TestCa;
+import io.incumbent.stores.NeedsServers;
+import io.incumbent.stores.Ports;
+import io.incumbent.stores.ProcessGroup;
+import io.incumbent.stores.RedisSentinel;
+import io.incumbent.stores.RedisServer;
+import io.quarkus.redis.runtime.client.VertxRedisClientFactory;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.PemTrustOptions;
+import io.vertx.redis.client.Command;
+import io.vertx.redis.client.Redis;
+import io.vertx.redis.client.RedisClientType;
+import io.vertx.redis.client.RedisOptions;
+import io.vertx.redis.client.Request;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests Incumbent's own TLS settings against a Redis server that requires client certificates. */
+@NeedsServers
+@NeedsOpenssl
+class RedisTlsTest {
+
+    private final Vertx vertx = Vertx.vertx();
+    private final Map<String, String> settings = new HashMap<>();
+
+    /** The options that Quarkus builds for a rediss:// address. */
+    private final NetClientOptions network = new NetClientOptions().setSsl(true).setHostnameVerificationAlgorithm("");
+
+    private final int port = Ports.free();
+
+    @TempDir
+    private Path directory;
+
+    private TestCa ca;
+    private TestCa.Identity serverIdentity;
+    private TestCa.Identity clientIdentity;
+    private RedisServer server;
+
+    @BeforeEach
+    void startServer() throws Exception {
+        ca = TestCa.create(directory, "first");
+        serverIdentity = ca.issue("server");
+        clientIdentity = ca.issue("client");
+        server = RedisServer.start(
+                "--tls-port", Integer.toString(port),
+                "--tls-cert-file", serverIdentity.certificate().toString(),
+                "--tls-key-file", serverIdentity.key().toString(),
+                "--tls-ca-cert-file", ca.certificate().toString());
+        settings.put("incumbent.redis.hosts", "rediss://127.0.0.1:" + port);
+        settings.put("incumbent.redis.ca", ca.certificate().toString());
+        settings.put("incumbent.redis.certificate", clientIdentity.certificate().toString());
+        settings.put("incumbent.redis.key", clientIdentity.key().toString());
+    }
+
+    @AfterEach
+    void stop() {
+        vertx.close();
+        server.close();
+    }
+
+    @Test
+    void usesRotatedCaAndClientCertificate() throws Exception {
+        var client = connect();
+        assertThat(ping(client)).isEqualTo("PONG");
+
+        var next = TestCa.create(directory, "second");
+        next.issue("server").copyTo(serverIdentity);
+        next.issue("client").copyTo(clientIdentity);
+        Files.writeString(ca.certificate(), Files.readString(next.certificate()));
+        server.restart();
+
+        Awaitility.await().atMost(1, TimeUnit.MINUTES).ignoreExceptions().until(() -> ping(client)
+                .equals("PONG"));
+    }
+
+    @Test
+    void verifiesHostNameUnlessDisabled() throws Exception {
+        ca.issue("elsewhere", TestCa.EC_KEY, "DNS:elsewhere.example").copyTo(serverIdentity);
+        server.restart();
+
+        var failure = catchThrowable(() -> ping(connect()));
+        assertThat(new RedisErrorMessage(config()).explain(failure).text()).contains("Use a host name that");
+
+        settings.put("incumbent.redis.verify-hostname", "false");
+        assertThat(ping(connect())).isEqualTo("PONG");
+    }
+
+    @Test
+    void usesTlsForSentinelAndPrimary() throws Exception {
+        int sentinelPort = Ports.free();
+        try (var processes = ProcessGroup.named("incumbent-sentinel").open()) {
+            RedisSentinel.startMonitoring(
+                    processes,
+                    server,
+                    "sentinel monitor encrypted 127.0.0.1 " + port + " 1",
+                    "tls-port " + sentinelPort,
+                    "tls-cert-file " + serverIdentity.certificate(),
+                    "tls-key-file " + serverIdentity.key(),
+                    "tls-ca-cert-file " + ca.certificate());
+            var options = configure(List.of("rediss://127.0.0.1:" + sentinelPort))
+                    .setType(RedisClientType.SENTINEL)
+                    .setMasterName("encrypted");
+            var client = ClientOptions.createClient(vertx, options, () -> RedisCredentials.ofPassword(""));
+
+            assertThat(ping(client)).isEqualTo("PONG");
+        }
+    }
+
+    @Test
+    void rejectsCertificatesForPlaintextAddress() {
+        settings.put("incumbent.redis.hosts", server.url());
+
+        assertThatThrownBy(this::connect).hasMessageContaining("does not start with rediss://");
+    }
+
+    @Test
+    void usesQuarkusCaDespiteTrustAll() throws Exception {
+        useOnlyQuarkusSettings();
+        server.withClient(redis -> redis.configSet("tls-auth-clients", "no"));
+        var otherCa = TestCa.create(directory, "other").certificate().toString();
+        network.setTrustAll(true).setTrustOptions(new PemTrustOptions().addCertPath(otherCa));
+
+        assertThat(RedisFailure.of(catchThrowable(() -> ping(connect()))))
+                .isEqualTo(RedisFailure.CERTIFICATE_UNTRUSTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            redis://h          | incumbent.redis.verify-hostname=true               | despite incumbent.redis.verify
+            redis://h          | quarkus.redis.tls.trust-certificate-pem.certs=ca   | despite quarkus.redis.tls.*
+            redis://h          | incumbent.redis.hosts=rediss://h                   | address in quarkus.redis.hosts
+            redis://h?ssl=true | incumbent.redis.verify-hostname=false              | TLS parameters
+            rediss://h         | quarkus.redis.tls.trust-certificate-jks.path=ca    | is not enabled
+            rediss://h         | quarkus.redis.tls.enabled=true                     | issued for any host
+            """)
+    void warnsAboutSettingWithoutEffect(String address, String setting, String expected) {
+        useOnlyQuarkusSettings();
+        settings.put("incumbent.redis.hosts", address);
+        settings.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
+
+        assertThat(warnings(address)).anyMatch(line -> line.contains(expected));
+    }
+
+    @Test
+    void warnsIfTrustAllDefeatsHostVerification() {
+        assertThat(warnings("rediss://h")).isEmpty();
+        useOnlyQuarkusSettings();
+        settings.put("incumbent.redis.verify-hostname", "true");
+        network.setTrustAll(true);
+
+        assertThat(warnings("rediss://h")).singleElement().asString().contains("trust-all", "verify-hostname");
+    }
+
+    @Test
+    void warnsAboutTrustAll() {
+        useOnlyQuarkusSettings();
+        network.setTrustAll(true);
+        assertThat(warnings("rediss://h")).singleElement().asString().contains("accepts any Redis certificate");
+    }
+
+    private void useOnlyQuarkusSettings() {
+        settings.keySet().retainAll(Set.of("incumbent.redis.hosts"));
+    }
+
+    private List<String> warnings(String address) {
+        try (var log = new LogCapture(RedisTlsWarnings.class)) {
+            var _ = configure(List.of(address));
+            return log.lines();
+        }
+    }
+
+    private RedisConfig config() {
+        return TestConfig.of(RedisConfig.class, settings);
+    }
+
+    private Redis connect() {
+        return ClientOptions.createClient(
+                vertx, configure(config().hosts()), RedisCredentials.forRedis(config(), Optional.empty()));
+    }
+
+    private RedisOptions configure(List<String> addresses) {
+        var options = new RedisOptions().setEndpoints(addresses).setNetClientOptions(new NetClientOptions(network));
+        var quarkus = TestConfig.of(io.quarkus.redis.runtime.client.config.RedisConfig.class, settings);
+        var legacy = Objects.requireNonNull(quarkus.clients().get(VertxRedisClientFactory.DEFAULT_CLIENT))
+                .tls();
+        RedisTls.configure(options, config(), legacy, Optional.empty(), vertx);
+        return options;
+    }
+
+    private static String ping(Redis client) throws Exception {
+        return String.valueOf(client.send(Request.cmd(Command.PING))
+                .toCompletionStage()
+                .toCompletableFuture()
+                .get(1, TimeUnit.MINUTES));
+    }
+}
