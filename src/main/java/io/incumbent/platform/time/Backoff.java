@@ -13,12 +13,18 @@ import java.util.random.RandomGenerator;
  */
 public record Backoff(Duration initial, Duration max, RandomGenerator random) {
 
-    private static final int MAX_DOUBLINGS = 30;
+    /** Returns {@code initial} doubled the given number of times, but at most {@code max}. */
+    public static Duration doubled(Duration initial, int times, Duration max) {
+        var delay = initial;
+        for (int i = 0; i < times && delay.isPositive() && delay.compareTo(max) < 0; i++) {
+            delay = delay.multipliedBy(2);
+        }
+        return delay.compareTo(max) < 0 ? delay : max;
+    }
 
     /** Returns the delay after the given number of failed attempts, starting at 1. */
     public Duration delayAfter(int failedAttempts) {
-        int doublings = Math.clamp(failedAttempts - 1L, 0, MAX_DOUBLINGS);
-        long bound = Math.min(max.toMillis(), initial.toMillis() << doublings);
+        long bound = doubled(initial, failedAttempts - 1, max).toMillis();
         return Duration.ofMillis(random.nextLong(bound + 1));
     }
 }
