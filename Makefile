@@ -71,6 +71,8 @@ test-release: ## Run the release tests: mvn verify, other third-party versions, 
 	@scripts/test-release
 test-native: $(BUILT) ## Run all process tests against the native binary, building it if necessary
 	@scripts/test native
+test-root: $(BUILT) ## Run the tests that need root, through sudo. The other suites skip them unless you are root
+	@scripts/test root
 test-smoke: $(BUILT) ## Run the smoke test on archives, binaries and images. ARTIFACTS='incumbent:native app.tar.gz'
 	@scripts/test smoke
 test-programs: $(BUILT) ## Test with poolers, HAProxy, nginx, Prometheus and the examples; skips what is not installed
@@ -81,7 +83,7 @@ test-packages: $(BUILT) ## Build the clients' packages, and run the first exampl
 	@scripts/test packages
 test-socket-io: $(BUILT) ## Test step-downs under load with Express and socket.io behind the proxy. Requires Node.js
 	@scripts/test socket-io
-test-patroni: $(BUILT) ## Partition the zone of both primaries, under Patroni and Sentinel. Requires root
+test-patroni: $(BUILT) ## Partition the zone of both primaries, under Patroni and Sentinel. Uses sudo
 	@scripts/test patroni
 test-browser: $(BUILT) ## Test the web UI in Chromium. CHROMIUM=path SHOTS=directory
 	@scripts/test browser

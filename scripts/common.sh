@@ -38,6 +38,17 @@ exec_test_class() {
         -cp "target/test-classes:target/classes:$(cat target/test-class-path)" "$@"
 }
 
+# Runs a command as root, through sudo if necessary. It uses this user's tools and Maven repository, and this user
+# becomes the owner of the files that it leaves in the build directory and in that repository.
+as_root() (
+    test "$(id -u)" -ne 0 || exec "$@"
+    command -v sudo >/dev/null || fail "sudo not found. Install it, or run this as root."
+    sudo --preserve-env --set-home env "PATH=$PATH" "MAVEN_OPTS=-Duser.home=$HOME ${MAVEN_OPTS:-}" "$@" \
+        && code=0 || code=$?
+    sudo chown -R --from=0 "$(id -u):$(id -g)" target "$HOME/.m2"
+    exit "$code"
+)
+
 # Usage: classes -l|-L REGEX
 # Prints the test classes whose source matches (-l) or does not match (-L). Tags alone would select the same tests, but
 # Quarkus builds an application for every test profile that Surefire loads, even if none of its tests run.

@@ -29,7 +29,7 @@ jobs:
           java-version: "25"
           cache: maven
           github-token: ${{ github.token }}
-      # It installs the packages in .ci/packages itself, through sudo.
+      # It uses sudo to install the packages in .ci/packages, and to run the tests that need root.
       - run: .ci/run
         env:
           SLICE: ${{ inputs.slice }}

@@ -28,8 +28,7 @@ jobs:
           github-token: ${{ github.token }}
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/install-packages tests native platforms patroni
-      # The Patroni test creates network namespaces, which requires root.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" make test-release SLICE=all
+      - run: make test-release SLICE=all
       - uses: actions/upload-artifact@v6
         if: failure()
         with:

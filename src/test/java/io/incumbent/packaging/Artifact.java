@@ -19,10 +19,15 @@ sealed interface Artifact {
     List<String> command(Map<String, String> environment, String... arguments);
 
     /**
-     * Returns the command line that runs an {@code incumbent} subcommand on the same host or in the same container as
-     * the running instance.
+     * Returns the command line that runs a program on the same host or in the same container as the running instance.
      */
-    List<String> execCommand(Map<String, String> environment, String... arguments);
+    List<String> execCommand(Map<String, String> environment, String program, String... arguments);
+
+    /** Returns the {@code incumbent} command, as {@link #execCommand} finds it. */
+    String program();
+
+    /** Returns a directory in which {@link #execCommand} can create and execute files. */
+    String scratchDirectory(ProcessGroup processes);
 
     /** Returns a command line that cleans up any container left over from a failed test. */
     List<String> cleanupCommand();
@@ -56,16 +61,26 @@ sealed interface Artifact {
 
         @Override
         public List<String> command(Map<String, String> environment, String... arguments) {
+            return execCommand(environment, program(), arguments);
+        }
+
+        @Override
+        public List<String> execCommand(Map<String, String> environment, String program, String... arguments) {
             var command = new ArrayList<>(List.of("env"));
             environment.forEach((name, value) -> command.add(name + "=" + value));
-            command.add(file.toString());
+            command.add(program);
             command.addAll(List.of(arguments));
             return command;
         }
 
         @Override
-        public List<String> execCommand(Map<String, String> environment, String... arguments) {
-            return command(environment, arguments);
+        public String program() {
+            return file.toString();
+        }
+
+        @Override
+        public String scratchDirectory(ProcessGroup processes) {
+            return processes.directory().toString();
         }
 
         /** No cleanup is needed, because the process group kills the executable. */
@@ -83,6 +98,8 @@ sealed interface Artifact {
     /** A container image. It runs read-only and without capabilities, as the manual recommends. */
     record Image(String engine, String name, String container) implements Artifact {
 
+        private static final String SCRATCH = "/scratch";
+
         @Override
         public List<String> command(Map<String, String> environment, String... arguments) {
             var command = new ArrayList<>(List.of(
@@ -93,6 +110,7 @@ sealed interface Artifact {
                     "--pull=never",
                     "--network=host",
                     "--read-only",
+                    "--tmpfs=" + SCRATCH + ":exec,mode=1777",
                     "--cap-drop=ALL",
                     "--security-opt=no-new-privileges"));
             environment.forEach((variable, value) -> command.add("--env=" + variable + "=" + value));
@@ -101,12 +119,22 @@ sealed interface Artifact {
             return command;
         }
 
-        /** Like {@code kubectl exec}, this finds {@code incumbent} on the image's PATH and inherits its environment. */
+        /** Like {@code kubectl exec}, this searches the image's PATH and inherits the container's environment. */
         @Override
-        public List<String> execCommand(Map<String, String> environment, String... arguments) {
-            var command = new ArrayList<>(List.of(engine, "exec", container, "incumbent"));
+        public List<String> execCommand(Map<String, String> environment, String program, String... arguments) {
+            var command = new ArrayList<>(List.of(engine, "exec", container, program));
             command.addAll(List.of(arguments));
             return command;
+        }
+
+        @Override
+        public String program() {
+            return "incumbent";
+        }
+
+        @Override
+        public String scratchDirectory(ProcessGroup processes) {
+            return SCRATCH;
         }
 
         @Override

@@ -65,6 +65,7 @@ class ArtifactSmokeTest {
     @MethodSource("artifacts")
     void migratesBecomesLeaderAndDeliversWebhook(String name) throws Exception {
         var artifact = Artifact.of(name, processes);
+        boolean isNative = describesNativeBinary(Files.readString(artifact.notices(processes)));
         var stores = Map.of(
                 "INCUMBENT_DATABASE_URL", PostgresServer.shared().newDatabase(),
                 "INCUMBENT_DATABASE_USERNAME", PostgresServer.USER,
@@ -82,7 +83,11 @@ class ArtifactSmokeTest {
                         .as(() -> LogTail.of(log, 20))
                         .contains(true));
             }
-            assertThat(run(artifact.execCommand(settings, "status"))).contains("leader");
+            assertThat(run(artifact.execCommand(settings, artifact.program(), "status")))
+                    .contains("leader");
+            if (isNative) {
+                assertPortableCopyRuns(artifact, settings);
+            }
             assertWebhookIsDelivered();
             assertBundledDocumentsAreServed();
 
@@ -113,7 +118,7 @@ class ArtifactSmokeTest {
                 .contains("Jackson JSON processor") // From a NOTICE file.
                 .contains("--- preact ", "--- d3-array ")
                 .doesNotContain("io.quarkus:quarkus-core-deployment:");
-        if (notices.contains("SHA-256 of the binary")) {
+        if (describesNativeBinary(notices)) {
             assertThat(notices).contains("legal/java.base/LICENSE", "JAVA_VERSION=");
         }
         if (file.endsWith(Artifact.NOTICES)) {
@@ -141,6 +146,20 @@ class ArtifactSmokeTest {
         settings.put("QUARKUS_MANAGEMENT_HOST", "127.0.0.1");
         settings.put("QUARKUS_MANAGEMENT_PORT", Integer.toString(managementPort));
         return settings;
+    }
+
+    private static boolean describesNativeBinary(String notices) {
+        return notices.contains("SHA-256 of the binary");
+    }
+
+    /** The copy consists of the libraries that the artifact runs with, so it differs from one image to another. */
+    private void assertPortableCopyRuns(Artifact artifact, Map<String, String> settings) throws IOException {
+        var directory = artifact.scratchDirectory(processes) + "/copy";
+        run(artifact.execCommand(settings, artifact.program(), "copy-to", directory));
+
+        assertThat(run(artifact.execCommand(
+                        settings, directory + "/incumbent", "status", "--url=127.0.0.1:" + httpPort)))
+                .contains("leader");
     }
 
     private void assertWebhookIsDelivered() {

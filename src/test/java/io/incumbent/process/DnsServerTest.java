@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.Extended;
+import io.incumbent.NeedsRoot;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * name is shorter than the JVM's default DNS cache TTL.
  */
 @NeedsProcesses
+@NeedsRoot
 @Extended
 class DnsServerTest {
 

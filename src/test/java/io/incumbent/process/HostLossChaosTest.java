@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.Extended;
+import io.incumbent.NeedsRoot;
 import io.incumbent.Slice;
 import io.incumbent.process.HostLossChaos.Failover;
 import io.incumbent.process.OutageGroup.Work;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.condition.OS;
  */
 @Timeout(value = 5, unit = TimeUnit.HOURS)
 @NeedsProcesses
+@NeedsRoot
 @EnabledOnOs(OS.LINUX)
 @Extended
 class HostLossChaosTest {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.Extended;
+import io.incumbent.NeedsRoot;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the result of {@code incumbent copy-to} as an unknown user, in a read-only root file system without a shell. */
 @Extended
 @NeedsProcesses
+@NeedsRoot
 @EnabledOnOs(OS.LINUX)
 @EnabledIfSystemProperty(named = "incumbent.binary", matches = ".+")
 class PortableCopyTest {

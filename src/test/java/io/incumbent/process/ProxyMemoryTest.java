@@ -3,10 +3,10 @@ package io.incumbent.process;
 import static io.incumbent.process.StalledExchange.ABUSIVE;
 import static io.incumbent.process.StalledExchange.ORDINARY;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
+import io.incumbent.NeedsRoot;
 import io.incumbent.Slice;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.Ports;
@@ -22,7 +22,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -36,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Extended
 @NeedsProcesses
+@NeedsRoot
 @EnabledOnOs(OS.LINUX)
 @Timeout(600)
 class ProxyMemoryTest {
@@ -80,11 +80,6 @@ class ProxyMemoryTest {
 
     private static Round mixed(Entry entry) {
         return new Round("mixed traffic", entry, StalledExchange.ALL);
-    }
-
-    @BeforeAll
-    static void assumeRoot() {
-        assumeThat(System.getProperty("user.name")).isEqualTo("root");
     }
 
     @BeforeEach

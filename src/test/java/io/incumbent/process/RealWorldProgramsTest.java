@@ -2,9 +2,9 @@ package io.incumbent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.NeedsRoot;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.Program;
@@ -60,7 +60,6 @@ class RealWorldProgramsTest {
 
     /** Simulates a container image whose only programs are those in the temporary directory. */
     private InstanceCluster clusterWithMinimalImage() throws IOException {
-        assumeRoot();
         return cluster(
                 "unshare",
                 "--mount",
@@ -70,11 +69,8 @@ class RealWorldProgramsTest {
                 directory.toString());
     }
 
-    private static void assumeRoot() {
-        assumeThat(System.getProperty("user.name")).isEqualTo("root");
-    }
-
     @Test
+    @NeedsRoot
     void supervisesDaemonizingServerWithoutShell() throws Exception {
         Files.copy(Path.of(Program.REDIS_SERVER.path()), directory.resolve("redis-server"));
         var pidFile = directory.resolve("pid");
@@ -95,6 +91,7 @@ class RealWorldProgramsTest {
     }
 
     @Test
+    @NeedsRoot
     void killsBackgroundHelperUnderBusyBox() throws Exception {
         // If this JVM wrote the copy, a child that another test starts could inherit the open file, which would make it
         // impossible to execute ("Text file busy").
@@ -114,8 +111,8 @@ class RealWorldProgramsTest {
     }
 
     @Test
+    @NeedsRoot
     void killsProcessesStartedWithSu() throws Exception {
-        assumeRoot();
         try (var cluster = cluster()) {
             assertKillLeavesNoProcesses(startAndAwaitProgram(
                     cluster, "run", "su", "-", "nobody", "-s", "/bin/sh", "-c", "echo began; sleep 600"));

@@ -3,6 +3,7 @@ package io.incumbent.process;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.Extended;
+import io.incumbent.NeedsRoot;
 import io.incumbent.Slice;
 import io.incumbent.process.OutageGroup.Work;
 import io.incumbent.stores.NeedsProcesses;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.condition.OS;
  */
 @Timeout(value = 5, unit = TimeUnit.HOURS)
 @NeedsProcesses
+@NeedsRoot
 @EnabledOnOs(OS.LINUX)
 @Extended
 class ZoneChaosTest {

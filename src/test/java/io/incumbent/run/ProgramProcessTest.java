@@ -4,10 +4,10 @@ import static io.incumbent.run.SupervisedProgram.LONG_TIMEOUT;
 import static io.incumbent.run.SupervisedProgram.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.Extended;
 import io.incumbent.JvmOnly;
+import io.incumbent.NeedsRoot;
 import io.incumbent.run.protocol.Supervision;
 import io.incumbent.stores.NeedsProcesses;
 import java.io.IOException;
@@ -287,9 +287,8 @@ class ProgramProcessTest {
     /** The supervisor must be able to kill the program without creating a process or thread. */
     @Test
     @Extended
+    @NeedsRoot
     void killsProgramWhenProcessLimitIsExhausted() throws Exception {
-        assumeTrue(
-                System.getProperty("user.name").equals("root"), "requires root to apply the limit to a dedicated user");
         var wrapper = List.of("setpriv", "--reuid=54321", "--regid=54321", "--clear-groups", "prlimit", "--nproc=150");
         var script = """
                 trap '' TERM; fill() { "$SH" -c 'read -r never <>"$FOLDER/fifo"' & fill; }
@@ -305,8 +304,8 @@ class ProgramProcessTest {
 
     @Test
     @Extended
+    @NeedsRoot
     void killsProcessRunningAsAnotherUser() throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "requires root to switch users");
         try (var program = start("""
                 setpriv --reuid=54321 --clear-groups setsid env -i "$SH" \
                 -c 'trap "" TERM; echo began; while :; do :; done' &
@@ -348,8 +347,8 @@ class ProgramProcessTest {
     /** Incumbent runs as an ordinary user, and the program switches to another one, as it would with sudo. */
     @Test
     @Extended
+    @NeedsRoot
     void givesUpOnProcessThatCannotBeKilled() throws Exception {
-        assumeTrue(System.getProperty("user.name").equals("root"), "requires root to switch users");
         var wrapper = List.of("setpriv", "--reuid=54323", "--regid=54323", "--clear-groups");
         SupervisedProgram.installSetpriv(directory, 54324);
         var script = """

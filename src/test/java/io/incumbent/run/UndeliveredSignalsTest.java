@@ -4,16 +4,15 @@ import static io.incumbent.run.SupervisedProgram.LONG_TIMEOUT;
 import static io.incumbent.run.SupervisedProgram.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.incumbent.Extended;
 import io.incumbent.JvmOnly;
+import io.incumbent.NeedsRoot;
 import io.incumbent.stores.NeedsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -24,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a program that changes its user, under an Incumbent without CAP_KILL. */
 @NeedsProcesses
+@NeedsRoot
 @Extended
 @EnabledOnOs(OS.LINUX)
 @JvmOnly("It starts the supervisor from class files")
@@ -35,11 +35,6 @@ class UndeliveredSignalsTest {
 
     @TempDir
     private Path directory;
-
-    @BeforeEach
-    void requireRoot() {
-        assumeTrue(System.getProperty("user.name").equals("root"), "requires root to switch users");
-    }
 
     private SupervisedProgram start(String option, String script) throws IOException {
         SupervisedProgram.installSetpriv(directory, 54326);
