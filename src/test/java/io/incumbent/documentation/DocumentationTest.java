@@ -75,7 +75,7 @@ class DocumentationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CONTRIBUTING.md", "ARCHITECTURE.md"})
+    @ValueSource(strings = {"CONTRIBUTING.md", "ARCHITECTURE.md", "docs/testing.md"})
     void classesInContributorGuidesExist(Path guide) {
         assertThat(check.unknownClasses(Document.read(guide))).isEmpty();
     }

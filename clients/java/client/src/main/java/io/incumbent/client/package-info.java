@@ -1,5 +1,26 @@
 /**
  * The Java client for application sessions. Start with {@link io.incumbent.client.Session}. The wire protocol and the
  * rules that this client follows are specified in {@code docs/session-protocol.md}.
+ *
+ * <h2>Implementation notes</h2>
+ *
+ * <ul>
+ *   <li>{@code Session}, {@code SessionThread} and {@code Work} run the callbacks of each term. {@code Connector} gets
+ *       the terms from the instance, and {@code AlwaysActive} generates them without one.
+ *   <li>{@code LeaderGate}, {@code RunningTasks} and {@code GatedMethod} implement {@code @LeaderOnly} and the events,
+ *       without depending on a framework.
+ *   <li>{@code Fence}, {@code FencedWork} and {@code Transactions} check the term before a commit. Plain JDBC, Spring
+ *       and JTA each have an implementation.
+ * </ul>
+ *
+ * <p>The framework modules only find the methods, deliver the events and hook into the transaction manager. Their
+ * integrations with transactions, health checks and metrics are optional dependencies.
+ *
+ * <p>Work that joins a transaction runs within a {@code WorkSavepoint}. A savepoint does not restore the framework's
+ * state, so a failure aborts the whole transaction unless a {@code Checkpoint} shows that the work has left nothing
+ * behind. Each module accepts only the resources and callbacks that it knows. Both modules compile this module's
+ * {@code src/main/hibernate}, which compares the entities with copies, and run the tests in its {@code src/scenarios}.
+ * The Quarkus module reads private fields of Narayana to list the participants. It also wraps each pool's JTA
+ * integration, so that the work can use a second data source.
  */
 package io.incumbent.client;
