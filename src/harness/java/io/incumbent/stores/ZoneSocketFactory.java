@@ -1,12 +1,10 @@
 package io.incumbent.stores;
 
-import java.net.InetAddress;
 import java.net.Socket;
 import java.util.Properties;
-import javax.net.SocketFactory;
 
 /** Makes the PostgreSQL driver connect from a zone. The driver instantiates this class by name. */
-public final class ZoneSocketFactory extends SocketFactory {
+public final class ZoneSocketFactory extends DriverSocketFactory {
 
     private final String namespacePath;
 
@@ -24,25 +22,5 @@ public final class ZoneSocketFactory extends SocketFactory {
     @Override
     public Socket createSocket() {
         return NetworkNamespace.newSocketIn(namespacePath);
-    }
-
-    @Override
-    public Socket createSocket(String host, int port) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Socket createSocket(String host, int port, InetAddress localHost, int localPort) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) {
-        throw new UnsupportedOperationException();
     }
 }

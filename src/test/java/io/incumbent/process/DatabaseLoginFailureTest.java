@@ -4,20 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.Extended;
 import io.incumbent.JvmOnly;
+import io.incumbent.stores.DriverSocketFactory;
 import io.incumbent.stores.NeedsProcesses;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.RedisServer;
 import io.incumbent.stores.TcpProxy;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import javax.net.SocketFactory;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -95,23 +95,25 @@ class DatabaseLoginFailureTest {
         }
     }
 
-    /** Copies the socket factory to its own directory, so that no other classes end up on the boot class path. */
+    /** Copies the socket factory and its superclass, so that no other classes end up on the boot class path. */
     private Path isolateSocketFactoryClass() throws IOException {
-        var name = FailingSocketFactory.class.getName().replace('.', '/') + ".class";
-        var copy = directory.resolve("classes").resolve(name);
-        Files.createDirectories(Objects.requireNonNull(copy.getParent()));
-        try (var bytes = Objects.requireNonNull(
-                FailingSocketFactory.class.getClassLoader().getResourceAsStream(name))) {
-            Files.copy(bytes, copy);
+        var classes = directory.resolve("classes");
+        for (var type : List.of(FailingSocketFactory.class, DriverSocketFactory.class)) {
+            var name = type.getName().replace('.', '/') + ".class";
+            var copy = classes.resolve(name);
+            Files.createDirectories(Objects.requireNonNull(copy.getParent()));
+            try (var bytes = Objects.requireNonNull(type.getClassLoader().getResourceAsStream(name))) {
+                Files.copy(bytes, copy);
+            }
         }
-        return directory.resolve("classes");
+        return classes;
     }
 
     /**
      * A socket factory for the JDBC driver that fails as long as a marker file exists. Each failed attempt appends one
      * byte to that file.
      */
-    public static final class FailingSocketFactory extends SocketFactory {
+    public static final class FailingSocketFactory extends DriverSocketFactory {
 
         private final Path failureMarker;
 
@@ -126,26 +128,6 @@ class DatabaseLoginFailureTest {
                 throw new OutOfMemoryError("unable to create native thread");
             }
             return new Socket();
-        }
-
-        @Override
-        public Socket createSocket(String host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(String host, int port, InetAddress from, int fromPort) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port, InetAddress from, int fromPort) {
-            throw new UnsupportedOperationException();
         }
     }
 }

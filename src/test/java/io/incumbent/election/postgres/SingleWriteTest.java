@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.database.driver.LoginDriver;
 import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.stores.DriverSocketFactory;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
-import javax.net.SocketFactory;
 import org.junit.jupiter.api.Test;
 
 /** PostgreSQL executes statements as they arrive, so a process must not be able to pause within a request. */
@@ -67,8 +66,7 @@ class SingleWriteTest {
         }
     }
 
-    /** The driver creates only unconnected sockets. */
-    public static final class RecordingSockets extends SocketFactory {
+    public static final class RecordingSockets extends DriverSocketFactory {
 
         @Override
         public Socket createSocket() {
@@ -84,26 +82,6 @@ class SingleWriteTest {
                     };
                 }
             };
-        }
-
-        @Override
-        public Socket createSocket(String host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(String host, int port, InetAddress localHost, int localPort) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) {
-            throw new UnsupportedOperationException();
         }
     }
 }

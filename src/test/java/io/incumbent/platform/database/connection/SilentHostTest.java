@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.platform.database.driver.LoginDriver;
+import io.incumbent.stores.DriverSocketFactory;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.Ports;
 import io.incumbent.stores.PostgresServer;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.SocketFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -127,7 +127,7 @@ class SilentHostTest {
     }
 
     /** Simulates a network on which connecting takes time, and on which all packets to one port are lost. */
-    public static final class DistantNetwork extends SocketFactory {
+    public static final class DistantNetwork extends DriverSocketFactory {
 
         /** No other test may use this port, because the driver remembers failed hosts for the whole JVM. */
         static final int DEAD_PORT = Ports.free();
@@ -151,26 +151,6 @@ class SilentHostTest {
                     throw new SocketTimeoutException("Connect timed out");
                 }
             };
-        }
-
-        @Override
-        public Socket createSocket(String host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(String host, int port, InetAddress localHost, int localPort) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) {
-            throw new UnsupportedOperationException();
         }
     }
 
