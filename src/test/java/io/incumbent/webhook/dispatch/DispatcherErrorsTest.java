@@ -21,8 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,17 +34,8 @@ class DispatcherErrorsTest {
 
     private static final Map<String, String> FAST_POLL = Map.of("incumbent.dispatch.poll-interval", "50ms");
 
-    private QueueDatabase queue;
-
-    @BeforeEach
-    void openQueue() {
-        queue = new QueueDatabase();
-    }
-
-    @AfterEach
-    void closeQueue() {
-        queue.close();
-    }
+    @AutoClose
+    private final QueueDatabase queue = new QueueDatabase();
 
     @Test
     void recoversFromErrorWhileClaiming() {

@@ -28,8 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -40,19 +39,11 @@ class DispatcherTest {
     /** Effectively disables polling, so that signals are found only after a wakeup. */
     private static final Map<String, String> NO_POLL = Map.of("incumbent.dispatch.poll-interval", "10m");
 
-    private QueueDatabase queue;
+    @AutoClose
+    private final QueueDatabase queue = new QueueDatabase();
+
     private final List<ClaimedSignal> startedSignals = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Outcome> pendingOutcome = new CompletableFuture<>();
-
-    @BeforeEach
-    void openQueue() {
-        queue = new QueueDatabase();
-    }
-
-    @AfterEach
-    void closeQueue() {
-        queue.close();
-    }
 
     @Test
     void claimsAfterWakeupAndWhenRetryIsDue() {

@@ -14,8 +14,7 @@ import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,19 +29,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailingSignalsTest {
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
+    @AutoClose
     private final HttpReceiver target = HttpReceiver.start();
-    private QueueDatabase queue;
 
-    @BeforeEach
-    void openQueue() {
-        queue = new QueueDatabase();
-    }
-
-    @AfterEach
-    void close() {
-        target.close();
-        queue.close();
-    }
+    @AutoClose
+    private final QueueDatabase queue = new QueueDatabase();
 
     /**
      * At first the queue holds only failing signals, so the circuit breaker opens. A healthy signal that arrives later

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,20 +31,17 @@ class LongDeliveryTest {
     private final OpenDeliveries target = new OpenDeliveries();
     private final AtomicInteger failedClaims = new AtomicInteger();
     private volatile Set<String> failingMethods = Set.of();
-    private QueueDatabase queue;
+
+    @AutoClose
+    private final QueueDatabase queue = new QueueDatabase();
+
     private Worker leader;
 
     @BeforeEach
     void electLeader() {
-        queue = new QueueDatabase();
         var worker = queue.worker("a", LEADER);
         leader = worker.withClaimStore(withInjectedFailures(worker.claims()));
         leader.fenced().acquireLeadership();
-    }
-
-    @AfterEach
-    void closeQueue() {
-        queue.close();
     }
 
     @Test

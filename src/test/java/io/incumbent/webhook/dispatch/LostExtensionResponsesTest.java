@@ -26,7 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,7 +45,10 @@ class LostExtensionResponsesTest {
     private static final Duration STEP = Duration.ofHours(4);
 
     private final TestTicker ticker = new TestTicker();
+
+    @AutoClose
     private final QueueDatabase queue = new QueueDatabase();
+
     private final UUID signal = queue.insertSignals(1).getFirst();
     private final OpenDelivery delivery = new OpenDelivery();
     private final Queue<Thread> committingThreads = new ConcurrentLinkedQueue<>();
@@ -74,11 +77,6 @@ class LostExtensionResponsesTest {
                 new Loops(System::nanoTime, worker.meters()),
                 () -> {});
         inProgress.startDelivery(claim(worker).getFirst(), Deadline.after(LEASE, ticker.nanos()));
-    }
-
-    @AfterEach
-    void closeQueue() {
-        queue.close();
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,18 +38,15 @@ class OrderingTest {
             SELECT '%s', '%s', 'shop', 'k', EXISTS (SELECT FROM deliveries WHERE status <> 'COMPLETED')
             """;
 
+    @AutoClose
     private static QueueDatabase queue;
+
     private static Worker worker;
 
     @BeforeAll
     static void startServer() {
         queue = new QueueDatabase();
         worker = queue.worker("a", ALL);
-    }
-
-    @AfterAll
-    static void closeServer() {
-        queue.close();
     }
 
     @BeforeEach

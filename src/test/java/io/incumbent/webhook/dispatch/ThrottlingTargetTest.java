@@ -15,8 +15,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,19 +27,12 @@ class ThrottlingTargetTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
+    @AutoClose
     private final HttpReceiver target = HttpReceiver.start();
-    private QueueDatabase queue;
 
-    @BeforeEach
-    void openQueue() {
-        queue = new QueueDatabase();
-    }
-
-    @AfterEach
-    void close() {
-        target.close();
-        queue.close();
-    }
+    @AutoClose
+    private final QueueDatabase queue = new QueueDatabase();
 
     @Test
     void suspendsOnlyThrottledTenant() {

@@ -28,7 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,15 +45,12 @@ class QueueOperationsTest {
     private static final Optional<BatchCursor> START = Optional.empty();
     private static final SignalFilter COMPLETED = withStatus(DeliveryStatus.COMPLETED);
 
+    @AutoClose
     private final QueueDatabase queue = new QueueDatabase();
+
     private final QueueDatabase.Worker worker = queue.worker("a", DispatchConfig.Workers.ALL);
     private final QueueOperations operations = new PostgresQueueOperations(
             queue.newConnectionPool(UnaryOperator.identity()), worker.fenced().identity(), new LocalWakeup());
-
-    @AfterEach
-    void close() {
-        queue.close();
-    }
 
     @Test
     void pauseHoldsBackOnlyItsSourceAndUsesNoAttempt() throws SQLException {

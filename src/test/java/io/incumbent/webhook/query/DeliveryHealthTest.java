@@ -10,7 +10,7 @@ import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
@@ -23,17 +23,14 @@ class DeliveryHealthTest {
     private static final String COMPLETE =
             "UPDATE deliveries SET status = 'COMPLETED', finished_at = now() WHERE arrival = ";
 
+    @AutoClose
     private final QueueDatabase queue = new QueueDatabase();
+
     private final SignalQueries queries = new PostgresSignalQueries(new QueryRunner(
             queue.newConnectionPool(UnaryOperator.identity()),
             queue.worker("a", DispatchConfig.Workers.ALL).fenced().identity(),
             TestConfig.of(QueryConfig.class, Map.of("incumbent.query.timeout", "8s")),
             10));
-
-    @AfterEach
-    void close() {
-        queue.close();
-    }
 
     /** The success is far from the newest signals, as it is while a backlog drains. */
     @Test

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,18 +34,15 @@ class ClaimShareTest {
 
     private static final Duration LEASE = Duration.ofSeconds(15);
 
+    @AutoClose
     private static QueueDatabase queue;
+
     private static Worker worker;
 
     @BeforeAll
     static void startServer() {
         queue = new QueueDatabase();
         worker = queue.worker("a", ALL);
-    }
-
-    @AfterAll
-    static void closeServer() {
-        queue.close();
     }
 
     @BeforeEach

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,9 @@ class ClaimStoreTest {
 
     private static final Duration LEASE = Duration.ofSeconds(15);
 
+    @AutoClose
     private static QueueDatabase queue;
+
     private static Worker workerA;
     private static Worker workerB;
 
@@ -45,11 +47,6 @@ class ClaimStoreTest {
         queue = new QueueDatabase();
         workerA = queue.worker("a", ALL);
         workerB = queue.worker("b", ALL);
-    }
-
-    @AfterAll
-    static void closeServer() {
-        queue.close();
     }
 
     @BeforeEach

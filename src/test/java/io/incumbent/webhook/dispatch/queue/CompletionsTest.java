@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,13 +27,10 @@ class CompletionsTest {
 
     private static final Duration LEASE = Duration.ofMinutes(1);
 
+    @AutoClose
     private final QueueDatabase queue = new QueueDatabase();
-    private final List<UUID> ids = queue.insertSignals("k", "k", "k");
 
-    @AfterEach
-    void close() {
-        queue.close();
-    }
+    private final List<UUID> ids = queue.insertSignals("k", "k", "k");
 
     @ParameterizedTest
     @EnumSource

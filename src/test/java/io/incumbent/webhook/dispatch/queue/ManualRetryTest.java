@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +34,9 @@ class ManualRetryTest {
     private static final Optional<String> ANY_TEXT = Optional.empty();
     private static final Optional<Instant> ANY_TIME = Optional.empty();
 
-    private QueueDatabase queue;
+    @AutoClose
+    private final QueueDatabase queue = new QueueDatabase();
+
     private Worker worker;
     private ManualRetry manualRetry;
     private List<UUID> ids;
@@ -45,7 +47,6 @@ class ManualRetryTest {
      */
     @BeforeEach
     void insertSignals() throws SQLException {
-        queue = new QueueDatabase();
         worker = queue.worker("a", ALL);
         manualRetry = queue.manualRetry(worker);
         ids = queue.insertSignals(4);
@@ -59,11 +60,6 @@ class ManualRetryTest {
                     .formatted(i + 1, ids.get(i)));
         }
         settle(claimed.get(3), new Dead("410", "501: 100% of_it"));
-    }
-
-    @AfterEach
-    void close() {
-        queue.close();
     }
 
     @Test

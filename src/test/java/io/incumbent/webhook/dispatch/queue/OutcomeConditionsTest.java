@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,7 +37,9 @@ class OutcomeConditionsTest {
 
     private static final Duration LEASE = Duration.ofSeconds(15);
 
-    private QueueDatabase queue;
+    @AutoClose
+    private final QueueDatabase queue = new QueueDatabase();
+
     private Worker leader;
     private ClaimHandle leaderClaim;
 
@@ -59,7 +61,6 @@ class OutcomeConditionsTest {
      */
     @BeforeEach
     void claimTwoSignals() throws SQLException {
-        queue = new QueueDatabase();
         leader = queue.worker("a", LEADER);
         leader.fenced().acquireLeadership();
         queue.insertSignals(2);
@@ -70,11 +71,6 @@ class OutcomeConditionsTest {
             previousOwner.claims().settle(Map.of(first, new Failed(Duration.ZERO, "503")));
         }
         leaderClaim = claim(leader).getFirst();
-    }
-
-    @AfterEach
-    void close() {
-        queue.close();
     }
 
     @ParameterizedTest

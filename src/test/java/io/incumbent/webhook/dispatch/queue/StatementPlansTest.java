@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,17 +44,13 @@ class StatementPlansTest {
      */
     private static final Pattern QUADRATIC_JOIN = Pattern.compile("Join Filter: .*signal = ");
 
+    @AutoClose
     private static QueueDatabase queue;
 
     @BeforeAll
     static void start() {
         queue = new QueueDatabase();
         queue.insertSignals(20_000);
-    }
-
-    @AfterAll
-    static void stop() {
-        queue.close();
     }
 
     @ParameterizedTest
