@@ -25,10 +25,15 @@ class SeveralBuffersTest {
     @CsvSource({"a, b, false", "b, a, false", "b, a, true"})
     void storesEachAlertOnceInOrderOfFirstArrival(String first, String second, boolean withEventId) {
         var actions = List.of("buy", "sell", "buy");
+        // Each round sends all three alerts, and lists the instance that receives each of them.
+        var rounds = List.of(
+                List.of(group.a, group.b, group.a),
+                List.of(group.b, group.b, group.a),
+                List.of(group.a, group.a, group.b));
         group.beginOutage();
-        for (var route : List.of("aba", "bba", "aab")) {
+        for (var receivers : rounds) {
             for (int i = 0; i < actions.size(); i++) {
-                send(route.charAt(i) == 'a' ? group.a : group.b, alert(actions.get(i), withEventId ? "id" + i : ""));
+                send(receivers.get(i), alert(actions.get(i), withEventId ? "id" + i : ""));
             }
             group.advance(5);
         }

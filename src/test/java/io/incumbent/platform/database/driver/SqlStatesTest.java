@@ -15,31 +15,31 @@ class SqlStatesTest {
     @CsvSource(
             nullValues = "none",
             value = {
-                "none,  lost passing commitUnknown",
-                "'',    lost passing commitUnknown",
+                "none,  connectionLost transient commitUnknown",
+                "'',    connectionLost transient commitUnknown",
                 "0,     -",
-                "08006, lost passing commitUnknown",
-                "08P01, lost passing commitUnknown",
-                "22021, data",
-                "23514, data",
-                "23505, data conflict",
+                "08006, connectionLost transient commitUnknown",
+                "08P01, connectionLost transient commitUnknown",
+                "22021, dataError",
+                "23514, dataError",
+                "23505, dataError conflict",
                 "25001, -",
-                "25006, lost passing",
-                "25P03, passing",
-                "25P04, passing",
+                "25006, connectionLost transient",
+                "25P03, transient",
+                "25P04, transient",
                 "40001, -",
-                "40P01, passing conflict",
+                "40P01, transient conflict",
                 "42P01, -",
-                "53300, passing",
-                "54000, data",
-                "54001, data",
-                "54011, data",
-                "54023, data",
+                "53300, transient",
+                "54000, dataError",
+                "54001, dataError",
+                "54011, dataError",
+                "54023, dataError",
                 "55000, -",
-                "55P03, passing",
-                "57014, passing commitUnknown",
-                "57P01, lost passing commitUnknown",
-                "57P05, lost passing commitUnknown",
+                "55P03, transient",
+                "57014, transient commitUnknown",
+                "57P01, connectionLost transient commitUnknown",
+                "57P05, connectionLost transient commitUnknown",
                 "58030, commitUnknown",
                 "XX000, commitUnknown",
             })
@@ -47,13 +47,13 @@ class SqlStatesTest {
         var error = new SQLException("no", state);
         var categories = new ArrayList<String>();
         if (SqlStates.isConnectionLost(error)) {
-            categories.add("lost");
+            categories.add("connectionLost");
         }
         if (SqlStates.isTransient(error)) {
-            categories.add("passing");
+            categories.add("transient");
         }
         if (SqlStates.isDataError(error)) {
-            categories.add("data");
+            categories.add("dataError");
         }
         if (SqlStates.isConflict(error)) {
             categories.add("conflict");

@@ -1,6 +1,7 @@
 package io.incumbent.webhook.intake.resend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import io.incumbent.webhook.intake.resend.ResendMatcher.Request;
 import io.incumbent.webhook.intake.source.RetryBehavior.Resends;
@@ -12,37 +13,116 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ResendMatcherTest {
     private static final Comparator<Request> BY_ARRIVAL = Comparator.comparingLong(Request::arrivalMillis);
 
+    // The matcher numbers events in the order of their first requests.
+    private static final int EVENT_A = 0;
+    private static final int EVENT_B = 1;
+    private static final int EVENT_C = 2;
+
     private final ResendMatcher matcher = new ResendMatcher(new Resends(3, Duration.ofSeconds(5)));
 
-    /** Each number is a time of arrival in seconds. An exclamation mark stands for a confirmed success response. */
-    @ParameterizedTest
-    @CsvSource({
-        "0 5 10 15, aaaa",
-        "0 8 16 24, aaaa",
-        "0 10 20 30, aaaa",
-        "0 5 10 15 20, aaaab",
-        "0 5! 10, aab",
-        "0! 5! 10!, abc",
-        "0 3, ab",
-        "0 15!, aa",
-        "0 27, ab",
-        "0 5! 6!, aab",
-        "0 0 5 5 10 10 15 15, abababab",
-        "0 4 5 9 10 14 15 19, abababab",
-        "0 5 10 15 20! 22!, aaaabc"
-    })
-    void separatesEventsFromResends(String arrivals, String events) {
-        var requests = Stream.of(arrivals.split(" ", -1))
-                .map(text -> new Request(1000 * Long.parseLong(text.replace("!", "")), text.endsWith("!")))
-                .toList();
+    /** A request, and the event that the matcher must assign it to. */
+    record Arrival(Request request, int event) {}
 
-        assertThat(matcher.match(requests))
-                .isEqualTo(events.chars().mapToObj(letter -> letter - 'a').toList());
+    /** Each request has its expected event and its time of arrival in seconds. */
+    static Stream<Arguments> arrivals() {
+        return Stream.of(
+                argumentSet(
+                        "three resends on schedule",
+                        List.of(
+                                unconfirmed(EVENT_A, 0),
+                                unconfirmed(EVENT_A, 5),
+                                unconfirmed(EVENT_A, 10),
+                                unconfirmed(EVENT_A, 15))),
+                argumentSet(
+                        "resends after slow responses",
+                        List.of(
+                                unconfirmed(EVENT_A, 0),
+                                unconfirmed(EVENT_A, 8),
+                                unconfirmed(EVENT_A, 16),
+                                unconfirmed(EVENT_A, 24))),
+                argumentSet(
+                        "resends after very slow responses",
+                        List.of(
+                                unconfirmed(EVENT_A, 0),
+                                unconfirmed(EVENT_A, 10),
+                                unconfirmed(EVENT_A, 20),
+                                unconfirmed(EVENT_A, 30))),
+                argumentSet(
+                        "one request more than the sender resends",
+                        List.of(
+                                unconfirmed(EVENT_A, 0),
+                                unconfirmed(EVENT_A, 5),
+                                unconfirmed(EVENT_A, 10),
+                                unconfirmed(EVENT_A, 15),
+                                unconfirmed(EVENT_B, 20))),
+                argumentSet(
+                        "request after a confirmed resend",
+                        List.of(unconfirmed(EVENT_A, 0), confirmed(EVENT_A, 5), unconfirmed(EVENT_B, 10))),
+                argumentSet(
+                        "only confirmed requests",
+                        List.of(confirmed(EVENT_A, 0), confirmed(EVENT_B, 5), confirmed(EVENT_C, 10))),
+                argumentSet("too early for a resend", List.of(unconfirmed(EVENT_A, 0), unconfirmed(EVENT_B, 3))),
+                argumentSet("resend after missed resends", List.of(unconfirmed(EVENT_A, 0), confirmed(EVENT_A, 15))),
+                argumentSet("too late for a resend", List.of(unconfirmed(EVENT_A, 0), unconfirmed(EVENT_B, 27))),
+                argumentSet(
+                        "two confirmed requests after a failed one",
+                        List.of(unconfirmed(EVENT_A, 0), confirmed(EVENT_A, 5), confirmed(EVENT_B, 6))),
+                argumentSet(
+                        "two simultaneous events",
+                        List.of(
+                                unconfirmed(EVENT_A, 0),
+                                unconfirmed(EVENT_B, 0),
+                                unconfirmed(EVENT_A, 5),
+                                unconfirmed(EVENT_B, 5),
+                                unconfirmed(EVENT_A, 10),
+                                unconfirmed(EVENT_B, 10),
+                                unconfirmed(EVENT_A, 15),
+                                unconfirmed(EVENT_B, 15))),
+                argumentSet(
+                        "two interleaved events",
+                        List.of(
+                                unconfirmed(EVENT_A, 0),
+                                unconfirmed(EVENT_B, 4),
+                                unconfirmed(EVENT_A, 5),
+                                unconfirmed(EVENT_B, 9),
+                                unconfirmed(EVENT_A, 10),
+                                unconfirmed(EVENT_B, 14),
+                                unconfirmed(EVENT_A, 15),
+                                unconfirmed(EVENT_B, 19))),
+                argumentSet(
+                        "new events after the last resend",
+                        List.of(
+                                unconfirmed(EVENT_A, 0),
+                                unconfirmed(EVENT_A, 5),
+                                unconfirmed(EVENT_A, 10),
+                                unconfirmed(EVENT_A, 15),
+                                confirmed(EVENT_B, 20),
+                                confirmed(EVENT_C, 22))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("arrivals")
+    void separatesEventsFromResends(List<Arrival> arrivals) {
+        var requests = arrivals.stream().map(Arrival::request).toList();
+        var expectedEvents = arrivals.stream().map(Arrival::event).toList();
+
+        assertThat(matcher.match(requests)).isEqualTo(expectedEvents);
+    }
+
+    /** A request to which a success response is known to have been sent. */
+    private static Arrival confirmed(int event, long atSecond) {
+        return new Arrival(new Request(1000 * atSecond, true), event);
+    }
+
+    private static Arrival unconfirmed(int event, long atSecond) {
+        return new Arrival(new Request(1000 * atSecond, false), event);
     }
 
     /** Two instances buffer the requests, and the second one stores its buffer after the last resend. */
