@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.incumbent.Extended;
+import io.incumbent.process.SessionGroup.Sidecar;
 import io.incumbent.stores.NeedsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,38 +26,43 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class StoppingSessionTest {
 
-    private static final String WORK = "SELECT work FROM instance_metadata WHERE name = 'a'";
+    private static final int TTL_SECONDS = 7;
+    private static final int DEFAULT_PRIORITY = 0;
+    private static final int HIGH_PRIORITY = 10;
+    private static final long ANY_TERM = 0;
 
+    /** The slow application does not finish stopping while this file exists. */
     private final Path holdFile;
-    private final Map<String, String> slowToStop;
 
     StoppingSessionTest(@TempDir Path directory) throws IOException {
         holdFile = Files.createFile(directory.resolve("hold"));
-        slowToStop = Map.of("HOLD_FILE", holdFile.toString());
     }
 
     @Test
     void failbackWaitsForAStepThatOutlastsTheStopTimeout() throws IOException {
         var settings = Map.of(
-                "INCUMBENT_ELECTION_TTL", "7s",
+                "INCUMBENT_ELECTION_TTL", TTL_SECONDS + "s",
                 "INCUMBENT_FENCE_LIMIT", "2s",
                 "INCUMBENT_ELECTION_FAILBACK_DELAY", "0s",
                 "INCUMBENT_APPLICATION_STOP_TIMEOUT", "1s");
         try (var group = new SessionGroup(InstanceCluster.withOverrides(InstanceCluster.FREQUENT_RENEWALS, settings))) {
-            var preferred = group.startInstance("b", 10);
-            var slow = group.attach(group.startInstance("a", 0), JAVA, slowToStop);
-            long term = slow.awaitEvent("step", 0).term();
-            var next = group.attach(preferred, JAVA, Map.of());
-            group.cluster.awaitRows(WORK, "overdue");
+            // The preferred instance has no application yet, so the other one is elected.
+            var preferred = group.startInstance("b", HIGH_PRIORITY);
+            var slowApplication = attachSlowApplication(group, group.startInstance("a", DEFAULT_PRIORITY));
+            long term = awaitWork(slowApplication).term();
 
-            // Any other handover would have ended the term within one more TTL.
-            var limit = group.cluster.rows("SELECT now() + '7 s'").getFirst();
-            group.cluster.awaitRows(
-                    "SELECT term FROM leadership WHERE renewed_at > '" + limit + "'", Long.toString(term));
-            Files.delete(holdFile);
+            // This starts a failback, and the slow application misses its stop timeout.
+            var preferredApplication = attachApplication(group, preferred);
+            awaitWorkState(group, "a", "overdue");
 
-            assertThat(next.awaitEvent("step", 0).micros())
-                    .isGreaterThan(slow.awaitEvent("in-time", term).micros());
+            // Any other kind of handover would end the term within one more TTL.
+            awaitRenewalAfterOneMoreTtl(group, term);
+            letSlowApplicationStop();
+
+            // The application reports "in-time" only if its term is still valid when it has stopped.
+            var successorStart = awaitWork(preferredApplication);
+            var stop = slowApplication.awaitEvent("in-time", term);
+            assertThat(successorStart.micros()).isGreaterThan(stop.micros());
             assertThat(group.cluster.rows("SELECT cause FROM work_failures")).isEmpty();
         }
     }
@@ -72,35 +78,76 @@ class StoppingSessionTest {
                         "INCUMBENT_DELIVERY_TIMEOUT", "3m",
                         "INCUMBENT_APPLICATION_STOP_TIMEOUT", "10m"))) {
             target.respondWith(_ -> new HttpReceiver.Reply.NoResponse());
-            var a = group.startInstance("a", 0);
-            var b = group.startInstance("b", 0);
-            var closing = group.attach(a, JAVA, slowToStop);
-            closing.awaitEvent("step", 0);
-            closing.awaitLog("running");
+            var a = group.startInstance("a", DEFAULT_PRIORITY);
+            var b = group.startInstance("b", DEFAULT_PRIORITY);
+            var slowApplication = attachSlowApplication(group, a);
+            awaitWork(slowApplication);
+            slowApplication.awaitLog("running"); // Its shutdown hook is now installed.
 
-            closing.process().destroy();
-            group.cluster.awaitRows(WORK, "stopping");
-            given(at(a.instance().httpPort()))
-                    .header("Idempotency-Key", "order-1")
-                    .body("{}")
-                    .post("/signals")
-                    .then()
-                    .statusCode(200);
-            var crashing = group.attach(b, JAVA, Map.of());
+            // A webhook arrives while the leader's application is shutting down.
+            slowApplication.process().destroy();
+            awaitWorkState(group, "a", "stopping");
+            sendWebhook(a);
+            var applicationOnB = attachApplication(group, b);
             group.cluster.awaitStandbys(1);
-            Files.delete(holdFile);
+            letSlowApplicationStop();
 
-            long term = crashing.awaitEvent("step", 0).term();
-            await("the delivery").atMost(InstanceCluster.START_TIMEOUT).until(() -> !target.requests()
-                    .isEmpty());
-            assertThat(target.requests().getFirst().header("incumbent-term")).contains(Long.toString(term));
+            // The first delivery attempt comes from the next leader.
+            long termOfB = awaitWork(applicationOnB).term();
+            var delivery = awaitFirstRequest(target);
+            assertThat(delivery.header("incumbent-term")).contains(Long.toString(termOfB));
 
-            var last = group.attach(a, JAVA, Map.of());
-            crashing.process().destroyForcibly();
+            // That leader's application crashes while the delivery is still waiting for a response.
+            var newApplicationOnA = attachApplication(group, a);
+            applicationOnB.process().destroyForcibly();
 
-            last.awaitEvent("step", term);
+            newApplicationOnA.awaitEvent("step", termOfB);
             group.cluster.awaitRows("SELECT name, cause FROM work_failures", "b disconnected");
             group.assertNoOverlap();
         }
+    }
+
+    private static ApplicationProcess attachApplication(SessionGroup group, Sidecar instance) throws IOException {
+        return group.attach(instance, JAVA, Map.of());
+    }
+
+    private ApplicationProcess attachSlowApplication(SessionGroup group, Sidecar instance) throws IOException {
+        return group.attach(instance, JAVA, Map.of("HOLD_FILE", holdFile.toString()));
+    }
+
+    private void letSlowApplicationStop() throws IOException {
+        Files.delete(holdFile);
+    }
+
+    /** Returns the first step that the application takes as the leader. */
+    private static ApplicationProcess.Event awaitWork(ApplicationProcess application) {
+        return application.awaitEvent("step", ANY_TERM);
+    }
+
+    private static void awaitWorkState(SessionGroup group, String instanceName, String state) {
+        group.cluster.awaitRows("SELECT work FROM instance_metadata WHERE name = '" + instanceName + "'", state);
+    }
+
+    private static void awaitRenewalAfterOneMoreTtl(SessionGroup group, long term) {
+        var oneTtlLater =
+                group.cluster.rows("SELECT now() + '" + TTL_SECONDS + " s'").getFirst();
+        group.cluster.awaitRows(
+                "SELECT term FROM leadership WHERE renewed_at > '" + oneTtlLater + "'", Long.toString(term));
+    }
+
+    private static void sendWebhook(Sidecar sidecar) {
+        given(at(sidecar.instance().httpPort()))
+                .header("Idempotency-Key", "order-1")
+                .body("{}")
+                .post("/signals")
+                .then()
+                .statusCode(200);
+    }
+
+    private static HttpReceiver.Request awaitFirstRequest(HttpReceiver target) {
+        return await("the delivery")
+                .atMost(InstanceCluster.START_TIMEOUT)
+                .until(target::requests, requests -> !requests.isEmpty())
+                .getFirst();
     }
 }

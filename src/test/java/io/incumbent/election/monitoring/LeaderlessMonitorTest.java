@@ -21,7 +21,6 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.Wait;
 import io.incumbent.election.status.Wait.Code;
 import io.incumbent.election.status.WaitDiagnosis;
-import io.incumbent.election.store.GapCause;
 import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.election.store.Unused;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
@@ -30,7 +29,6 @@ import io.incumbent.platform.logging.OutageLog.Status;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -40,29 +38,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Tests why an instance reports that it has no leader, and when it logs that. The monitor logs what
+ * {@link WaitDiagnosis} determines, so both receive every transition. Times are in nanoseconds.
+ */
 class LeaderlessMonitorTest {
 
-    private static final Timing TIMING = new Timing(
-            Duration.ofSeconds(9),
-            Duration.ofSeconds(3),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(2),
-            Timing.RedisOutage.STEP_DOWN);
-    private static final long TWO_TTLS_NANOS = TIMING.ttl().multipliedBy(2).toNanos();
+    private static final Duration TTL = Duration.ofSeconds(9);
+    private static final long WARNING_DELAY = TTL.multipliedBy(2).toNanos();
+    private static final long NOW = 0;
+    private static final Deadline EXPIRES_NOW = new Deadline(NOW);
+
     private static final Bid OUR_BID = new Bid("ours", 1);
-    private static final LeaderRecord LEADER = new LeaderRecord(new Bid("a", 1), new Term(1), "host", Instant.EPOCH);
-    private static final Deadline DEADLINE = new Deadline(0);
-    private static final Role STEPPING_DOWN = new Role.SteppingDown(
-            OUR_BID, EndReason.UNVERIFIED, Role.StepDownPhase.RELEASING_LEASE, DEADLINE, false, Optional.empty(), 0);
+    private static final Bid OTHER_BID = new Bid("a", 1);
+    private static final LeaderRecord LEADER = new LeaderRecord(OTHER_BID, new Term(1), "host", Instant.EPOCH);
+
+    private static final Role.Standby STANDBY = standbyWithFailedVerifications(0);
+    private static final Role STEPPING_DOWN = steppingDownUnverified();
 
     private final Map<Store, Status> stores = new EnumMap<>(Store.class);
-    private final List<GapCause> gapCauses = new ArrayList<>();
-    private final GapReport gaps = new GapReport(gapCauses::add, () -> 0);
-    private final Eligibility eligibility = new Eligibility(() -> 0, _ -> {}, true);
+    private final Eligibility eligibility = new Eligibility(() -> NOW, _ -> {}, true);
     private final WaitDiagnosis diagnosis = new WaitDiagnosis(
             Unused.of(DatabaseReadiness.class), this::status, eligibility, Optional::empty, Optional::empty);
-    private final LeaderlessMonitor monitor = new LeaderlessMonitor(TIMING, diagnosis, this::status, gaps);
+    private final LeaderlessMonitor monitor =
+            new LeaderlessMonitor(timing(), diagnosis, this::status, new GapReport(_ -> {}, () -> NOW));
 
     @BeforeEach
     void join() {
@@ -72,46 +71,27 @@ class LeaderlessMonitorTest {
     @Test
     void reportsNothingWhileLeaderIsKnown() {
         markUnreachable(Store.REDIS);
-        var standby = new Role.Standby(
-                OUR_BID,
-                DEADLINE,
-                DEADLINE,
-                Optional.of(new Role.KnownLeader(LEADER, Deadline.after(TIMING.ttl(), 0))),
-                0);
 
-        assertThat(diagnosis.waitingFor(standby, 1)).isEmpty();
+        assertThat(diagnosis.waitingFor(withKnownLeader(STANDBY), NOW + 1)).isEmpty();
     }
 
     @Test
     void reportsFailedVerificationsWithCount() {
-        var standby = standby(3);
+        var wait = diagnosis.waitingFor(standbyWithFailedVerifications(3), NOW).orElseThrow();
 
-        assertThat(diagnosis.waitingFor(standby, 0)).hasValueSatisfying(wait -> {
-            assertThat(wait.code()).isEqualTo(Code.CANDIDACY);
-            assertThat(wait.detail()).endsWith("(consecutive failures: 3)");
-        });
+        assertThat(wait.code()).isEqualTo(Code.CANDIDACY);
+        assertThat(wait.detail()).endsWith("(consecutive failures: 3)");
     }
 
     @Test
     void doesNotBlameFailedVerificationFromEarlierElection() {
-        var knownLeader = new Role.KnownLeader(LEADER, Deadline.after(TIMING.ttl(), 0));
-        runIteration(new Role.Standby(OUR_BID, DEADLINE, DEADLINE, Optional.of(knownLeader), 1), 0);
-        assertThat(waitCode(standby(1))).isEmpty();
+        // Another instance has been the leader since this one failed to verify a term.
+        tick(withKnownLeader(standbyWithFailedVerifications(1)), NOW);
+        assertThat(waitCode(standbyWithFailedVerifications(1))).isEmpty();
 
-        var verifying = new Role.Verifying(
-                OUR_BID,
-                LEADER,
-                DEADLINE,
-                DEADLINE,
-                false,
-                false,
-                DEADLINE,
-                DEADLINE,
-                Optional.empty(),
-                1,
-                Optional.empty());
-        onTransition(verifying, new Event.Tick(), new Step(STEPPING_DOWN, List.of()), 0);
-        assertThat(waitCode(standby(2))).contains(Code.CANDIDACY);
+        // In the next election, this instance fails again.
+        transition(verifyingAfterOneFailure(), new Event.Tick(), STEPPING_DOWN, NOW);
+        assertThat(waitCode(standbyWithFailedVerifications(2))).contains(Code.CANDIDACY);
     }
 
     @Test
@@ -119,20 +99,20 @@ class LeaderlessMonitorTest {
         eligibility.report(
                 Eligibility.Source.APPLICATION, Optional.of(new Ineligibility.Unhealthy("its application fails")));
 
-        assertThat(diagnosis.waitingFor(standby(3), 0)).hasValueSatisfying(wait -> {
-            assertThat(wait.code()).isEqualTo(Code.APPLICATION);
-            assertThat(wait.detail()).isEqualTo("its application fails");
-        });
-        assertThat(waitCode(leaderRenewedAt(0))).isEmpty();
+        var wait = diagnosis.waitingFor(standbyWithFailedVerifications(3), NOW).orElseThrow();
+
+        assertThat(wait.code()).isEqualTo(Code.APPLICATION);
+        assertThat(wait.detail()).isEqualTo("its application fails");
+        assertThat(waitCode(leaderRenewedAt(NOW))).isEmpty();
     }
 
     @Test
     void reportsWhyLeaderCannotRenew() {
-        var leader = new Role.Leader(
-                OUR_BID, LEADER, DEADLINE, DEADLINE, DEADLINE, DEADLINE, DEADLINE, Renewals.GRANTED, Optional.empty());
+        var leader = leaderValidUntil(EXPIRES_NOW);
 
+        assertThat(diagnosis.waitingFor(leader, NOW - 1)).isEmpty();
         assertThat(waitCode(leader)).contains(Code.RENEWAL);
-        assertThat(diagnosis.waitingFor(leader, -1)).isEmpty();
+
         markUnreachable(Store.POSTGRES);
         assertThat(waitCode(leader)).contains(Code.DATABASE_UNREACHABLE);
     }
@@ -142,39 +122,39 @@ class LeaderlessMonitorTest {
     void reportsUnreachableStoreWithError(Store store, Code code) {
         markUnreachable(store);
 
-        assertThat(diagnosis.waitingFor(standby(0), 0)).hasValueSatisfying(wait -> {
-            assertThat(wait.code()).isEqualTo(code);
-            assertThat(wait.detail()).endsWith(" (08001)");
-        });
+        var wait = diagnosis.waitingFor(STANDBY, NOW).orElseThrow();
+
+        assertThat(wait.code()).isEqualTo(code);
+        assertThat(wait.detail()).endsWith(" (08001)");
         assertThat(waitCode(STEPPING_DOWN)).contains(code);
     }
 
     @ParameterizedTest
-    @CsvSource({"GROUP, 4, LEASE", "FOREIGN, 4, IMPOSSIBLE_RECORD", "OTHER_DATABASE, 4, OTHER_DATABASE"})
-    void reportsLeaseHeldByAnotherInstance(Origin origin, long seconds, Code code) {
-        var holder = new LeaseHolder(new Bid("a", 1), Optional.empty(), origin);
-        receive(new LeaseResponse.Rejected(holder, Term.NONE, Duration.ofSeconds(seconds), ""));
+    @CsvSource({"GROUP, LEASE", "FOREIGN, IMPOSSIBLE_RECORD", "OTHER_DATABASE, OTHER_DATABASE"})
+    void reportsLeaseHeldByAnotherInstance(Origin origin, Code code) {
+        var remaining = Duration.ofSeconds(4);
+        var holder = new LeaseHolder(OTHER_BID, Optional.empty(), origin);
+        receive(new LeaseResponse.Rejected(holder, Term.NONE, remaining, ""));
 
-        assertThat(diagnosis.waitingFor(standby(0), 0)).hasValueSatisfying(wait -> {
-            assertThat(wait.code()).isEqualTo(code);
-            assertThat(wait.detail()).contains("a/1");
-            assertThat(wait.remaining()).contains(Duration.ofSeconds(seconds));
-        });
-        assertThat(diagnosis
-                        .waitingFor(standby(0), Duration.ofSeconds(seconds).toNanos())
-                        .flatMap(Wait::remaining))
-                .isEmpty();
+        var wait = diagnosis.waitingFor(STANDBY, NOW).orElseThrow();
+        assertThat(wait.code()).isEqualTo(code);
+        assertThat(wait.detail()).contains("a/1");
+        assertThat(wait.remaining()).contains(remaining);
+
+        var waitAtExpiry = diagnosis.waitingFor(STANDBY, NOW + remaining.toNanos());
+        assertThat(waitAtExpiry.flatMap(Wait::remaining)).isEmpty();
 
         receive(new LeaseResponse.Granted(Term.NONE));
-        assertThat(waitCode(standby(0))).isEmpty();
+        assertThat(waitCode(STANDBY)).isEmpty();
     }
 
+    /** No instance can have written a term that lasts longer than the maximum TTL. */
     @ParameterizedTest
     @CsvSource({"4, TERM", "4000, IMPOSSIBLE_RECORD"})
-    void reportsTermHeldByAnotherInstance(long seconds, Code code) {
-        receive(new TermResponse.Rejected(Optional.of(LEADER), Duration.ofSeconds(seconds)));
+    void reportsTermHeldByAnotherInstance(long remainingSeconds, Code code) {
+        receive(new TermResponse.Rejected(Optional.of(LEADER), Duration.ofSeconds(remainingSeconds)));
 
-        assertThat(waitCode(standby(0))).contains(code);
+        assertThat(waitCode(STANDBY)).contains(code);
         assertThat(waitCode(STEPPING_DOWN)).contains(code);
     }
 
@@ -182,22 +162,26 @@ class LeaderlessMonitorTest {
     void reportsNothingForRejectionWithoutHolder() {
         receive(new TermResponse.Rejected(Optional.empty(), Duration.ZERO));
 
-        assertThat(waitCode(standby(0))).isEmpty();
+        assertThat(waitCode(STANDBY)).isEmpty();
     }
 
     @Test
     void logsProlongedOutageAndRecoveryOnce() {
         markUnreachable(Store.REDIS);
         try (var log = new LogCapture(LeaderlessMonitor.class)) {
-            runIteration(standby(0), 0);
-            runIteration(standby(0), TWO_TTLS_NANOS - 1);
+            tick(STANDBY, NOW);
+            tick(STANDBY, WARNING_DELAY - 1);
             assertThat(log.lines()).isEmpty();
 
-            runIteration(standby(0), TWO_TTLS_NANOS);
-            runIteration(standby(0), 3 * TWO_TTLS_NANOS);
-            runIteration(leaderRenewedAt(4 * TWO_TTLS_NANOS), 4 * TWO_TTLS_NANOS);
-            runIteration(standby(0), 5 * TWO_TTLS_NANOS);
-            runIteration(new Role.Stopped(OUR_BID), 9 * TWO_TTLS_NANOS);
+            tick(STANDBY, WARNING_DELAY); // Logs the warning.
+            tick(STANDBY, 3 * WARNING_DELAY); // Does not repeat it.
+
+            long electedAt = 4 * WARNING_DELAY;
+            tick(leaderRenewedAt(electedAt), electedAt); // Logs the recovery.
+
+            // Another outage begins, but an instance that has stopped does not warn about it.
+            tick(STANDBY, 5 * WARNING_DELAY);
+            tick(new Role.Stopped(OUR_BID), 9 * WARNING_DELAY);
 
             assertThat(log.lines())
                     .containsExactly(
@@ -207,45 +191,92 @@ class LeaderlessMonitorTest {
         }
     }
 
+    private Optional<Code> waitCode(Role role) {
+        return diagnosis.waitingFor(role, NOW).map(Wait::code);
+    }
+
     private void receive(LeaseResponse response) {
-        runIteration(new Event.LeaseResponded(OUR_BID, 0, response), standby(0), 0);
+        transition(STANDBY, new Event.LeaseResponded(OUR_BID, NOW, response), STANDBY, NOW);
     }
 
     private void receive(TermResponse response) {
-        runIteration(new Event.TermResponded(OUR_BID, 0, response), standby(0), 0);
+        transition(STANDBY, new Event.TermResponded(OUR_BID, NOW, response), STANDBY, NOW);
     }
 
-    private void runIteration(Role role, long now) {
-        runIteration(new Event.Tick(), role, now);
+    private void tick(Role role, long time) {
+        transition(role, new Event.Tick(), role, time);
     }
 
-    private void runIteration(Event event, Role role, long now) {
-        onTransition(role, event, new Step(role, List.of()), now);
-    }
-
-    private Optional<Code> waitCode(Role role) {
-        return diagnosis.waitingFor(role, 0).map(Wait::code);
+    private void transition(Role before, Event event, Role after, long time) {
+        var step = new Step(after, List.of());
+        diagnosis.onTransition(before, event, step, time);
+        monitor.onTransition(before, event, step, time);
     }
 
     private void markUnreachable(Store store) {
-        stores.put(store, new Status(false, Instant.EPOCH, Optional.of("08001"), Optional.empty()));
-    }
-
-    private static Role.Leader leaderRenewedAt(long now) {
-        var later = Deadline.after(TIMING.ttl(), now);
-        return new Role.Leader(OUR_BID, LEADER, later, later, later, later, later, Renewals.GRANTED, Optional.empty());
-    }
-
-    private static Role.Standby standby(int failedVerifications) {
-        return new Role.Standby(OUR_BID, DEADLINE, DEADLINE, Optional.empty(), failedVerifications);
-    }
-
-    private void onTransition(Role before, Event event, Step step, long now) {
-        diagnosis.onTransition(before, event, step, now);
-        monitor.onTransition(before, event, step, now);
+        boolean reachable = false;
+        stores.put(store, new Status(reachable, Instant.EPOCH, Optional.of("08001"), Optional.empty()));
     }
 
     private Optional<Status> status(Store store) {
         return Optional.ofNullable(stores.get(store));
+    }
+
+    private static Role.Standby standbyWithFailedVerifications(int count) {
+        return new Role.Standby(OUR_BID, EXPIRES_NOW, EXPIRES_NOW, Optional.empty(), count);
+    }
+
+    private static Role.Standby withKnownLeader(Role.Standby standby) {
+        var leader = new Role.KnownLeader(LEADER, Deadline.after(TTL, NOW));
+        return new Role.Standby(
+                standby.bid(),
+                standby.bidAt(),
+                standby.notBefore(),
+                Optional.of(leader),
+                standby.failedVerifications());
+    }
+
+    private static Role.Leader leaderRenewedAt(long time) {
+        return leaderValidUntil(Deadline.after(TTL, time));
+    }
+
+    private static Role.Leader leaderValidUntil(Deadline end) {
+        return new Role.Leader(OUR_BID, LEADER, end, end, end, end, end, Renewals.GRANTED, Optional.empty());
+    }
+
+    private static Role.Verifying verifyingAfterOneFailure() {
+        boolean stored = false;
+        boolean verified = false;
+        int failedVerifications = 1;
+        var end = EXPIRES_NOW;
+        return new Role.Verifying(
+                OUR_BID,
+                LEADER,
+                end,
+                end,
+                stored,
+                verified,
+                end,
+                end,
+                Optional.empty(),
+                failedVerifications,
+                Optional.empty());
+    }
+
+    private static Role.SteppingDown steppingDownUnverified() {
+        boolean stopping = false;
+        var phase = Role.StepDownPhase.RELEASING_LEASE;
+        return new Role.SteppingDown(OUR_BID, EndReason.UNVERIFIED, phase, EXPIRES_NOW, stopping, Optional.empty(), 0);
+    }
+
+    /** Only the TTL matters to the monitor. */
+    private static Timing timing() {
+        return new Timing(
+                TTL,
+                Duration.ofSeconds(3),
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(2),
+                Timing.RedisOutage.STEP_DOWN);
     }
 }
