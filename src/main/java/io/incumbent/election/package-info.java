@@ -1,6 +1,6 @@
 /**
  * The public API of leader election, and the only election types that the webhook and run packages may use. Start with
- * {@link io.incumbent.election.Leadership}. The subpackages contain the implementation, and
- * {@link io.incumbent.election.protocol} specifies the protocol.
+ * {@code Leadership}. The subpackages contain the implementation, and {@code protocol} specifies the protocol.
+ * {@code OperatorAction} lists the operator commands for the CLI, the API and the status.
  */
 package io.incumbent.election;

@@ -27,23 +27,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Hands leadership over to a standby. The leader keeps working until a standby has prepared to take over, then drains
- * its work and nominates that standby. If the nominee accepts, the leader steps down and names it as the successor.
- * Otherwise, the leader resumes its work and continues the search.
- *
- * <p>{@link HandoverMachine} makes all decisions. {@link HandoverDriver} feeds it events, and
- * {@link HandoverExecutor} executes its commands. This class is their interface to the rest of the instance.
- *
- * <p>To find standbys, the leader records in PostgreSQL that it is stepping down and publishes a notification that the
- * other instances treat as a lease release. They bid immediately, are rejected by Redis, and read the term from
- * PostgreSQL with a statement that also confirms their availability.
- *
- * <p>A confirmation proves that the instance can currently reach both stores and is taking part in the election. A
- * heartbeat is weaker evidence, because it may be up to 30 seconds old by default. An instance that misses the
- * notification confirms with its next bid.
- *
- * <p>Requests and replies are notifications, too. One that is overdue is also stored in the sender's row in PostgreSQL,
- * where the recipient polls for it. A handover therefore works without notifications, but takes longer.
+ * Hands leadership over to a standby, as the package documentation describes. {@link HandoverMachine} makes all
+ * decisions. {@link HandoverDriver} feeds it events, and {@link HandoverExecutor} executes its commands. This class is
+ * their interface to the rest of the instance.
  */
 public final class Handover implements TransitionListener, NotificationListener, ProgramExitListener {
 
