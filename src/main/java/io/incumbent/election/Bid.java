@@ -34,7 +34,10 @@ public record Bid(String instance, long number, String nonce) {
         return new Bid(instance, Long.MAX_VALUE);
     }
 
-    /** Parses a bid. Text in any other format was written by another program and is treated as an instance ID. */
+    /**
+     * Parses {@code instance/number} or {@code instance/number/nonce}. Text in any other format was written by another
+     * program and is treated as an instance ID.
+     */
     public static Bid parse(String text) {
         var parts = text.split("/", -1);
         try {

@@ -1,5 +1,6 @@
 package io.incumbent.election;
 
+import io.incumbent.platform.time.Backoff;
 import java.time.Duration;
 
 /**
@@ -14,13 +15,14 @@ public record RecentFailures(int count, int quickInARow, Duration sinceLatest) {
     public static final RecentFailures NONE = new RecentFailures(0, 0, Duration.ZERO);
 
     private static final int INITIAL_BACKOFF_INTERVALS = 10;
-    private static final int MAX_DOUBLINGS = 4;
+    private static final int MAX_BACKOFF_INTERVALS = 160;
     private static final Duration INITIAL_RESTART_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_RESTART_DELAY = Duration.ofMinutes(1);
 
     /** Returns the failures after one more, which occurred {@code age} ago and is the latest. */
     public RecentFailures plus(Duration age, boolean quick) {
-        var earlier = sinceLatest.minus(age).compareTo(WorkFailure.MEMORY) < 0 ? this : NONE;
+        var timeBetweenFailures = sinceLatest.minus(age);
+        var earlier = timeBetweenFailures.compareTo(WorkFailure.MEMORY) < 0 ? this : NONE;
         return new RecentFailures(earlier.count + 1, quick ? earlier.quickInARow + 1 : 0, age);
     }
 
@@ -39,15 +41,17 @@ public record RecentFailures(int count, int quickInARow, Duration sinceLatest) {
         if (quickInARow == 0) {
             return Duration.ZERO;
         }
-        var delay = INITIAL_RESTART_DELAY.multipliedBy(1L << Math.min(quickInARow - 1, 10));
-        return (delay.compareTo(MAX_RESTART_DELAY) < 0 ? delay : MAX_RESTART_DELAY).minus(sinceLatest);
+        return Backoff.doubled(INITIAL_RESTART_DELAY, quickInARow - 1, MAX_RESTART_DELAY)
+                .minus(sinceLatest);
     }
 
     /** Returns how long a failback to the instance waits after its latest failure. */
     public Duration backoff(Duration renewInterval) {
-        return count == 0
-                ? Duration.ZERO
-                : renewInterval.multipliedBy((long) INITIAL_BACKOFF_INTERVALS << Math.min(count - 1, MAX_DOUBLINGS));
+        if (count == 0) {
+            return Duration.ZERO;
+        }
+        var initial = renewInterval.multipliedBy(INITIAL_BACKOFF_INTERVALS);
+        return Backoff.doubled(initial, count - 1, renewInterval.multipliedBy(MAX_BACKOFF_INTERVALS));
     }
 
     public boolean isBackingOff(Duration renewInterval) {

@@ -54,9 +54,11 @@ public record WorkFailure(Term term, Cause cause, OptionalInt exitCode) {
         return new WorkFailure(term, Cause.EXITED, OptionalInt.of(exitCode));
     }
 
-    /** Returns how long the work must be ready to have recovered from a run that was ready for the given time. */
-    public static Duration recoveryTime(Duration failedRun) {
+    /**
+     * Returns how long the work must be ready to count as recovered: twice as long as the failed run, within limits.
+     */
+    public static Duration recoveryTime(Duration failedRunReadyFor) {
         return Duration.ofMillis(
-                Math.clamp(2 * failedRun.toMillis(), STABLE_RUN_TIME.toMillis(), RESET_TIME.toMillis()));
+                Math.clamp(2 * failedRunReadyFor.toMillis(), STABLE_RUN_TIME.toMillis(), RESET_TIME.toMillis()));
     }
 }

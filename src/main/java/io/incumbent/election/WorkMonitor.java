@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 /** The state of the work of this instance. All methods are thread-safe, and none of them blocks. */
 public interface WorkMonitor {
 
-    /** Returns the state, or empty if this instance has no such work. */
+    /** Returns the state, or empty if no program, session or health check has reported one. */
     Optional<WorkState> state();
 
     /** Returns whether the proxy may send a request to the work. */

@@ -41,7 +41,10 @@ record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked,
         return new CommitStreak(since, length, rowWasLocked, at);
     }
 
-    /** Schedules up to two tests per renew interval, and one for the moment at which it would justify a veto. */
+    /**
+     * Schedules the next test after half a renew interval, or earlier if the streak would justify a veto by then. Both
+     * times are subject to a minimum interval.
+     */
     CommitStreak withNextTest(ConsentRequest request, Timing timing, long now) {
         var next =
                 Deadline.after(request.renewInterval().dividedBy(2), now).later(Deadline.after(MIN_TEST_INTERVAL, now));

@@ -60,11 +60,13 @@ public final class ConsentDriver implements TransitionListener {
 
     /** Returns whether another leader has asked for consent, and has reported a validity period that has not ended. */
     public boolean isRidingThrough(Bid leader, long now) {
-        return state.received()
-                .filter(it -> it.request().bid().equals(leader))
-                .filter(it -> !Deadline.after(it.request().trustedFor(), it.firstReadAt())
-                        .hasPassed(now))
-                .isPresent();
+        var received = state.received();
+        if (received.isEmpty()) {
+            return false;
+        }
+        var request = received.get().request();
+        var trustedUntil = Deadline.after(request.trustedFor(), received.get().firstReadAt());
+        return request.bid().equals(leader) && !trustedUntil.hasPassed(now);
     }
 
     @Override
@@ -84,13 +86,14 @@ public final class ConsentDriver implements TransitionListener {
         boolean couldLead = canTakeOver.getAsBoolean() && !(step.role() instanceof Role.Leader);
         var context = new ConsentMachine.Context(step.role(), couldLead, missesNotifications.getAsBoolean(), now);
         var result = machine.next(state, event, context);
-        var newReply = result.state().reply().filter(reply -> !state.reply().equals(Optional.of(reply)));
+        var reply = result.state().reply();
+        boolean isNewReply = reply.isPresent() && !reply.equals(state.reply());
         state = result.state();
         wakeAt = result.wakeAt();
         outlook.update(step.role(), event, state.highestTerm(), now);
         result.calls().forEach(call -> calls.start(call, now));
         bidIfPromiseEnded(step.role(), event);
-        if (newReply.orElse(null) instanceof ConsentReply.Veto veto) {
+        if (isNewReply && reply.get() instanceof ConsentReply.Veto veto) {
             LOG.warn(LogMessage.of("the leader cannot renew its term, but this instance can write to PostgreSQL;"
                             + " vetoing the ride-through so that a standby takes over")
                     .with("leader", LogText.sanitizeValue(veto.bid().instance())));

@@ -52,8 +52,7 @@ record ConsentMachine(Timing timing) {
         boolean hasNewReply = !state.reply().equals(before.reply());
         if (hasNewReply || mayBeReleased || isDue(nextRead(state, context), now)) {
             // The reply is repeated, because Redis may have lost it.
-            calls.add(new ReadMailbox(
-                    state.current(now).filter(Received::open).isPresent() ? state.reply() : Optional.empty()));
+            calls.add(new ReadMailbox(state.open(now).isPresent() ? state.reply() : Optional.empty()));
             state = state.withReads(state.reads().afterRead(hasNewReply, now));
         }
         if (isDue(nextTest(state, context), now)) {
@@ -77,7 +76,6 @@ record ConsentMachine(Timing timing) {
             case Event.TermRead(var _, var response)
             when response == ReadResponse.FAILED ->
                 state.withCommits(state.commits().broken());
-
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
                 state.withHighestTerm(rejected.highestTerm());
             case Event.StoresAgreed(var term) -> state.withAgreedTerm(term);
@@ -94,15 +92,15 @@ record ConsentMachine(Timing timing) {
         var request = mailbox.request()
                 .filter(it -> !it.bid().instance().equals(context.role().bid().instance()))
                 .filter(it -> !state.highestTerm().isGreaterThan(it.term()));
-        if (request.isEmpty()
-                || previous.filter(it -> !isNewer(request.get(), it)).isPresent()) {
-            return state.withReceived(
-                    state.received().map(it -> new Received(it.request(), it.firstReadAt(), request.isPresent())));
+        boolean isNewRequest = request.isPresent() && (previous.isEmpty() || isNewer(request.get(), previous.get()));
+        if (!isNewRequest) {
+            boolean open = request.isPresent();
+            return state.withReceived(state.received().map(it -> new Received(it.request(), it.firstReadAt(), open)));
         }
-        boolean continues = previous.filter(request.get()::isSameOutageAs).isPresent();
+        boolean sameOutage = previous.filter(request.get()::isSameOutageAs).isPresent();
         return state.withHighestTerm(request.get().term())
-                .withReceived(Optional.of(new Received(request.get(), context.now(), true)))
-                .withCommits(continues ? state.commits() : state.commits().broken());
+                .withReceived(Optional.of(new Received(request.get(), context.now(), /* open= */ true)))
+                .withCommits(sameOutage ? state.commits() : state.commits().broken());
     }
 
     private static boolean isNewer(ConsentRequest request, ConsentRequest previous) {
@@ -118,7 +116,7 @@ record ConsentMachine(Timing timing) {
 
     /** A veto does not end an earlier promise, and is withdrawn if this instance can no longer take over. */
     private ConsentState reply(ConsentState state, Context context) {
-        var received = state.current(context.now()).filter(Received::open);
+        var received = state.open(context.now());
         if (received.isEmpty()) {
             return state;
         }
@@ -154,10 +152,10 @@ record ConsentMachine(Timing timing) {
     }
 
     private static Optional<Deadline> nextTest(ConsentState state, Context context) {
-        return state.current(context.now())
-                .filter(it ->
-                        it.open() && context.canTakeOver() && !state.reads().databaseFailing())
-                .map(_ -> state.commits().nextTestAt());
+        boolean shouldTest = state.open(context.now()).isPresent()
+                && context.canTakeOver()
+                && !state.reads().databaseFailing();
+        return shouldTest ? Optional.of(state.commits().nextTestAt()) : Optional.empty();
     }
 
     private static boolean isDue(Optional<Deadline> deadline, long now) {

@@ -51,6 +51,11 @@ record ConsentState(
         return received.filter(it -> !it.expiresAt().hasPassed(now));
     }
 
+    /** Returns the current request if Redis still had it at the latest read. */
+    Optional<Received> open(long now) {
+        return current(now).filter(Received::open);
+    }
+
     ConsentState withHighestTerm(Term term) {
         return term.isGreaterThan(highestTerm)
                 ? new ConsentState(term, received, reply, promisedUntil, commits, reads)
@@ -58,8 +63,9 @@ record ConsentState(
     }
 
     /**
-     * Forgets the higher terms, which were issued in a zone whose primaries have both been replaced. A promise must end
-     * first, because otherwise the release of a lower term could end it.
+     * Lowers the highest term to one that both stores agree on. The higher terms were issued in a zone whose primaries
+     * have both been replaced since. This waits until any promise has ended, because the release of the lower term
+     * could otherwise end a promise that was made for a higher one.
      */
     ConsentState withAgreedTerm(Term term) {
         return promisedUntil.isEmpty() && highestTerm.isGreaterThan(term)

@@ -11,7 +11,8 @@ import java.util.Optional;
  * What determines when a standby reads the mailbox. In a healthy group, it never does.
  *
  * @param leaseExpiry when the lease of the last known leader expires. Without a leader, there can be no request.
- * @param retryingBids whether the latest bid failed or won the lease. The requests that follow use up the rate limit.
+ * @param retryingBids whether the latest bid failed or won the lease. Either is followed by more requests to Redis,
+ *     which leave no room within the rate limit for reading the mailbox.
  * @param databaseFailing whether this instance's latest read of the term failed
  * @param notified whether a notification has arrived since the latest read
  * @param lastReadAt the time from which the delay before the next read counts

@@ -68,6 +68,22 @@ public final class RideThroughOutlook implements PollListener {
             warning = replicas.settingTooLow().map(Diagnosis::text);
             logReplicas();
         }
+        updateUsesOtherLease(role, event, now);
+        boolean knowsHigherTerm = role.knownLeader(now)
+                .filter(leader -> highestTerm.isGreaterThan(leader.term()))
+                .isPresent();
+        boolean canConsent = reachesRedis() && !knowsHigherTerm && !usesOtherLease;
+        boolean assessed = !obstacle.equals(initialObstacle());
+        var report = new RideThroughReport(canConsent, obstacle, warning, assessed, replicas.mostSeen());
+        // An instance with another lease needs no extra write, because its repeated claims include the report.
+        boolean urgent = event instanceof Event.MembersPolled
+                || (canConsent != previous.canConsent() && !usesOtherLease)
+                || report.redisReplicas() > previous.redisReplicas();
+        advertisement.setRideThrough(report, enabled && urgent);
+    }
+
+    /** A candidate that got the lease, but whose claim another leader blocks, does not share that leader's lease. */
+    private void updateUsesOtherLease(Role role, Event event, long now) {
         if (event instanceof Event.TermResponded(var _, var _, TermResponse.Rejected rejected)) {
             usesOtherLease = role instanceof Role.SteppingDown withdrawing
                     && withdrawing.reason() == EndReason.UNVERIFIED
@@ -75,17 +91,6 @@ public final class RideThroughOutlook implements PollListener {
         } else if (role instanceof Role.Leader || role.knownLeader(now).isPresent()) {
             usesOtherLease = false;
         }
-        boolean knowsHigherTerm = role.knownLeader(now)
-                .filter(leader -> highestTerm.isGreaterThan(leader.term()))
-                .isPresent();
-        boolean canConsent = reachesRedis() && !knowsHigherTerm && !usesOtherLease;
-        boolean assessed = !obstacle.equals(initialObstacle());
-        var report = new RideThroughReport(canConsent, obstacle, warning, assessed, replicas.mostSeen());
-        // An instance with another lease keeps sending claims, which include the report.
-        boolean urgent = event instanceof Event.MembersPolled
-                || (canConsent != previous.canConsent() && !usesOtherLease)
-                || report.redisReplicas() > previous.redisReplicas();
-        advertisement.setRideThrough(report, enabled && urgent);
     }
 
     private Optional<String> initialObstacle() {
@@ -127,7 +132,7 @@ public final class RideThroughOutlook implements PollListener {
         return calls.status(Store.REDIS).map(OutageLog.Status::reachable).orElse(true);
     }
 
-    /** The other obstacles are brief, or are logged elsewhere. */
+    /** Logs only the obstacles that concern the replicas. The others are brief, or are logged elsewhere. */
     private void logReplicas() {
         if (!loggedSetting) {
             replicas.settingTooLow().ifPresent(warning -> {

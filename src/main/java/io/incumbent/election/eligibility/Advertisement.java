@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What this instance tells the others about itself through its row in PostgreSQL. The poll writes the store error,
- * and every other write to the row includes all of the rest. This class is thread-safe.
+ * What this instance publishes to the others through its row in PostgreSQL. The store error is written by the poll. All
+ * other values are included in every other write to the row. This class is thread-safe.
  */
 public final class Advertisement {
 

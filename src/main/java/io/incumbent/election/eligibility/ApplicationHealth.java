@@ -4,8 +4,8 @@ import io.incumbent.election.LeadershipState;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.work.WorkEvent;
 import io.incumbent.election.work.WorkRun;
-import io.incumbent.election.work.WorkStart;
 import io.incumbent.election.work.WorkTracker;
+import io.incumbent.election.work.WorkTracker.WorkStart;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.probe.Probe;
 import io.incumbent.platform.probe.Probe.Kind;
@@ -33,7 +33,10 @@ public final class ApplicationHealth {
     private final HealthSettings settings;
 
     private boolean firstCheckDone;
+
+    /** The latest runs for which a slow start and a missed start timeout have been logged. */
     private long slowRun;
+
     private long lateRun;
 
     private Instant failingSince = Instant.now();
@@ -75,7 +78,8 @@ public final class ApplicationHealth {
         if (delayed && kind != Kind.LIVENESS) {
             return new Probe.Failed("the initial delay has not elapsed");
         }
-        // Until the first success, which requests wait for, only the start timeout can fail the program.
+        // The liveness probe ignores its initial delay until its first success, because requests wait for that
+        // success. Failed checks do no harm in the meantime: only the start timeout can fail the program.
         if (delayed && !current.awaitsCheck()) {
             return Probe.PASSED;
         }
@@ -116,34 +120,34 @@ public final class ApplicationHealth {
         firstCheckDone = true;
     }
 
-    /** Under {@code incumbent run}, only warnings and errors are logged by default. */
+    /** Logs every change as a warning, because {@code incumbent run} hides lower levels by default. */
     private void logProgram(Kind kind, Probe.Result checked, WorkRun before, WorkRun run) {
         var result = " (" + settings.probe(kind) + "): " + status.detail();
         if (checked instanceof Probe.Failed failed && failed.lastLine().isPresent()) {
             result += "; last line of output: " + failed.lastLine().get();
         }
-        if (run.state() == WorkState.FAILED && before.state() != WorkState.FAILED) {
-            LOG.warn(
-                    run.awaitsCheck()
-                            ? "the program did not pass its health check within incumbent.application.start-timeout"
-                                    + result
-                            : "the program has failed its health check" + result);
-        } else if (lateRun != run.number()
-                && !run.awaitsCheck()
-                && work.start().filter(WorkStart::isLate).isPresent()) {
+        boolean startsToFail = run.state() == WorkState.FAILED && before.state() != WorkState.FAILED;
+        boolean becomesReady = run.state() == WorkState.RUNNING && before.state() != WorkState.RUNNING;
+        boolean startsSlowly = run.state() == WorkState.STARTING && run.age().compareTo(SLOW_START) > 0;
+        boolean warnedBefore = before.number() == slowRun || before.state() == WorkState.FAILED;
+        if (startsToFail && run.awaitsCheck()) {
+            LOG.warn("the program did not pass its health check within incumbent.application.start-timeout" + result);
+        } else if (startsToFail) {
+            LOG.warn("the program has failed its health check" + result);
+        } else if (lateRun != run.number() && isAliveButLate(run)) {
             lateRun = run.number();
             slowRun = run.number();
             LOG.warn("the program is not ready after incumbent.application.start-timeout, but keeps running" + result);
-        } else if (run.state() == WorkState.STARTING
-                && slowRun != run.number()
-                && run.age().compareTo(SLOW_START) > 0) {
+        } else if (slowRun != run.number() && startsSlowly) {
             slowRun = run.number();
             LOG.warn("waiting for the program to pass its first health check" + result);
-        } else if (run.state() == WorkState.RUNNING
-                && before.state() != WorkState.RUNNING
-                && (before.number() == slowRun || before.state() == WorkState.FAILED)) {
+        } else if (becomesReady && warnedBefore) {
             LOG.warn("the program has passed its health check");
         }
+    }
+
+    private boolean isAliveButLate(WorkRun run) {
+        return !run.awaitsCheck() && work.start().filter(WorkStart::isLate).isPresent();
     }
 
     private void updateEligibility(boolean passed, boolean changed) {

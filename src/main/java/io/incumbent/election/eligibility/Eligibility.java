@@ -141,6 +141,7 @@ public final class Eligibility {
         var _ = put(source, reason);
     }
 
+    /** Replaces the reason, and returns the event that the election loop needs, if any. */
     private synchronized Optional<Event> put(Source source, Optional<Ineligibility> reason) {
         var before = reasons;
         var after = new EnumMap<Source, Ineligibility>(Source.class);
@@ -165,8 +166,8 @@ public final class Eligibility {
 
     private <T> Optional<T> first(Class<T> kind, Predicate<T> applies) {
         for (var reason : reasons.values()) {
-            boolean over = reason instanceof Ineligibility.Cooldown(var until) && until.hasPassed(ticker.nanos());
-            if (kind.isInstance(reason) && !over && applies.test(kind.cast(reason))) {
+            boolean expired = reason instanceof Ineligibility.Cooldown(var until) && until.hasPassed(ticker.nanos());
+            if (kind.isInstance(reason) && !expired && applies.test(kind.cast(reason))) {
                 return Optional.of(kind.cast(reason));
             }
         }

@@ -6,104 +6,56 @@ import io.incumbent.platform.time.Deadline;
 public sealed interface Ineligibility {
 
     /** Returns the value for the {@code candidacy} column, from which other instances learn about the reason. */
-    String candidacy();
+    default String candidacy() {
+        return switch (this) {
+            case ShuttingDown _ -> "draining";
+            case Detached _ -> "detached";
+            case Unhealthy _, FailedHealthCheck _ -> "unhealthy";
+            case Backoff _ -> "backoff";
+            // For a cordon, the store keeps the value "cordoned" that the operator's command has written.
+            case ByOperator _, SteppingDown _ -> "ineligible";
+        };
+    }
 
     /** A reason that also keeps the instance from bidding, even if the group has no leader. */
     sealed interface ForElection extends Ineligibility {
 
         /** Returns a clause that describes the reason to an operator. */
-        String description();
+        default String description() {
+            return switch (this) {
+                case Detached _ -> "no application is attached to incumbent.application.socket";
+                case Unhealthy(var problem) -> problem;
+                case Disabled _ -> "incumbent.instance.eligible is false";
+                case Cordoned _ -> "an operator has cordoned this instance";
+                case Cooldown _ -> "this instance is in a cooldown period after an operator made it step down";
+            };
+        }
     }
 
     /** The instance is shutting down. It still bids if it has already accepted a nomination. */
-    record ShuttingDown() implements Ineligibility {
-
-        @Override
-        public String candidacy() {
-            return "draining";
-        }
-    }
+    record ShuttingDown() implements Ineligibility {}
 
     /** The instance accepts application sessions, but none is ready to work. */
-    record Detached() implements ForElection {
-        @Override
-        public String candidacy() {
-            return "detached";
-        }
-
-        @Override
-        public String description() {
-            return "no application is attached to incumbent.application.socket";
-        }
-    }
+    record Detached() implements ForElection {}
 
     /** The application has failed several health checks in a row, or has not passed one yet. */
-    record Unhealthy(String description) implements ForElection {
-
-        @Override
-        public String candidacy() {
-            return "unhealthy";
-        }
-    }
+    record Unhealthy(String problem) implements ForElection {}
 
     /** The application has failed its latest health check, but not enough of them to count as unhealthy. */
-    record FailedHealthCheck() implements Ineligibility {
-
-        @Override
-        public String candidacy() {
-            return "unhealthy";
-        }
-    }
+    record FailedHealthCheck() implements Ineligibility {}
 
     /** The application is healthy again, but recently made this instance step down. See {@link FailureBackoff}. */
-    record Backoff() implements Ineligibility {
-
-        @Override
-        public String candidacy() {
-            return "backoff";
-        }
-    }
+    record Backoff() implements Ineligibility {}
 
     /** A reason that an operator has caused, with a setting or with a command. */
-    sealed interface ByOperator extends ForElection {
+    sealed interface ByOperator extends ForElection {}
 
-        /** The store keeps the value {@code cordoned} that the operator's command has written. */
-        @Override
-        default String candidacy() {
-            return "ineligible";
-        }
-    }
+    record Disabled() implements ByOperator {}
 
-    record Disabled() implements ByOperator {
+    record Cordoned() implements ByOperator {}
 
-        @Override
-        public String description() {
-            return "incumbent.instance.eligible is false";
-        }
-    }
-
-    record Cordoned() implements ByOperator {
-
-        @Override
-        public String description() {
-            return "an operator has cordoned this instance";
-        }
-    }
-
-    record Cooldown(Deadline until) implements ByOperator {
-
-        @Override
-        public String description() {
-            return "this instance is in a cooldown period after an operator made it step down";
-        }
-    }
+    record Cooldown(Deadline until) implements ByOperator {}
 
     /** The instance is the leader and is about to step down. */
-    record SteppingDown() implements Ineligibility {
-
-        @Override
-        public String candidacy() {
-            return "ineligible";
-        }
-    }
+    record SteppingDown() implements Ineligibility {}
 }

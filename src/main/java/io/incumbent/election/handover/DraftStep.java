@@ -68,6 +68,7 @@ final class DraftStep {
         phase = new Phase.SteppingDown(term, after(timing.ttl()));
     }
 
+    /** Completes the current request. The reason is reported only if this instance still holds the term. */
     void finish(String reasonIfStillLeader) {
         emit(new HandoverCommand.MarkSteppingDown(false));
         reply(requests.removeFirst(), reasonIfStillLeader);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -54,22 +55,10 @@ public final class Failback implements PollListener {
         var preferred = new TreeMap<>(poll.peers().standbys());
         preferred.values().removeIf(rank -> rank.priority() <= priority);
         var currentTerm = role.verifiedRecord(sentAt).map(LeaderRecord::term);
-        if (!currentTerm.equals(term)) {
-            dueAt.clear();
-        }
-        term = currentTerm;
-        dueAt.keySet().retainAll(preferred.keySet());
-        preferred.keySet().forEach(instance -> dueAt.putIfAbsent(instance, Deadline.after(delay, sentAt)));
-        var successor = preferred.entrySet().stream()
-                .filter(entry ->
-                        Objects.requireNonNull(dueAt.get(entry.getKey())).hasPassed(sentAt))
-                .filter(entry -> !entry.getValue().failures().isBackingOff(renewInterval))
-                .max(Map.Entry.comparingByValue(Rank.order(renewInterval)))
-                .map(Map.Entry::getKey);
-        if (currentTerm.isPresent()
-                && successor.isPresent()
-                && poll.commands().pause().isEmpty()
-                && inProgress.compareAndSet(false, true)) {
+        updateDueTimes(currentTerm, preferred.keySet(), sentAt);
+        var successor = bestDueInstance(preferred, sentAt);
+        boolean mayFailBack = currentTerm.isPresent() && poll.commands().pause().isEmpty();
+        if (mayFailBack && successor.isPresent() && inProgress.compareAndSet(false, true)) {
             dueAt.put(successor.get(), Deadline.after(retryDelay, sentAt));
             LOG.info(LogMessage.of("failing back to an instance of higher priority")
                     .with("successor", successor.get()));
@@ -78,5 +67,24 @@ public final class Failback implements PollListener {
                 inProgress.set(false);
             });
         }
+    }
+
+    /** Starts the delay for each preferred instance that is new, or for all of them in a new term. */
+    private void updateDueTimes(Optional<Term> currentTerm, Set<String> preferred, long now) {
+        if (!currentTerm.equals(term)) {
+            dueAt.clear();
+        }
+        term = currentTerm;
+        dueAt.keySet().retainAll(preferred);
+        preferred.forEach(instance -> dueAt.putIfAbsent(instance, Deadline.after(delay, now)));
+    }
+
+    private Optional<String> bestDueInstance(Map<String, Rank> preferred, long now) {
+        return preferred.entrySet().stream()
+                .filter(entry ->
+                        Objects.requireNonNull(dueAt.get(entry.getKey())).hasPassed(now))
+                .filter(entry -> !entry.getValue().failures().isBackingOff(renewInterval))
+                .max(Map.Entry.comparingByValue(Rank.order(renewInterval)))
+                .map(Map.Entry::getKey);
     }
 }

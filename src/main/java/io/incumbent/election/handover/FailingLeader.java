@@ -11,8 +11,9 @@ import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Threads;
-import io.incumbent.election.work.FailedTerm;
 import io.incumbent.election.work.WorkEvent;
+import io.incumbent.election.work.WorkMachine;
+import io.incumbent.election.work.WorkMachine.FailedTerm;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
@@ -72,19 +73,16 @@ public final class FailingLeader implements TransitionListener, PollListener {
     }
 
     private void handOver(FailedTerm failed, boolean first) {
-        boolean unhealthy = failed.reason() == EndReason.UNHEALTHY;
         var work = eligibility.work().current();
-        boolean checksProgram = work.checksProgram();
-        boolean repeated = work.failedInEarlierTerm() || work.failuresInTerm().count() > 1;
-        var subject = unhealthy && !checksProgram ? "the application" : "the program";
-        var problem = subject + (unhealthy ? " is unhealthy" : repeated ? " keeps failing" : " has failed");
+        // The check of a program never decides whether a standby is eligible.
+        boolean backsOff = healthBackoff && failed.reason() == EndReason.UNHEALTHY && !work.checksProgram();
+        var problem = describe(failed, work);
         handover.stepDown(StepDownRequest.failing(failed.term(), failed.reason()), reply -> {
             inProgress = false;
             if (reply.failure().isEmpty()) {
                 LOG.warn(LogMessage.of("gave up leadership because " + problem + " on this instance")
                         .with("term", failed.term()));
-                // The check of a program never decides whether a standby is eligible.
-                if (healthBackoff && unhealthy && !checksProgram) {
+                if (backsOff) {
                     startBackoff();
                 }
             } else if (first) {
@@ -93,6 +91,14 @@ public final class FailingLeader implements TransitionListener, PollListener {
                         + reply.failure().get());
             }
         });
+    }
+
+    private static String describe(FailedTerm failed, WorkMachine work) {
+        if (failed.reason() == EndReason.UNHEALTHY) {
+            return work.checksProgram() ? "the program is unhealthy" : "the application is unhealthy";
+        }
+        boolean repeated = work.failedInEarlierTerm() || work.failuresInTerm().count() > 1;
+        return repeated ? "the program keeps failing" : "the program has failed";
     }
 
     private void startBackoff() {

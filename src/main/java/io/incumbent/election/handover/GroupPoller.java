@@ -135,15 +135,15 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         if (role instanceof Role.Leader) {
             poll.membership().ifPresent(it -> inbox.accept(new Event.MembersPolled(role.bid(), sentAt, it.members())));
         }
-        if (poll.peers().handoverMessage().flatMap(Notification::parse).orElse(null)
-                instanceof HandoverMessage message) {
+        var stored = poll.peers().handoverMessage().flatMap(Notification::parse);
+        if (stored.isPresent() && stored.get() instanceof HandoverMessage message) {
             handover.onNotification(message);
             if (message.isRequest() && message.successor().equals(identity.instance())) {
                 requestPoll(); // The leader's next request will not arrive as a notification either.
             }
         }
         if (poll.peers().reservedForSelf()) {
-            inbox.accept(new Event.ReleaseNotified(true));
+            inbox.accept(new Event.ReleaseNotified(/* isSuccessor= */ true));
         }
     }
 }

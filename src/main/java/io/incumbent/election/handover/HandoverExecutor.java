@@ -114,8 +114,8 @@ final class HandoverExecutor {
                         () -> stores.terms().announceStepDown(term),
                         standbys -> results.accept(new HandoverEvent.StandbysListed(sentAt, standbys)));
             case HandoverCommand.Publish(var notification) -> stores.publish(notification);
-            case HandoverCommand.DrainWork _ -> startDrain(work, true);
-            case HandoverCommand.DrainWithoutLimit _ -> startDrain(work, false);
+            case HandoverCommand.DrainWork _ -> startDrain(work, /* limited= */ true);
+            case HandoverCommand.DrainWithoutLimit _ -> startDrain(work, /* limited= */ false);
             case HandoverCommand.ResumeWork _ -> work.resume();
             case HandoverCommand.StepDown(var event, var successor) -> {
                 LOG.info(LogMessage.of("stepping down").with("successor", successor.orElse("none")));
@@ -144,7 +144,7 @@ final class HandoverExecutor {
             if (reachable && eligibility.forSuccession().isEmpty()) {
                 preparation.start(prepared -> onClaimPrepared(request, prepared));
             } else {
-                onClaimPrepared(request, false);
+                onClaimPrepared(request, /* prepared= */ false);
             }
         });
     }
@@ -190,6 +190,7 @@ final class HandoverExecutor {
         });
     }
 
+    /** Announces the departure and writes the heartbeat in parallel, and reports when both have completed. */
     private void writeHeartbeat() {
         var written = new HandoverEvent.HeartbeatWritten();
         if (identity.isRegistered()) {

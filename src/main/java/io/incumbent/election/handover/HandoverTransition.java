@@ -71,6 +71,7 @@ final class HandoverTransition {
             }
         }
         draft.nominee = draft.nominee.withoutEndedNomination(draft.role, now);
+        // The next phase may have nothing to wait for, so advance until the phase stays the same.
         Phase before;
         do {
             before = draft.phase;
@@ -103,12 +104,11 @@ final class HandoverTransition {
                 if (awaiting.isDrained()) {
                     onTermEnded();
                 } else {
-                    successors.endSearch(awaiting.search(), Optional.empty(), false);
+                    successors.endSearchWithoutSuccessor(awaiting.search());
                 }
             }
             case Phase.AwaitingReply awaiting
-            when draft.skipsWaits() && !awaiting.isDrained() ->
-                successors.endSearch(awaiting.search(), Optional.empty(), false);
+            when draft.skipsWaits() && !awaiting.isDrained() -> successors.endSearchWithoutSuccessor(awaiting.search());
             case Phase.AwaitingReply awaiting when due -> successors.onReplyOverdue(awaiting);
             case Phase.AwaitingRouting awaiting
             when !draft.holds(awaiting.nomination().term()) -> onTermEnded();
@@ -129,7 +129,7 @@ final class HandoverTransition {
         }
     }
 
-    /** The session cannot take back its stop, but may start again once it has confirmed it. */
+    /** The session has already been told to stop. Resuming the work lets it start again once it has stopped. */
     private void abandonFailback(String reason) {
         draft.emit(new HandoverCommand.ResumeWork());
         draft.finish(reason);
@@ -178,14 +178,17 @@ final class HandoverTransition {
         }
     }
 
+    /** Hands over if this instance has been elected, and drains the work once it no longer expects to be. */
     private void awaitElection(Phase.AwaitingElection awaiting) {
         boolean bidding = draft.role instanceof Role.Candidate
                 && draft.role.knownLeader(now).isEmpty();
         var until = draft.nominee.accepted().map(Nominee.Accepted::expiresAt).orElse(awaiting.bidDeadline());
+        boolean mayBeElected = draft.nominee.accepted().isPresent() || (bidding && !until.hasPassed(now));
         if (draft.isVerifiedLeader()) {
-            draft.requests.set(0, new PendingRequest(draft.requests.getFirst().id(), draft.request(), true));
+            long id = draft.requests.getFirst().id();
+            draft.requests.set(0, new PendingRequest(id, draft.request(), /* wasLeader= */ true));
             startHandover();
-        } else if (draft.nominee.accepted().isEmpty() && (!bidding || until.hasPassed(now))) {
+        } else if (!mayBeElected) {
             if (awaiting.until().hasPassed(now)) {
                 draft.logTimeout();
             }

@@ -54,8 +54,8 @@ record Nominee(
         /** A nomination ends when it expires or when a newer term is observed. */
         boolean isValid(Role role, long now) {
             var leader = role.verifiedRecord(now).or(() -> role.knownLeader(now));
-            return !expiresAt().hasPassed(now)
-                    && !(leader.isPresent() && leader.get().term().isGreaterThan(nomination.term()));
+            boolean superseded = leader.isPresent() && leader.get().term().isGreaterThan(nomination.term());
+            return !expiresAt().hasPassed(now) && !superseded;
         }
     }
 
@@ -71,15 +71,19 @@ record Nominee(
      * reply is also stored where the leader polls for it.
      */
     Step onRequest(HandoverMessage received, long now) {
-        int order = request.map(latest -> ORDER.compare(received, latest)).orElse(1);
+        boolean isNewer = request.isEmpty() || ORDER.compare(received, request.get()) > 0;
+        boolean isRepeated = request.isPresent() && ORDER.compare(received, request.get()) == 0;
         // A leader of an earlier release does not number its requests, so any of them may be a new one.
-        if (order > 0 || (order == 0 && received.number() == 0 && reply.isPresent())) {
+        boolean mayBeNew = isRepeated && received.number() == 0 && reply.isPresent();
+        if (isNewer || mayBeNew) {
             return new Step(
                     new Nominee(accepting, Optional.of(received), Optional.empty(), accepted, Optional.empty()),
                     List.of(new HandoverCommand.PrepareClaim(received)));
         }
-        var validReply = reply.filter(sent -> order == 0 && (sent.kind() != Kind.ACCEPTED || accepted.isPresent()));
-        if (validReply.isEmpty() || (nextResend.isPresent() && !nextResend.get().hasPassed(now))) {
+        // An acceptance is not repeated after its nomination has ended.
+        var validReply = reply.filter(sent -> sent.kind() != Kind.ACCEPTED || accepted.isPresent());
+        boolean tooSoon = nextResend.isPresent() && !nextResend.get().hasPassed(now);
+        if (!isRepeated || validReply.isEmpty() || tooSoon) {
             return new Step(this, List.of());
         }
         return new Step(

@@ -9,10 +9,31 @@ import java.util.Optional;
 sealed interface Phase {
 
     /** Describes what this phase waits for, for use in log messages. */
-    String waitingFor();
+    default String waitingFor() {
+        return switch (this) {
+            case Idle _ -> "a request to step down";
+            case AwaitingElection _ -> "the outcome of a pending nomination or bid";
+            case Delaying _ -> "the end of the step-down delay";
+            case Querying _ -> "PostgreSQL to list the standbys";
+            case AwaitingStandby it when it.queryFailed() -> "PostgreSQL to list the standbys";
+            case AwaitingStandby _ -> "a standby to confirm that it is available";
+            case Draining _ -> "the work in progress to finish";
+            case AwaitingStop _ -> "the application to stop its work";
+            case AwaitingReply it when it.isDrained() -> it.request().successor() + " to accept its nomination";
+            case AwaitingReply it -> it.request().successor() + " to prepare for the handover";
+            case AwaitingRouting it ->
+                "a readiness probe to reach " + it.nomination().successor();
+            case SteppingDown it -> "the election loop to end term " + it.term();
+            case Leaving _ -> "the election loop to release the term and the lease";
+            case WritingHeartbeat _ -> "PostgreSQL to store the final heartbeat";
+            case Left _ -> "the process to exit";
+        };
+    }
 
     /** Returns when the next {@link HandoverEvent.Tick} is due, or empty if none is needed. */
-    Optional<Deadline> wakeAt();
+    default Optional<Deadline> wakeAt() {
+        return Optional.empty();
+    }
 
     /** A phase in which the instance is leaving the election or has left it. No further handover can start. */
     sealed interface Terminal extends Phase {}
@@ -29,17 +50,7 @@ sealed interface Phase {
     }
 
     /** No handover is in progress. */
-    record Idle() implements Phase {
-        @Override
-        public String waitingFor() {
-            return "a request to step down";
-        }
-
-        @Override
-        public Optional<Deadline> wakeAt() {
-            return Optional.empty();
-        }
-    }
+    record Idle() implements Phase {}
 
     /**
      * The instance is shutting down, but has accepted a nomination or has a bid in progress. It may be about to become
@@ -47,28 +58,13 @@ sealed interface Phase {
      *
      * @param bidDeadline when to stop waiting for a bid. A nomination is awaited until it expires.
      */
-    record AwaitingElection(Deadline bidDeadline, Deadline until) implements Timed {
-        @Override
-        public String waitingFor() {
-            return "the outcome of a pending nomination or bid";
-        }
-    }
+    record AwaitingElection(Deadline bidDeadline, Deadline until) implements Timed {}
 
     /** The leader keeps working for the step-down delay before it looks for a standby. */
-    record Delaying(Deadline until) implements Timed {
-        @Override
-        public String waitingFor() {
-            return "the end of the step-down delay";
-        }
-    }
+    record Delaying(Deadline until) implements Timed {}
 
     /** The leader has queried PostgreSQL for standbys. The send time identifies the query. */
-    record Querying(Search search, long sentAt, Deadline until) implements Timed {
-        @Override
-        public String waitingFor() {
-            return "PostgreSQL to list the standbys";
-        }
-    }
+    record Querying(Search search, long sentAt, Deadline until) implements Timed {}
 
     /**
      * The last query found no suitable standby or failed, and the leader is backing off before the next one.
@@ -76,12 +72,7 @@ sealed interface Phase {
      * @param fallback a standby that is available, although one with a better rank may still confirm
      */
     record AwaitingStandby(Search search, Optional<Search.Successor> fallback, boolean queryFailed, Deadline until)
-            implements Timed {
-        @Override
-        public String waitingFor() {
-            return queryFailed ? "PostgreSQL to list the standbys" : "a standby to confirm that it is available";
-        }
-    }
+            implements Timed {}
 
     /**
      * The work is being drained. The work enforces its own time limit. The handover never cuts this phase short,
@@ -89,28 +80,13 @@ sealed interface Phase {
      *
      * @param wakeAt when to report that the drain is taking long, or empty if that has been reported
      */
-    record Draining(Search search, Optional<Search.Successor> successor, Optional<Deadline> wakeAt) implements Phase {
-        @Override
-        public String waitingFor() {
-            return "the work in progress to finish";
-        }
-    }
+    record Draining(Search search, Optional<Search.Successor> successor, Optional<Deadline> wakeAt) implements Phase {}
 
     /**
      * A failback is pending, because the session has not stopped within the stop timeout. Any other request overrides
      * the failback, because those requests are how stuck work is removed.
      */
-    record AwaitingStop(Search search, Optional<Search.Successor> successor) implements Phase {
-        @Override
-        public String waitingFor() {
-            return "the application to stop its work";
-        }
-
-        @Override
-        public Optional<Deadline> wakeAt() {
-            return Optional.empty();
-        }
-    }
+    record AwaitingStop(Search search, Optional<Search.Successor> successor) implements Phase {}
 
     /**
      * The leader has sent a request to the successor: to prepare before the drain, or to take over after it. The leader
@@ -122,56 +98,20 @@ sealed interface Phase {
         boolean isDrained() {
             return request.kind() == HandoverMessage.Kind.NOMINATED;
         }
-
-        @Override
-        public String waitingFor() {
-            return request.successor() + (isDrained() ? " to accept its nomination" : " to prepare for the handover");
-        }
     }
 
     /** The successor has accepted. The handover proceeds even if no load balancer probes the successor in time. */
-    record AwaitingRouting(HandoverMessage nomination, Deadline until) implements Timed {
-
-        @Override
-        public String waitingFor() {
-            return "a readiness probe to reach " + nomination.successor();
-        }
-    }
+    record AwaitingRouting(HandoverMessage nomination, Deadline until) implements Timed {}
 
     /** The election has been asked to end the term. */
-    record SteppingDown(Term term, Deadline until) implements Timed {
-        @Override
-        public String waitingFor() {
-            return "the election loop to end term " + term;
-        }
-    }
+    record SteppingDown(Term term, Deadline until) implements Timed {}
 
     /** The election has been asked to stop. */
-    record Leaving(Deadline until) implements Timed, Terminal {
-        @Override
-        public String waitingFor() {
-            return "the election loop to release the term and the lease";
-        }
-    }
+    record Leaving(Deadline until) implements Timed, Terminal {}
 
     /** A final heartbeat records the shutdown, which would otherwise be recorded only if a term was released. */
-    record WritingHeartbeat(Deadline until) implements Timed, Terminal {
-        @Override
-        public String waitingFor() {
-            return "PostgreSQL to store the final heartbeat";
-        }
-    }
+    record WritingHeartbeat(Deadline until) implements Timed, Terminal {}
 
     /** The instance has left the election permanently. */
-    record Left() implements Terminal {
-        @Override
-        public String waitingFor() {
-            return "the process to exit";
-        }
-
-        @Override
-        public Optional<Deadline> wakeAt() {
-            return Optional.empty();
-        }
-    }
+    record Left() implements Terminal {}
 }

@@ -2,6 +2,7 @@ package io.incumbent.election.handover;
 
 import io.incumbent.election.store.Rank;
 import io.incumbent.election.store.Standbys;
+import io.incumbent.platform.time.Backoff;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.Comparator;
@@ -49,22 +50,27 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
      */
     Choice choose(Standbys standbys, StepDownRequest request, Duration renewInterval, long now) {
         var order = Comparator.comparing(standbys::rankOf, Rank.order(renewInterval));
-        Predicate<String> isCandidate = instance -> request.allowsSuccessor(instance)
-                // The poll that began a failback may have missed the latest failure.
-                && !(request.isFailback()
-                        && standbys.rankOf(instance).failures().isBackingOff(renewInterval))
-                && failures.stream().noneMatch(failure -> failure.instance().equals(instance));
+        Predicate<String> isCandidate = instance -> isCandidate(instance, standbys, request, renewInterval);
         var alive = standbys.alive().stream().filter(isCandidate).toList();
-        return standbys.confirmed().stream()
-                .filter(isCandidate)
-                .max(order)
-                .map(best -> new Choice(
-                        Optional.of(new Successor(best, standbys.supportsPreparation(best))),
-                        preferenceUntil.hasPassed(now)
-                                || alive.stream().allMatch(other -> order.compare(other, best) <= 0)))
-                .orElseGet(() -> new Choice(
-                        Optional.empty(),
-                        alive.isEmpty() && request.successorTimeout().isEmpty()));
+        var confirmed = standbys.confirmed().stream().filter(isCandidate).max(order);
+        if (confirmed.isEmpty()) {
+            return new Choice(
+                    Optional.empty(),
+                    alive.isEmpty() && request.successorTimeout().isEmpty());
+        }
+        var best = confirmed.get();
+        boolean betterIsAlive = alive.stream().anyMatch(other -> order.compare(other, best) > 0);
+        var successor = new Successor(best, standbys.supportsPreparation(best));
+        return new Choice(Optional.of(successor), preferenceUntil.hasPassed(now) || !betterIsAlive);
+    }
+
+    private boolean isCandidate(String instance, Standbys standbys, StepDownRequest request, Duration renewInterval) {
+        // The poll that began a failback may have missed the latest failure.
+        boolean backingOff =
+                request.isFailback() && standbys.rankOf(instance).failures().isBackingOff(renewInterval);
+        boolean hasFailed =
+                failures.stream().anyMatch(failure -> failure.instance().equals(instance));
+        return request.allowsSuccessor(instance) && !backingOff && !hasFailed;
     }
 
     boolean hasMaxBackoff() {
@@ -72,7 +78,7 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
     }
 
     Search withLongerBackoff() {
-        return hasMaxBackoff() ? this : new Search(deadline, preferenceUntil, backoff.multipliedBy(2), failures);
+        return new Search(deadline, preferenceUntil, Backoff.doubled(backoff, 1, MAX_BACKOFF), failures);
     }
 
     Search withFailure(Failure failure) {

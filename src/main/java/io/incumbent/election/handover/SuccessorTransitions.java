@@ -9,17 +9,7 @@ import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 
 /** The handover rules that find a successor, ask it to prepare, nominate it, and move on to another if it fails. */
-final class SuccessorTransitions {
-
-    private final HandoverMachine machine;
-    private final DraftStep draft;
-    private final long now;
-
-    SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) {
-        this.machine = machine;
-        this.draft = draft;
-        this.now = now;
-    }
+record SuccessorTransitions(HandoverMachine machine, DraftStep draft, long now) {
 
     Search newSearch() {
         return new Search(
@@ -32,7 +22,7 @@ final class SuccessorTransitions {
         if (canQuery() && !search.deadline().hasPassed(now)) {
             query(search);
         } else {
-            endSearch(search, Optional.empty(), false);
+            endSearchWithoutSuccessor(search);
         }
     }
 
@@ -52,7 +42,7 @@ final class SuccessorTransitions {
                         search.choose(listed, draft.request(), machine.timing().renewInterval(), now))
                 .orElse(new Search.Choice(Optional.empty(), false));
         if (choice.conclusive()) {
-            endSearch(search, choice.successor(), false);
+            endSearch(search, choice.successor(), /* queryFailed= */ false);
             return;
         }
         draft.leadership().ifPresent(record -> draft.publish(new Notification.StepDownAnnounced(record.bid())));
@@ -71,19 +61,26 @@ final class SuccessorTransitions {
             return;
         }
         var next = search.withLongerBackoff();
-        if (next.hasMaxBackoff()
-                && !search.hasMaxBackoff()
-                && draft.request().forced()
-                && search.failures().isEmpty()) {
+        boolean forced = draft.request().forced();
+        boolean reachesMaxBackoff = next.hasMaxBackoff() && !search.hasMaxBackoff();
+        if (forced && reachesMaxBackoff && search.failures().isEmpty()) {
             draft.emit(new HandoverCommand.LogAwaitingStandby(draft.request().searchTimeout(machine.timing())));
         }
-        query(search.hasMaxBackoff() && draft.request().forced() ? next.withoutHarmlessFailures() : next);
+        query(forced && search.hasMaxBackoff() ? next.withoutHarmlessFailures() : next);
     }
 
-    /** Asks the successor to prepare, so that the work is not interrupted for a standby that cannot take over. */
-    void endSearch(Search search, Optional<Successor> successor, boolean queryFailed) {
+    void endSearchWithoutSuccessor(Search search) {
+        endSearch(search, Optional.empty(), /* queryFailed= */ false);
+    }
+
+    /**
+     * Asks the successor to prepare if possible, so that the work is not interrupted for a standby that cannot take
+     * over. Otherwise, this drains the work or rejects the request.
+     */
+    private void endSearch(Search search, Optional<Successor> successor, boolean queryFailed) {
         boolean canStepDown = successor.isPresent() || draft.request().forced();
-        if (successor.filter(Successor::supportsPreparation).isPresent() && canQuery() && !isOutOfTime(search)) {
+        boolean canPrepare = successor.isPresent() && successor.get().supportsPreparation();
+        if (canPrepare && canQuery() && !isOutOfTime(search)) {
             var giveUpAt = draft.after(machine.preparationTimeout());
             send(
                     search,
@@ -95,11 +92,10 @@ final class SuccessorTransitions {
             draft.drain(search, successor);
         } else if (queryFailed) {
             draft.finish("PostgreSQL did not respond to the query for standbys");
+        } else if (search.failures().isEmpty()) {
+            draft.finish(draft.request().noStandbyReason());
         } else {
-            draft.finish(
-                    search.failures().isEmpty()
-                            ? draft.request().noStandbyReason()
-                            : search.failures().getLast().reason());
+            draft.finish(search.failures().getLast().reason());
         }
     }
 
@@ -153,8 +149,8 @@ final class SuccessorTransitions {
         var search =
                 awaiting.search().withFailure(new Search.Failure(failed, failed + " " + problem, awaiting.isDrained()));
         if (awaiting.isDrained() && isOutOfTime(search)) {
-            draft.stepDown(
-                    awaiting.request().term(), Optional.empty()); // No search follows, so do not restart the work.
+            // No search follows, so do not restart the work.
+            draft.stepDown(awaiting.request().term(), Optional.empty());
             return;
         }
         if (awaiting.isDrained()) {
@@ -163,7 +159,7 @@ final class SuccessorTransitions {
         if (canQuery() && !isOutOfTime(search)) {
             query(search);
         } else {
-            endSearch(search, Optional.empty(), false);
+            endSearchWithoutSuccessor(search);
         }
     }
 }

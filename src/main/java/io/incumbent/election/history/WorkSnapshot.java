@@ -3,7 +3,7 @@ package io.incumbent.election.history;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.incumbent.election.WorkFailure;
-import io.incumbent.election.work.WorkStart;
+import io.incumbent.election.work.WorkTracker.WorkStart;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.incumbent.election.history;
 import io.incumbent.election.history.WorkSnapshot.Failure;
 import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.work.FailureBackoff;
-import io.incumbent.election.work.WorkStart;
+import io.incumbent.election.work.WorkTracker.WorkStart;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;

@@ -55,7 +55,8 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     /**
      * A failure of a store that may have kept the leader from renewing.
      *
-     * @param outranked whether another instance had a better rank. After an outage, all heartbeats are overdue.
+     * @param outranked whether another instance had a better rank when the outage began. Polls cannot show this after
+     *     the outage, because all heartbeats are overdue then.
      * @param recoveredAt when both stores had responded again
      */
     private record Outage(boolean outranked, Optional<Long> recoveredAt) {}
@@ -83,14 +84,20 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         if (isSuccessor) {
             return Optional.of(new Deadline(now));
         }
-        int betterRanks = betterRanks(now);
-        var delay = FIRST_DELAY.plus(DELAY_STEP.multipliedBy(Math.min(betterRanks - 1, MAX_STEPS)));
-        var byRank = betterRanks == 0
-                ? Optional.of(new Deadline(now))
-                : freeSince.map(since -> Deadline.after(delay, since));
-        return outage.isPresent() && known.holderMayResume()
+        var byRank = earliestBidByRank(now);
+        boolean defersToPreviousLeader = outage.isPresent() && known.holderMayResume();
+        return defersToPreviousLeader
                 ? byRank.flatMap(at -> endOfWait(outage.get()).map(at::later))
                 : byRank;
+    }
+
+    private Optional<Deadline> earliestBidByRank(long now) {
+        int betterRanks = betterRanks(now);
+        if (betterRanks == 0) {
+            return Optional.of(new Deadline(now));
+        }
+        var delay = FIRST_DELAY.plus(DELAY_STEP.multipliedBy(Math.min(betterRanks - 1, MAX_STEPS)));
+        return freeSince.map(since -> Deadline.after(delay, since));
     }
 
     /**
@@ -140,15 +147,20 @@ public final class BidPrecedence implements TransitionListener, PollListener {
             case Event.ReleaseNotified(boolean reservedForSelf, var _) -> isSuccessor |= reservedForSelf;
             case Event _ -> {}
         }
-        outage = outage.filter(
-                it -> endOfWait(it).filter(end -> end.hasPassed(now)).isEmpty());
+        if (hasPassed(outage.flatMap(this::endOfWait), now)) {
+            outage = Optional.empty();
+        }
         if (step.role() instanceof Role.Leader) {
             onLeader(new Deadline(now));
             outage = Optional.empty();
-        } else if (wakeAt(step.role(), now).filter(at -> at.hasPassed(now)).isPresent()) {
+        } else if (hasPassed(wakeAt(step.role(), now), now)) {
             isDeferring = false;
-            inbox.accept(new Event.ReleaseNotified());
+            inbox.accept(new Event.ReleaseNotified()); // The wait is over, so trigger the bid.
         }
+    }
+
+    private static boolean hasPassed(Optional<Deadline> deadline, long now) {
+        return deadline.isPresent() && deadline.get().hasPassed(now);
     }
 
     private void onLeader(Deadline leaseExpiry) {
@@ -158,8 +170,8 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     }
 
     private void onFailure(long now) {
-        if (outage.isPresent()
-                || leaderKnownUntil.filter(until -> !until.hasPassed(now)).isPresent()) {
+        boolean hadLeader = leaderKnownUntil.isPresent() && !hasPassed(leaderKnownUntil, now);
+        if (outage.isPresent() || hadLeader) {
             boolean outranked = outage.map(Outage::outranked).orElse(betterRanks(now) > 0);
             outage = Optional.of(new Outage(outranked, Optional.empty()));
         }

@@ -58,10 +58,9 @@ public final class CrashRelease implements PeriodicTask {
     public void run(Role role, long now) {
         var giveUpAt = Deadline.after(
                 timing.ttl().multipliedBy(2), directory.releaseAt().nanos());
-        retryAt = giveUpAt.hasPassed(now)
-                ? never
-                : Deadline.after(timing.renewInterval().dividedBy(3), now)
-                        .later(Deadline.after(MIN_RETRY_INTERVAL, now));
+        var nextAttempt =
+                Deadline.after(timing.renewInterval().dividedBy(3), now).later(Deadline.after(MIN_RETRY_INTERVAL, now));
+        retryAt = giveUpAt.hasPassed(now) ? never : nextAttempt;
         var instances = directory.crashedInstances();
         stores.execute(
                 CallKind.TERM,

@@ -20,8 +20,8 @@ public final class HealthCheckTask implements PeriodicTask {
 
     private static final Duration MAX_START_INTERVAL = Duration.ofSeconds(1);
 
-    /** A start competes with its checks for CPU time, so they are this many of their durations apart. */
-    private static final int DURATIONS_BETWEEN_STARTS = 5;
+    /** Checks take CPU time from a starting program, so they begin at least this many check durations apart. */
+    private static final int SPACING_FACTOR = 5;
 
     private record LastCheck(long run, Duration duration) {}
 
@@ -56,8 +56,9 @@ public final class HealthCheckTask implements PeriodicTask {
     }
 
     /**
-     * Returns the least time from the start of the last check to the start of the next one. It includes a pause as long
-     * as the check, up to the interval, and otherwise never exceeds the interval.
+     * Returns the least time from the start of the last check to the start of the next one. This is the longer of the
+     * duration of the check plus an equally long pause, and a multiple of that duration. The pause and the multiple are
+     * each capped at the interval.
      */
     private Duration minSpacing(WorkMachine current) {
         // Pauses between the few checks that confirm a failure would delay the failover after a hang.
@@ -70,18 +71,18 @@ public final class HealthCheckTask implements PeriodicTask {
         long interval = current.health().orElseThrow().interval().toNanos();
         long duration = last.duration().toNanos();
         long withPause = duration + Math.min(duration, interval);
-        return Duration.ofNanos(Math.max(withPause, Math.min(DURATIONS_BETWEEN_STARTS * duration, interval)));
+        long multiple = Math.min(SPACING_FACTOR * duration, interval);
+        return Duration.ofNanos(Math.max(withPause, multiple));
     }
 
     private static Duration interval(WorkMachine current) {
-        // Once failures count toward the threshold, they must be a full interval apart, even before the program is
-        // ready.
+        // Failures that count toward the threshold must be a full interval apart, even before the program is ready.
         boolean countsFailures = !current.run().awaitsCheck() && current.failedChecks() > 0;
         if (!current.checksProgram() || current.run().state() != WorkState.STARTING || countsFailures) {
             return current.health().orElseThrow().interval();
         }
-        long millis = current.run().age().toMillis() / 10;
-        return Duration.ofMillis(Math.clamp(millis, MIN_START_INTERVAL.toMillis(), MAX_START_INTERVAL.toMillis()));
+        long tenthOfAge = current.run().age().toMillis() / 10;
+        return Duration.ofMillis(Math.clamp(tenthOfAge, MIN_START_INTERVAL.toMillis(), MAX_START_INTERVAL.toMillis()));
     }
 
     @Override

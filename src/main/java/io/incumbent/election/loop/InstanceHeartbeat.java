@@ -52,7 +52,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
 
     private Duration nextDelay(long version) {
         if (writtenVersion == version) {
-            // Until a write succeeds, the status keeps reporting that PostgreSQL is unreachable.
+            // Retry a failed write early, because the status reports PostgreSQL as unreachable until one succeeds.
             return failed && timing.renewInterval().compareTo(interval) < 0 ? timing.renewInterval() : interval;
         }
         return attemptedVersion == version ? timing.renewInterval() : MIN_INTERVAL;
@@ -61,10 +61,7 @@ public final class InstanceHeartbeat implements PeriodicTask {
     @Override
     public void run(Role role, long now) {
         long version = advertisement.version();
-        if (delayedUntil.isEmpty()
-                && version != attemptedVersion
-                && advertisement.handoverMessage().isEmpty()
-                && (role instanceof Role.Leader || role instanceof Role.SteppingDown)) {
+        if (delayedUntil.isEmpty() && version != attemptedVersion && shouldDelayChange(role)) {
             delayedUntil = Optional.of(Deadline.after(LEADER_DELAY, now));
             return;
         }
@@ -77,5 +74,11 @@ public final class InstanceHeartbeat implements PeriodicTask {
                 writtenVersion = version;
             }
         });
+    }
+
+    /** A handover message is never delayed, because a peer is waiting for it. */
+    private boolean shouldDelayChange(Role role) {
+        return advertisement.handoverMessage().isEmpty()
+                && (role instanceof Role.Leader || role instanceof Role.SteppingDown);
     }
 }

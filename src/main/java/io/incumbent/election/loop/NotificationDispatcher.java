@@ -29,10 +29,12 @@ public final class NotificationDispatcher {
 
     public void onMessage(String text) {
         var notification = Notification.parse(text);
-        notification.ifPresent(parsed -> listeners.forEach(listener -> listener.onNotification(parsed)));
         if (notification.isEmpty()) {
             inbox.accept(parseRelease(text));
-        } else if (notification.get() instanceof Notification.ConsentRequested) {
+            return;
+        }
+        listeners.forEach(listener -> listener.onNotification(notification.get()));
+        if (notification.get() instanceof Notification.ConsentRequested) {
             inbox.accept(new Event.ConsentRequested());
         }
     }

@@ -63,7 +63,7 @@ public final class Releases implements TransitionListener {
         var release = new Release(kind, call, Deadline.after(timing.ttl(), ticker.nanos()));
         add(release);
         calls.submit(kind, timeout, call, response -> {
-            onAttempted(release, response.isPresent(), false);
+            onAttempted(release, response.isPresent(), /* isRetry= */ false);
             inbox.accept(attempted);
         });
     }
@@ -76,11 +76,14 @@ public final class Releases implements TransitionListener {
     /** This also runs after the instance has left the election, until the election thread stops. */
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
-        takeDue(now)
-                .ifPresent(release -> calls.submit(release.kind(), timing.callTimeout(), release.call(), response -> {
-                    onAttempted(release, response.isPresent(), true);
-                    inbox.accept(new Event.Tick()); // The election loop has to schedule the next retry.
-                }));
+        takeDue(now).ifPresent(this::retry);
+    }
+
+    private void retry(Release release) {
+        calls.submit(release.kind(), timing.callTimeout(), release.call(), response -> {
+            onAttempted(release, response.isPresent(), /* isRetry= */ true);
+            inbox.accept(new Event.Tick()); // The election loop has to schedule the next retry.
+        });
     }
 
     private synchronized void add(Release release) {
@@ -94,7 +97,7 @@ public final class Releases implements TransitionListener {
 
     /** An election needs both stores, so nothing is gained by retrying a later release while the oldest fails. */
     private synchronized Optional<Release> takeDue(long now) {
-        if (retryAt.filter(at -> at.hasPassed(now)).isEmpty()) {
+        if (retryAt.isEmpty() || !retryAt.get().hasPassed(now)) {
             return Optional.empty();
         }
         retryAt = Optional.empty();

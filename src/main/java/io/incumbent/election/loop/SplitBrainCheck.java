@@ -79,52 +79,46 @@ public final class SplitBrainCheck implements PeriodicTask {
         stores.submit(CallKind.READ_BACK, stores.terms()::readBack, response -> {
             var expected = ownRecord.map(LeaderRecord::bid).or(() -> redis.map(LeaseHolder::bid));
             var observed = response.flatMap(it -> it.expecting(expected));
-            if (observed.isPresent()) {
-                var postgres = observed.get().holder();
-                log.recordComparison(redis, postgres);
-                evaluate(ownRecord, SplitBrain.between(redis, postgres), postgres, now);
-                var leaseHolder = redis.flatMap(LeaseHolder::record);
-                if (ownRecord.isEmpty()
-                        && postgres.isPresent()
-                        && leaseHolder
-                                .filter(it -> isSameTerm(it, postgres.get()))
-                                .isPresent()) {
-                    inbox.accept(new Event.StoresAgreed(postgres.get().term()));
-                }
-            }
+            observed.ifPresent(it -> compare(ownRecord, redis, it.holder(), now));
         });
     }
 
-    private void evaluate(
-            Optional<LeaderRecord> ownRecord,
-            Optional<SplitBrain> mismatch,
-            Optional<LeaderRecord> postgres,
-            long now) {
-        if (ownRecord.isPresent()
-                && postgres.filter(holder -> isSameTerm(holder, ownRecord.get()))
-                        .isEmpty()) {
+    private void compare(
+            Optional<LeaderRecord> ownRecord, Optional<LeaseHolder> redis, Optional<LeaderRecord> postgres, long now) {
+        log.recordComparison(redis, postgres);
+        if (ownRecord.isPresent() && !isSameTerm(ownRecord, postgres)) {
             inbox.accept(new Event.HolderMismatch(ownRecord.get().bid(), postgres));
             pendingMismatch = Optional.empty();
-        } else if (mismatch.isEmpty()) {
+        } else {
+            trackMismatch(SplitBrain.between(redis, postgres), now);
+        }
+        if (ownRecord.isEmpty() && isSameTerm(redis.flatMap(LeaseHolder::record), postgres)) {
+            inbox.accept(new Event.StoresAgreed(postgres.orElseThrow().term()));
+        }
+    }
+
+    private void trackMismatch(Optional<SplitBrain> mismatch, long now) {
+        if (mismatch.isEmpty()) {
             pendingMismatch = Optional.empty();
-        } else if (pendingMismatch
-                .filter(previous -> previous.mismatch().equals(mismatch.get()))
-                .isEmpty()) {
+        } else if (!mismatch.equals(pendingMismatch.map(PendingMismatch::mismatch))) {
             pendingMismatch =
                     Optional.of(new PendingMismatch(mismatch.get(), Deadline.after(maxTransientMismatch, now)));
             dueAt = Deadline.after(timing.renewInterval(), now);
         } else if (pendingMismatch
-                .filter(previous -> previous.transientUntil().hasPassed(now))
+                .filter(it -> it.transientUntil().hasPassed(now))
                 .isPresent()) {
             log.recordSplitBrain(mismatch.get());
         }
     }
 
     /**
-     * Returns whether both records have the same bid and term. The start time is ignored, because it can differ if a
-     * claim was retried after a lost response.
+     * Returns whether both records exist and have the same bid and term. The start time is ignored, because it can
+     * differ if a claim was retried after a lost response.
      */
-    private static boolean isSameTerm(LeaderRecord first, LeaderRecord second) {
-        return first.bid().equals(second.bid()) && first.term().equals(second.term());
+    private static boolean isSameTerm(Optional<LeaderRecord> first, Optional<LeaderRecord> second) {
+        return first.isPresent()
+                && second.isPresent()
+                && first.get().bid().equals(second.get().bid())
+                && first.get().term().equals(second.get().term());
     }
 }

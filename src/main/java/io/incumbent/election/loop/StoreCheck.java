@@ -55,7 +55,7 @@ public final class StoreCheck implements PeriodicTask {
         this.timing = timing;
         this.advertisement = advertisement;
         this.interval = Collections.min(List.of(timing.renewInterval().multipliedBy(RENEWALS_PER_CHECK), MAX_INTERVAL));
-        // The offset keeps the login apart from that of the split-brain check.
+        // The offset keeps this check from logging in at the same time as the split-brain check.
         this.dueAt = Deadline.after(interval.dividedBy(2), now);
     }
 

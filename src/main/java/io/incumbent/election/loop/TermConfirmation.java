@@ -68,13 +68,14 @@ public final class TermConfirmation {
 
     private boolean checkResponse(LeaderRecord expected, Optional<VerifyResponse> response) {
         var observed = response.flatMap(it -> it.expecting(Optional.of(expected.bid())));
-        if (observed.isPresent()) {
-            var holder = observed.get().holder();
-            if (holder.equals(Optional.of(expected))) {
-                return true;
-            }
-            inbox.accept(new Event.HolderMismatch(expected.bid(), holder));
+        if (observed.isEmpty()) {
+            return false;
         }
+        var holder = observed.get().holder();
+        if (holder.equals(Optional.of(expected))) {
+            return true;
+        }
+        inbox.accept(new Event.HolderMismatch(expected.bid(), holder));
         return false;
     }
 }

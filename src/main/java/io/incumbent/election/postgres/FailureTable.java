@@ -2,7 +2,7 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.work.FailureBackoff;
-import io.incumbent.election.work.Progress;
+import io.incumbent.election.work.WorkMachine.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;

@@ -16,7 +16,7 @@ import io.incumbent.election.store.Standbys;
 import io.incumbent.election.store.SyncMeters;
 import io.incumbent.election.store.SyncMeters.Operation;
 import io.incumbent.election.store.TermStore;
-import io.incumbent.election.work.Progress;
+import io.incumbent.election.work.WorkMachine.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.FreshConnections;

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * How many replicas of Redis have the lease. An isolated primary keeps granting the lease, so it excludes the instances
- * that the leader does not know only if every replica that could be promoted has it.
+ * How many replicas of Redis have acknowledged the lease. A primary that is partitioned from its replicas keeps
+ * granting the lease, while a promoted replica may grant it to an instance that the leader does not know. The lease
+ * therefore excludes such an instance only if every replica has it.
  *
  * @param expected the number of replicas, or empty if it is unknown
  * @param leaseRemaining how long the acknowledged lease still lasted when the request reached Redis
@@ -17,7 +18,10 @@ public record Acknowledgment(OptionalInt expected, int received, Duration leaseR
         return expected.isPresent() && received >= expected.getAsInt();
     }
 
-    /** Limits a validity period to the acknowledged grant. After a failover of Redis, that may be an earlier one. */
+    /**
+     * Ends a validity period before the acknowledged lease expires. After a failover of Redis, the replicas may have
+     * acknowledged an earlier grant than the latest one. Without replicas, there is no limit.
+     */
     Deadline limit(Deadline trust, long sentAt, Duration margin) {
         return expected.equals(OptionalInt.of(0))
                 ? trust

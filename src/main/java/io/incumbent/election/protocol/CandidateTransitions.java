@@ -1,6 +1,5 @@
 package io.incumbent.election.protocol;
 
-import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Command.AcquireLease;
@@ -40,15 +39,15 @@ record CandidateTransitions(
             case Event.LeaseResponded _, Event.TermResponded _, Event.Verified _ ->
                 stepDownTransitions.onLateResponse(role, event);
             case Event.StepDownRequested(var reason, var term, var _)
-            when term.isEmpty() -> stepDownTransitions.stepDown(role, reason, false, now);
-            case Event.StopRequested _ -> stepDownTransitions.stepDown(role, EndReason.SHUTDOWN, true, now);
+            when term.isEmpty() -> stepDownTransitions.stepDown(role, reason, now);
+            case Event.StopRequested _ -> stepDownTransitions.shutDown(role, Optional.empty(), now);
             case Event.ReleaseNotified _
             when role instanceof Bidding bidding ->
                 Step.to(new Bidding(
                         bidding.bid(),
                         bidding.giveUpAt(),
                         Optional.empty(),
-                        true,
+                        /* notified= */ true,
                         bidding.notBefore(),
                         bidding.failedVerifications()));
             // The lease or term granted to this bid may have expired during the clock jump.
@@ -80,18 +79,20 @@ record CandidateTransitions(
                     case LeaseResponse.Rejected _, LeaseResponse.Failed _ ->
                         stepDownTransitions.abandonCandidacy(role, now);
                 };
+            // A claiming candidate renews its lease only after a promotion. An older response belongs to the bid.
             case Claiming claiming
             when deadlines.trust(sentAt).isAfter(claiming.leaseTrust()) ->
-                response instanceof LeaseResponse.Granted granted
-                                && !claiming.leaseTrust().hasPassed(now)
-                        ? claimAfterPromotion(claiming, granted, sentAt, now)
-                        : stepDownTransitions.abandonCandidacy(role, now);
+                claimAfterPromotion(claiming, response, sentAt, now);
             case Claiming _, Verifying _ -> Step.to(role);
         };
     }
 
     /** Repeats the claim, which names the new timeline if the renewed lease shows that Redis vouches for it. */
-    private Step claimAfterPromotion(Claiming role, LeaseResponse.Granted granted, long sentAt, long now) {
+    private Step claimAfterPromotion(Claiming role, LeaseResponse response, long sentAt, long now) {
+        if (!(response instanceof LeaseResponse.Granted granted)
+                || role.leaseTrust().hasPassed(now)) {
+            return stepDownTransitions.abandonCandidacy(role, now);
+        }
         var continuity = role.continuity().withWitness(granted.witness());
         var next = continuity.isVouchedFor(sentAt) ? continuity.confirmed() : continuity;
         return claim(role, granted.highestTerm(), deadlines.trust(sentAt), next, now);
@@ -99,19 +100,20 @@ record CandidateTransitions(
 
     private Step claim(Candidate role, Term highestTerm, Deadline leaseTrust, Continuity continuity, long now) {
         var bid = role.bid();
-        return leaseTrust.hasPassed(now)
-                ? stepDownTransitions.abandonCandidacy(role, now)
-                : Step.to(
-                        new Claiming(
-                                bid,
-                                highestTerm,
-                                leaseTrust,
-                                deadlines.responseDeadline(leaseTrust, now),
-                                Optional.empty(),
-                                role instanceof Claiming,
-                                role.failedVerifications(),
-                                continuity),
-                        new ClaimTerm(bid, highestTerm, continuity, deadlines.callTimeout(leaseTrust, now)));
+        if (leaseTrust.hasPassed(now)) {
+            return stepDownTransitions.abandonCandidacy(role, now);
+        }
+        return Step.to(
+                new Claiming(
+                        bid,
+                        highestTerm,
+                        leaseTrust,
+                        deadlines.responseDeadline(leaseTrust, now),
+                        Optional.empty(),
+                        /* retried= */ role instanceof Claiming,
+                        role.failedVerifications(),
+                        continuity),
+                new ClaimTerm(bid, highestTerm, continuity, deadlines.callTimeout(leaseTrust, now)));
     }
 
     /**
@@ -147,7 +149,8 @@ record CandidateTransitions(
         var earliest = deadlines.earliestBidIfNotified(now);
         boolean bidsEarly = role.notified() && role.notBefore().hasPassed(now);
         var bidAt = bidsEarly ? earliest : deadlines.nextBid(remaining, now);
-        var notBefore = earliest.later(role.notBefore().earlier(bidAt));
+        var ignoreNotificationsUntil = role.notBefore().earlier(bidAt);
+        var notBefore = earliest.later(ignoreNotificationsUntil);
         return Step.to(
                 new Standby(role.bid(), bidAt, notBefore, Optional.empty(), role.failedVerifications()),
                 new ReadTerm(role.bid(), deadlines.timing().callTimeout()));
@@ -168,7 +171,7 @@ record CandidateTransitions(
                     // Only PostgreSQL still has the reservation, because Redis lost it or expired it early. Wait for
                     // the reservation to end.
                     case TermResponse.Reserved(var remaining) ->
-                        Step.to(waitForPredecessor(claiming, remaining, false, now));
+                        Step.to(waitForPredecessor(claiming, remaining, /* hasHolder= */ false, now));
                     case TermResponse.Inherited inherited -> Step.to(waitAfterPromotion(claiming, inherited, now));
                     // The instance did not know about the cordon when it bid. Release the lease for another standby.
                     case TermResponse.Cordoned() -> stepDownTransitions.abandonCandidacy(role, now);
@@ -202,13 +205,16 @@ record CandidateTransitions(
      */
     private Claiming waitAfterPromotion(Claiming role, TermResponse.Inherited response, long now) {
         var continuity = role.continuity().withPromotion(response, now);
-        var retryAt = continuity.witnessMatches() && !role.continuity().knowsOf(response)
-                ? new Deadline(now)
-                : deadlines
-                        .afterExpiry(response.remaining(), now)
-                        .earlier(deadlines.nextRenewal(now))
-                        .later(deadlines.earliestClaimRetry(now));
+        boolean likelyToVouch = continuity.witnessMatches();
+        boolean firstRetry = !role.continuity().knowsOf(response);
+        var retryAt = likelyToVouch && firstRetry ? new Deadline(now) : nextRetryAfterPromotion(response, now);
         return role.withContinuity(continuity).withSchedule(role.leaseTrust(), Optional.of(retryAt));
+    }
+
+    /** Returns the end of the wait, or the time to renew the lease if that is sooner, within the rate limit. */
+    private Deadline nextRetryAfterPromotion(TermResponse.Inherited response, long now) {
+        var endOfWait = deadlines.afterExpiry(response.remaining(), now);
+        return endOfWait.earlier(deadlines.nextRenewal(now)).later(deadlines.earliestClaimRetry(now));
     }
 
     /** Stores the term in Redis and reads it back from PostgreSQL, in parallel. */
@@ -221,8 +227,8 @@ record CandidateTransitions(
                         record,
                         leaseTrust,
                         termTrust,
-                        false,
-                        false,
+                        /* stored= */ false,
+                        /* verified= */ false,
                         Deadline.after(Timing.READ_BACK_TIMEOUT, now),
                         deadlines.responseDeadline(leaseTrust, now),
                         Optional.empty(),

@@ -4,11 +4,12 @@ import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 
 /**
- * What a bid knows about promotions of PostgreSQL. Its claims and renewals include the witness and the timeline.
+ * What a bid knows about promotions of PostgreSQL. A promoted replica may have lost the latest terms, so a bid must
+ * rule out that the leader of such a term is still active. The package documentation explains how, under "Promotions".
  *
- * @param witness the value from the latest grant of the lease, which PostgreSQL stores with the term
- * @param timeline the timeline for which this bid has ruled out that a leader of a lost term exists, or zero
- * @param unconfirmed the latest promotion for which it has not ruled that out
+ * @param witness the {@link LeaseResponse.Granted#witness} of the latest grant, which PostgreSQL stores with the term
+ * @param timeline the PostgreSQL timeline for which this bid has ruled out such a leader, or zero
+ * @param unconfirmed the latest promotion for which this bid has not ruled out such a leader
  */
 public record Continuity(Optional<String> witness, long timeline, Optional<Promotion> unconfirmed) {
 
@@ -28,9 +29,7 @@ public record Continuity(Optional<String> witness, long timeline, Optional<Promo
 
     boolean knowsOf(TermResponse.Inherited response) {
         return timeline == response.timeline()
-                || unconfirmed
-                        .filter(it -> it.timeline() == response.timeline())
-                        .isPresent();
+                || (unconfirmed.isPresent() && unconfirmed.get().timeline() == response.timeline());
     }
 
     Continuity withPromotion(TermResponse.Inherited response, long now) {
@@ -40,7 +39,7 @@ public record Continuity(Optional<String> witness, long timeline, Optional<Promo
 
     /** Returns whether a request was sent after the unconfirmed promotion. Only then does its witness count. */
     boolean followsPromotion(long sentAt) {
-        return unconfirmed.filter(it -> it.seenAt().hasPassed(sentAt)).isPresent();
+        return unconfirmed.isPresent() && unconfirmed.get().seenAt().hasPassed(sentAt);
     }
 
     /** Returns whether the latest witness is the one in the inherited row. */
@@ -48,7 +47,7 @@ public record Continuity(Optional<String> witness, long timeline, Optional<Promo
         return witness.isPresent() && witness.equals(unconfirmed.flatMap(Promotion::storedWitness));
     }
 
-    /** Returns whether the latest grant of the lease, requested at the given time, shows that no term is unknown. */
+    /** Returns whether the latest grant of the lease, requested at the given time, proves that no term was lost. */
     boolean isVouchedFor(long sentAt) {
         return followsPromotion(sentAt) && witnessMatches();
     }

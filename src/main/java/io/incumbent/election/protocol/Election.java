@@ -77,7 +77,7 @@ public final class Election {
                                 bid,
                                 Deadline.after(timeout, now),
                                 role.leader(),
-                                false,
+                                /* notified= */ false,
                                 role.notBefore(),
                                 role.failedVerifications()),
                         shouldBid ? new AcquireLease(bid, Optional.empty(), timeout) : new ProbeLease(bid, timeout));
@@ -97,7 +97,7 @@ public final class Election {
                         Optional.empty(),
                         role.failedVerifications()));
             }
-            // The rate limit has already delayed the probe that took the place of this bid.
+            // Bid immediately. The standby sent a probe instead of this bid, and that probe observed the rate limit.
             case Event.PromiseEnded() ->
                 Step.to(new Standby(
                         role.bid(), new Deadline(now), new Deadline(now), role.leader(), role.failedVerifications()));

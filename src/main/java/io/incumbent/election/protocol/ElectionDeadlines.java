@@ -20,7 +20,7 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
         return Deadline.after(timing.trust(), sentAt);
     }
 
-    /** Returns when the request was sent whose grant may be relied on until the given time. */
+    /** Returns when the request was sent that resulted in the given deadline. This is the inverse of {@link #trust}. */
     long startOfTrust(Deadline trust) {
         return trust.nanos() - timing.trust().toNanos();
     }
@@ -91,7 +91,10 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
         return Deadline.after(Duration.ofNanos(interval - random.nextLong(interval / 10 + 1)), now);
     }
 
-    /** Returns the time of the next renewal, which depends on the outcome of the one that is sent now. */
+    /**
+     * Returns the time of the renewal after the one that is sent now. It is late enough for the current call to have
+     * completed or timed out, because the outcome determines what the next renewal sends.
+     */
     Deadline nextRenewalAfterCall(long now) {
         return nextRenewal(now).later(Deadline.after(timing.callTimeout().plus(Timing.TIMEOUT_LATENCY), now));
     }
@@ -131,7 +134,10 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
         return Deadline.after(Timing.MIN_REQUEST_INTERVAL, now);
     }
 
-    /** Returns the earliest time to retry a rejected claim. The longer interval makes up for one prompt retry. */
+    /**
+     * Returns the earliest time to retry a rejected claim. The interval is doubled because the first retry may have
+     * been exempt from the rate limit.
+     */
     Deadline earliestClaimRetry(long now) {
         return Deadline.after(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2), now);
     }

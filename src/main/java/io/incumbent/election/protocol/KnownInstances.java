@@ -28,6 +28,10 @@ public record KnownInstances(Map<String, Sighting> sightings, Set<String> depart
         static Sighting of(Member member, long now) {
             return new Sighting(member, Deadline.after(member.silenceLimit(), now), member.stopped());
         }
+
+        Sighting silentUntil(long time) {
+            return new Sighting(member, goneAt, goneAt.hasPassed(time));
+        }
     }
 
     public List<String> instances() {
@@ -53,26 +57,20 @@ public record KnownInstances(Map<String, Sighting> sightings, Set<String> depart
     /** Applies a poll. An instance whose row is missing is merely silent, because a failover may have lost the row. */
     KnownInstances afterPoll(List<Member> members, long sentAt, Duration pollInterval, long now) {
         var longestGap = pollInterval.plus(pollInterval.dividedBy(2));
-        boolean uninterrupted = lastPollAt
-                .filter(last -> !Deadline.after(longestGap, last).hasPassed(sentAt))
-                .isPresent();
+        boolean uninterrupted = lastPollAt.isPresent()
+                && !Deadline.after(longestGap, lastPollAt.get()).hasPassed(sentAt);
         var next = new TreeMap<String, Sighting>();
+        // First assume that every instance was silent. After an interruption, its silence counts from now.
         sightings.forEach((instance, seen) -> {
             if (!seen.gone()) {
-                next.put(
-                        instance,
-                        uninterrupted
-                                ? new Sighting(
-                                        seen.member(),
-                                        seen.goneAt(),
-                                        seen.goneAt().hasPassed(sentAt))
-                                : Sighting.of(seen.member(), now));
+                next.put(instance, uninterrupted ? seen.silentUntil(sentAt) : Sighting.of(seen.member(), now));
             }
         });
+        // Then replace the sighting of each instance whose row has changed.
         for (var member : members) {
             var seen = sightings.get(member.instance());
             if (seen != null && seen.member().equals(member)) {
-                next.putIfAbsent(member.instance(), seen);
+                next.putIfAbsent(member.instance(), seen); // An instance that was gone stays gone.
             } else {
                 next.put(member.instance(), Sighting.of(member, now));
             }

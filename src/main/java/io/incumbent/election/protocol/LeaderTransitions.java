@@ -25,19 +25,21 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
      * transition into the leader role.
      */
     Step becomeLeader(Verifying role, long now) {
-        return role.leaseTrust().earlier(role.termTrust()).hasPassed(now)
-                ? stepDownTransitions.abandonCandidacy(role, now)
-                : Step.to(new Leader(
-                                role.bid(),
-                                role.record(),
-                                role.leaseTrust(),
-                                role.termTrust(),
-                                deadlines.trustedUntil(role.leaseTrust(), role.termTrust()),
-                                deadlines.nextRenewal(now),
-                                deadlines.earliestNextRequest(now),
-                                Renewals.GRANTED,
-                                Optional.empty())
-                        .withContinuity(Continuity.NONE.withWitness(role.witness())));
+        if (role.leaseTrust().earlier(role.termTrust()).hasPassed(now)) {
+            return stepDownTransitions.abandonCandidacy(role, now);
+        }
+        return Step.to(new Leader(
+                role.bid(),
+                role.record(),
+                role.leaseTrust(),
+                role.termTrust(),
+                deadlines.trustedUntil(role.leaseTrust(), role.termTrust()),
+                deadlines.nextRenewal(now),
+                deadlines.earliestNextRequest(now),
+                Renewals.GRANTED,
+                Optional.empty(),
+                RideThrough.initial(role.termTrust()),
+                Continuity.NONE.withWitness(role.witness())));
     }
 
     Step next(Leader role, Event event, long now) {
@@ -55,9 +57,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             case Event.HolderMismatch(var bid, var _) when bid.equals(role.bid()) -> onContradicted(role, now);
             case Event.StepDownRequested(var reason, var term, var successor)
             when term.orElse(role.record().term()).equals(role.record().term()) ->
-                stepDownTransitions.handOver(role, reason, false, successor, now);
-            case Event.StopRequested(var successor) ->
-                stepDownTransitions.handOver(role, EndReason.SHUTDOWN, true, successor, now);
+                stepDownTransitions.handOver(role, reason, successor, now);
+            case Event.StopRequested(var successor) -> stepDownTransitions.shutDown(role, successor, now);
             case Event.Tick _, Event.ReleaseNotified _, Event.HolderMismatch _, Event.StepDownRequested _ ->
                 Step.to(role);
             case Event.LeaseRead _, Event.TermRead _, Event.ConsentEvent _ -> Step.to(role);
@@ -77,8 +78,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         boolean trusted = !role.trustedUntil().hasPassed(now);
         var timeout = callTimeout(role, now);
         var commands = new ArrayList<Command>(2);
-        if (role.renewals().lease().isFailing()
-                && (!trusted || role.rideThrough().lacksConsent())) {
+        boolean mayOnlyReadLease = !trusted || role.rideThrough().lacksConsent();
+        if (role.renewals().lease().isFailing() && mayOnlyReadLease) {
             commands.add(new ReadLease(role.bid(), timeout));
         } else if (mayRenewLease(role)) {
             commands.add(new AcquireLease(role.bid(), Optional.of(role.record()), timeout));
@@ -105,7 +106,10 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
                 : deadlines.callTimeout(role.trustedUntil(), now);
     }
 
-    /** A request for consent that is going to fail must not delay the successor, so it suspends the renewals. */
+    /**
+     * The lease is not renewed while a request lacks consent. That request may fail, and a renewal would then delay the
+     * successor.
+     */
     private static boolean mayRenewLease(Leader role) {
         var renewals = role.renewals();
         return !role.rideThrough().lacksConsent()
@@ -113,8 +117,8 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
     }
 
     /**
-     * A leader that can still act keeps its term while a candidate briefly holds the lease. One that rides through
-     * Redis outages needs nothing but its term.
+     * The term is renewed unless the leader is waiting for Redis alone. Even then, it is renewed if the leader can
+     * still act and a candidate briefly holds the lease, or if the leader rides through Redis outages.
      */
     private boolean mayRenewTerm(Renewals renewals, boolean trusted) {
         return renewals.term().isFailing()
@@ -133,7 +137,10 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
         return onRead(role, response, role.renewals().withLease(lease), now);
     }
 
-    /** A veto leaves no time for one more renewal that takes effect without a response. */
+    /**
+     * After a veto, the leader lets its term expire even if PostgreSQL responds again. Another renewal could take
+     * effect without a response, which would delay the failover beyond its limit.
+     */
     private Step onTermRead(Leader role, ReadResponse response, long now) {
         var term = role.renewals().term();
         if (role.rideThrough().isVetoed() && term instanceof RenewalState.Failed) {
@@ -186,7 +193,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
             }
             case LeaseResponse.Rejected(var _, var highestTerm, var _, var _)
             when highestTerm.isGreaterThan(role.record().term()) ->
-                stepDownTransitions.stepDown(role, EndReason.SUPERSEDED, false, now);
+                stepDownTransitions.stepDown(role, EndReason.SUPERSEDED, now);
             // The holder is a candidate without a term, which PostgreSQL is about to reject. Remain the leader.
             case LeaseResponse.Rejected _ ->
                 Step.to(scheduleRetry(role.withRenewals(role.renewals().withLease(new RenewalState.Pending())), now));
@@ -250,7 +257,7 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
      */
     private Step onContradicted(Leader role, long now) {
         var reason = role.leaseTrust().hasPassed(now) ? EndReason.SUPERSEDED : EndReason.SPLIT_BRAIN;
-        return stepDownTransitions.stepDown(role, reason, false, now);
+        return stepDownTransitions.stepDown(role, reason, now);
     }
 
     /** Returns the time of the next renewal, which is immediately if a store has just recovered. */

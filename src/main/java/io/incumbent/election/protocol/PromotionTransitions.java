@@ -4,12 +4,11 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.protocol.Command.AcquireLease;
 import io.incumbent.election.protocol.Role.Leader;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * The transitions of a leader whose row a promoted PostgreSQL replica has inherited. The former primary may have issued
- * later terms, so the leader keeps its term only if it can rule that out. These transitions are applied after
- * {@link LeaderTransitions}, so they see the trust that a response has extended.
+ * The transitions of a leader after a PostgreSQL replica has been promoted. The former primary may have issued later
+ * terms that the replica lacks, so the leader keeps its term only if it can rule that out. These transitions are
+ * applied after {@link LeaderTransitions}, so they see the trust that a response has extended.
  */
 record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransitions stepDownTransitions) {
 
@@ -27,10 +26,7 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
                     when bid.equals(leader.bid()) -> onLeaseGranted(leader, granted.witness(), sentAt, now);
                     case Event _ -> Step.to(leader);
                 };
-        return new Step(
-                next.role(),
-                Stream.concat(step.commands().stream(), next.commands().stream())
-                        .toList());
+        return step.followedBy(next);
     }
 
     /** The follow-up requests are exempt from the rate limit, because they are sent only once per promotion. */
@@ -49,11 +45,13 @@ record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransit
     private Step onLeaseGranted(Leader role, Optional<String> witness, long sentAt, long now) {
         var continuity = role.continuity().withWitness(witness);
         var next = role.withContinuity(continuity);
-        if (continuity.isVouchedFor(sentAt) || (continuity.unconfirmed().isPresent() && isTrusted(role, now))) {
+        boolean trustedAfterPromotion = continuity.unconfirmed().isPresent() && isTrusted(role, now);
+        if (continuity.isVouchedFor(sentAt) || trustedAfterPromotion) {
             return confirm(next, now);
         }
+        // If Redis did not vouch in a request that was sent after the promotion, there is no other evidence.
         return continuity.followsPromotion(sentAt)
-                ? stepDownTransitions.stepDown(role, EndReason.EXPIRED, false, now)
+                ? stepDownTransitions.stepDown(role, EndReason.EXPIRED, now)
                 : Step.to(next);
     }
 

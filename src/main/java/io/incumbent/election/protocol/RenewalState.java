@@ -18,8 +18,8 @@ public sealed interface RenewalState {
      * The store serves reads, but renewals keep failing. They may take effect nevertheless, so the leader lets the
      * record expire, and gives the standbys time to take it, before it tries again.
      *
-     * @param expiry when the latest renewal has expired if it took effect
-     * @param retryAt the earliest time for the next renewal, which moves on while the record is held
+     * @param expiry when the record expires if the latest renewal took effect
+     * @param retryAt the earliest time for the next renewal, which is postponed while the record is held
      */
     record Yielding(Deadline expiry, Deadline retryAt) implements RenewalState {}
 
@@ -50,6 +50,7 @@ public sealed interface RenewalState {
     default RenewalState afterRead(ReadResponse response, Timing timing, long now) {
         return switch (this) {
             case Granted _, Pending _ -> this;
+            // The record may be the result of an unconfirmed renewal, so wait until the standbys have had their turn.
             case Yielding(var expiry, var _)
             when response == ReadResponse.HELD && !expiry.hasPassed(now) ->
                 new Yielding(expiry, Deadline.after(timing.renewInterval().plus(timing.retryInterval()), now));

@@ -22,7 +22,8 @@ public record RideThrough(Optional<KnownInstances> known, Deadline grantedTrust,
     /**
      * The leader needs a new grant of the lease before it can ask for consent.
      *
-     * @param usedTrust the validity period of the latest grant that is of no further use
+     * @param firstNumber see {@link ConsentRequest#firstNumber}
+     * @param usedTrust the trust deadline of a grant that cannot be used again. A new grant must end later.
      */
     public record AwaitingLease(long firstNumber, Deadline usedTrust, Deadline renewAt) implements Phase {}
 

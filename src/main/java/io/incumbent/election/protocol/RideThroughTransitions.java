@@ -7,7 +7,6 @@ import io.incumbent.election.protocol.Role.Leader;
 import io.incumbent.platform.time.Deadline;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The transitions of a leader that cannot renew its term, and continues with the consent of the other instances. They
@@ -20,11 +19,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
         if (!deadlines.timing().ridesThroughDatabaseOutage() || !(step.role() instanceof Leader leader)) {
             return step;
         }
-        var next = advance(apply(leader, event, now), now);
-        return new Step(
-                next.role(),
-                Stream.concat(step.commands().stream(), next.commands().stream())
-                        .toList());
+        return step.followedBy(advance(apply(leader, event, now), now));
     }
 
     private Leader apply(Leader role, Event event, long now) {
@@ -37,15 +32,24 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
             when bid.equals(role.bid()) -> onTermFailed(role, now);
             case Event.LeaseResponded(var bid, var _, LeaseResponse.Rejected _)
             when bid.equals(role.bid()) -> onLeaseLost(role, now);
-            case Event.RepliesRead read
-            when read.request().bid().equals(role.bid())
-                    && read.request().number() == role.rideThrough().lastNumber()
-                    && role.rideThrough().phase() instanceof AwaitingConsent awaiting ->
-                read.mailbox().request().isPresent()
-                        ? onReplies(withDepartures(role, read.mailbox()), awaiting, read, now)
-                        : onLeaseLost(role, now);
+            case Event.RepliesRead read when isLatestRequest(read.request(), role) -> onRepliesRead(role, read, now);
             case Event _ -> role;
         };
+    }
+
+    private static boolean isLatestRequest(ConsentRequest request, Leader role) {
+        return request.bid().equals(role.bid())
+                && request.number() == role.rideThrough().lastNumber();
+    }
+
+    private Leader onRepliesRead(Leader role, Event.RepliesRead read, long now) {
+        if (!(role.rideThrough().phase() instanceof AwaitingConsent awaiting)) {
+            return role;
+        }
+        boolean holdsLease = read.mailbox().request().isPresent();
+        return holdsLease
+                ? onReplies(withDepartures(role, read.mailbox()), awaiting, read, now)
+                : onLeaseLost(role, now);
     }
 
     private Leader onPoll(Leader role, List<Member> members, long sentAt, long now) {
@@ -100,16 +104,17 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                 .map(ConsentReply::instance)
                 .findFirst();
         var offered = awaiting.offeredTrust();
-        if (!missing.isEmpty()
+        boolean notGranted = !missing.isEmpty()
                 || vetoedBy.isPresent()
-                || !read.acknowledgment().isComplete()
-                || role.trustedUntil().hasPassed(now)) {
+                || !read.acknowledgment().isComplete();
+        if (notGranted || role.trustedUntil().hasPassed(now)) {
             return withPhase(
                     role, new AwaitingConsent(awaiting.firstNumber(), offered, awaiting.repeatAt(), missing, vetoedBy));
         }
+        // Trust the term for as long as the lease renewal that the request was attached to.
         var acknowledged = read.acknowledgment()
                 .limit(offered, read.sentAt(), deadlines.timing().margin());
-        var termTrust = role.termTrust().later(acknowledged.earlier(limit(role)));
+        var termTrust = role.termTrust().later(acknowledged.earlier(outageLimit(role)));
         var renewAt = Deadline.after(deadlines.timing().consentInterval(), deadlines.startOfTrust(offered))
                 .later(nextPoll(now));
         return withPhase(
@@ -125,9 +130,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
     /** Sends the next request if it is due. */
     private Step advance(Leader role, long now) {
         var state = role.rideThrough();
-        if (state.known().isEmpty()
-                || role.trustedUntil().hasPassed(now)
-                || !limit(role).isAfter(role.termTrust())) {
+        if (!canRideThrough(role, now)) {
             return Step.to(withPhase(role, new Inactive()));
         }
         return switch (state.phase()) {
@@ -143,6 +146,12 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
                 request(role, new AwaitingConsent(first, offered, nextPoll(now), missing, vetoedBy), now);
             case Inactive _, AwaitingLease _, AwaitingConsent _ -> Step.to(role);
         };
+    }
+
+    private boolean canRideThrough(Leader role, long now) {
+        return role.rideThrough().known().isPresent()
+                && !role.trustedUntil().hasPassed(now)
+                && outageLimit(role).isAfter(role.termTrust());
     }
 
     /** While Redis is unresponsive, the regular retries renew the lease. */
@@ -171,7 +180,7 @@ record RideThroughTransitions(ElectionDeadlines deadlines) {
     }
 
     /** Returns the time beyond which consent does not extend the validity period. */
-    private Deadline limit(Leader role) {
+    private Deadline outageLimit(Leader role) {
         long renewedAt = deadlines.startOfTrust(role.rideThrough().grantedTrust());
         return Deadline.after(deadlines.timing().databaseOutageLimit().orElseThrow(), renewedAt);
     }

@@ -21,6 +21,21 @@ public sealed interface Role {
     /** Returns when the next {@link Event.Tick} is due, or empty if none is needed. */
     Optional<Deadline> wakeAt();
 
+    /** Returns the last known leader, or empty if there is none or its lease may have expired by {@code now}. */
+    default Optional<LeaderRecord> knownLeader(long now) {
+        return leader().filter(known -> !known.until().hasPassed(now)).map(KnownLeader::record);
+    }
+
+    /**
+     * Returns the record under which this instance may act at {@code now}, if any. This is the only check that decides
+     * whether an instance is the leader.
+     */
+    default Optional<LeaderRecord> verifiedRecord(long now) {
+        return this instanceof Leader leader && !leader.trustedUntil().hasPassed(now)
+                ? Optional.of(leader.record())
+                : Optional.empty();
+    }
+
     /**
      * The instance is a standby, and another instance may be the leader.
      *
@@ -117,6 +132,9 @@ public sealed interface Role {
      * The candidate holds the lease and the term. It is storing the term in Redis and reading it back from PostgreSQL,
      * and becomes the leader when both have succeeded. If the term is not visible yet, it retries the read until
      * {@code readBackUntil}.
+     *
+     * @param stored whether Redis has stored the term
+     * @param verified whether the read-back has returned the term
      */
     record Verifying(
             Bid bid,
@@ -189,31 +207,6 @@ public sealed interface Role {
             Continuity continuity)
             implements Role {
 
-        /** Creates a leader that has not polled for the other instances yet. */
-        public Leader(
-                Bid bid,
-                LeaderRecord record,
-                Deadline leaseTrust,
-                Deadline termTrust,
-                Deadline trustedUntil,
-                Deadline renewAt,
-                Deadline notBefore,
-                Renewals renewals,
-                Optional<Deadline> jumpedAt) {
-            this(
-                    bid,
-                    record,
-                    leaseTrust,
-                    termTrust,
-                    trustedUntil,
-                    renewAt,
-                    notBefore,
-                    renewals,
-                    jumpedAt,
-                    RideThrough.initial(termTrust),
-                    Continuity.NONE);
-        }
-
         @Override
         public Optional<Deadline> wakeAt() {
             return Optional.of(rideThrough.wakeAt().map(renewAt::earlier).orElse(renewAt));
@@ -233,21 +226,32 @@ public sealed interface Role {
         }
 
         Leader withRideThrough(RideThrough next) {
-            return new Leader(
-                    bid,
-                    record,
-                    leaseTrust,
-                    termTrust,
-                    trustedUntil,
-                    renewAt,
-                    notBefore,
-                    renewals,
-                    jumpedAt,
-                    next,
-                    continuity);
+            return with(renewAt, notBefore, renewals, next, continuity);
         }
 
         Leader withContinuity(Continuity next) {
+            return with(renewAt, notBefore, renewals, rideThrough, next);
+        }
+
+        Leader withRenewalSchedule(Deadline nextRenewal, Deadline earliest) {
+            return with(nextRenewal, earliest, renewals, rideThrough, continuity);
+        }
+
+        /** Schedules the next renewal, but not before {@link #notBefore}. */
+        Leader withRenewAt(Deadline nextRenewal) {
+            return withRenewalSchedule(nextRenewal.later(notBefore), notBefore);
+        }
+
+        Leader withRenewals(Renewals latest) {
+            return with(renewAt, notBefore, latest, rideThrough, continuity);
+        }
+
+        private Leader with(
+                Deadline renewAt,
+                Deadline notBefore,
+                Renewals renewals,
+                RideThrough rideThrough,
+                Continuity continuity) {
             return new Leader(
                     bid,
                     record,
@@ -257,33 +261,6 @@ public sealed interface Role {
                     renewAt,
                     notBefore,
                     renewals,
-                    jumpedAt,
-                    rideThrough,
-                    next);
-        }
-
-        Leader withRenewalSchedule(Deadline nextRenewal, Deadline earliest) {
-            return with(nextRenewal, earliest, renewals);
-        }
-
-        Leader withRenewAt(Deadline nextRenewal) {
-            return with(nextRenewal.later(notBefore), notBefore, renewals);
-        }
-
-        Leader withRenewals(Renewals latest) {
-            return with(renewAt, notBefore, latest);
-        }
-
-        private Leader with(Deadline nextRenewal, Deadline earliest, Renewals latest) {
-            return new Leader(
-                    bid,
-                    record,
-                    leaseTrust,
-                    termTrust,
-                    trustedUntil,
-                    nextRenewal,
-                    earliest,
-                    latest,
                     jumpedAt,
                     rideThrough,
                     continuity);
@@ -327,20 +304,5 @@ public sealed interface Role {
         public Optional<Deadline> wakeAt() {
             return Optional.empty();
         }
-    }
-
-    /** Returns the last known leader, or empty if there is none or its lease may have expired by {@code now}. */
-    default Optional<LeaderRecord> knownLeader(long now) {
-        return leader().filter(known -> !known.until().hasPassed(now)).map(KnownLeader::record);
-    }
-
-    /**
-     * Returns the record under which this instance may act at {@code now}, if any. This is the only check that decides
-     * whether an instance is the leader.
-     */
-    default Optional<LeaderRecord> verifiedRecord(long now) {
-        return this instanceof Leader leader && !leader.trustedUntil().hasPassed(now)
-                ? Optional.of(leader.record())
-                : Optional.empty();
     }
 }

@@ -31,9 +31,11 @@ public record SplitBrain(Kind kind, Optional<LeaseHolder> redis, Optional<Leader
         if (holder.origin() == Origin.OTHER_DATABASE) {
             return Optional.empty();
         }
-        return postgres.isEmpty()
-                ? holder.record().map(_ -> new SplitBrain(Kind.ONLY_REDIS, redis, postgres))
-                : postgres.filter(leader -> !leader.bid().equals(holder.bid()))
-                        .map(_ -> new SplitBrain(Kind.DIFFERENT, redis, postgres));
+        if (postgres.isEmpty()) {
+            // A lease holder without a term is a candidate.
+            return holder.record().map(_ -> new SplitBrain(Kind.ONLY_REDIS, redis, postgres));
+        }
+        boolean sameHolder = postgres.get().bid().equals(holder.bid());
+        return sameHolder ? Optional.empty() : Optional.of(new SplitBrain(Kind.DIFFERENT, redis, postgres));
     }
 }

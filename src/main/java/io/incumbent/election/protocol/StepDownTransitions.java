@@ -26,29 +26,30 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
 
     /** Abandons a candidacy and releases any lease or term that the candidate acquired. */
     Step abandonCandidacy(Candidate role, long now) {
-        return switch (role) {
-            case Bidding _, Claiming _ ->
-                stepDown(role, EndReason.UNVERIFIED, false, Optional.empty(), role.failedVerifications(), now);
-            case Verifying _ ->
-                stepDown(role, EndReason.UNVERIFIED, false, Optional.empty(), role.failedVerifications() + 1, now);
-        };
+        int failedVerifications = role.failedVerifications() + (role instanceof Verifying ? 1 : 0);
+        return begin(role, EndReason.UNVERIFIED, /* stopping= */ false, Optional.empty(), failedVerifications, now);
     }
 
     /** Steps down as the leader or withdraws as a candidate, for any reason other than a failed candidacy. */
-    Step stepDown(Role role, EndReason reason, boolean stopping, long now) {
-        return stepDown(role, reason, stopping, Optional.empty(), 0, now);
+    Step stepDown(Role role, EndReason reason, long now) {
+        return begin(role, reason, /* stopping= */ false, Optional.empty(), 0, now);
     }
 
     /** Steps down and names the successor that may bid first. The successor must still win the election. */
-    Step handOver(Leader role, EndReason reason, boolean stopping, Optional<String> successor, long now) {
-        return stepDown(role, reason, stopping, successor, 0, now);
+    Step handOver(Leader role, EndReason reason, Optional<String> successor, long now) {
+        return begin(role, reason, /* stopping= */ false, successor, 0, now);
+    }
+
+    /** Steps down or withdraws, and then leaves the election permanently. */
+    Step shutDown(Role role, Optional<String> successor, long now) {
+        return begin(role, EndReason.SHUTDOWN, /* stopping= */ true, successor, 0, now);
     }
 
     /**
      * Starts stepping down, skipping the phases that do not apply. Only a leader has work to drain, and a candidate
      * that is still bidding has no term to release.
      */
-    private Step stepDown(
+    private Step begin(
             Role role,
             EndReason reason,
             boolean stopping,
@@ -84,7 +85,7 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
                         role.reason(),
                         role.phase(),
                         role.until(),
-                        true,
+                        /* stopping= */ true,
                         role.successor(),
                         role.failedVerifications()));
             case Event.LeaseResponded(var bid, var _, var _)
@@ -139,13 +140,10 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
     private Step advance(SteppingDown role, long now) {
         return switch (role.phase()) {
             // An expired term is not released, because that would allow a failover in maintenance mode.
-            case DRAINING ->
-                enter(
-                        role,
-                        role.reason() == EndReason.EXPIRED
-                                ? StepDownPhase.RELEASING_LEASE
-                                : StepDownPhase.RELEASING_TERM,
-                        now);
+            case DRAINING -> {
+                boolean expired = role.reason() == EndReason.EXPIRED;
+                yield enter(role, expired ? StepDownPhase.RELEASING_LEASE : StepDownPhase.RELEASING_TERM, now);
+            }
             case RELEASING_TERM -> enter(role, StepDownPhase.RELEASING_LEASE, now);
             case RELEASING_LEASE -> role.stopping() ? Step.to(new Stopped(role.bid())) : Step.to(toStandby(role, now));
         };
@@ -159,7 +157,8 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
      */
     private Standby toStandby(SteppingDown role, long now) {
         boolean wasLeader = role.reason() != EndReason.UNVERIFIED;
-        var notBefore = wasLeader && role.reason() != EndReason.DETACHED && role.reason() != EndReason.FAILED
+        boolean workEnded = role.reason() == EndReason.DETACHED || role.reason() == EndReason.FAILED;
+        var notBefore = wasLeader && !workEnded
                 ? deadlines.earliestBidAfterStepDown(now)
                 : deadlines.nextBidAfterFailedCandidacy(role.failedVerifications(), now);
         var bidAt = wasLeader ? deadlines.earliestNextRequest(now) : notBefore;

@@ -1,5 +1,6 @@
 package io.incumbent.election.protocol;
 
+import io.incumbent.platform.time.Backoff;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;
@@ -70,8 +71,6 @@ public record Timing(
 
     /** How long a departing leader reserves leadership for its successor, which normally needs only milliseconds. */
     private static final Duration RESERVATION = Duration.ofSeconds(2);
-
-    private static final int MAX_BACKOFF_EXPONENT = 20;
 
     /** What the leader does while Redis is unavailable. */
     public enum RedisOutage {
@@ -152,12 +151,14 @@ public record Timing(
     }
 
     /**
-     * Returns whether a ride-through leaves time for acknowledgments that Redis's replicas send unprompted. That must
-     * hold for the first request, and for two requests in a row.
+     * Returns whether a ride-through works without WAIT, when the leader must wait for the acknowledgments that Redis's
+     * replicas send periodically. That wait follows either a failed term renewal or the wait for the previous request,
+     * and must end before the work is told to stop.
      */
     public boolean allowsPeriodicAcknowledgments() {
         var wait = REPLICA_ACKNOWLEDGMENT_INTERVAL.plus(CONSENT_POLL_INTERVAL);
-        return max(renewInterval.plus(callTimeout), wait).plus(wait).compareTo(untilStopSignal(trust())) < 0;
+        var beforeRequest = max(renewInterval.plus(callTimeout), wait);
+        return beforeRequest.plus(wait).compareTo(untilStopSignal(trust())) < 0;
     }
 
     /** Programs and sessions are told to stop when a quarter of the validity period is left. */
@@ -186,7 +187,8 @@ public record Timing(
                 .plus(CONSENT_POLL_INTERVAL)
                 .plus(request.ttl())
                 .plus(TAKEOVER_ALLOWANCE);
-        return max(request.ttl().multipliedBy(3).minus(untilFirstTest).minus(untilTakeover), interval.multipliedBy(2));
+        var latestVeto = request.ttl().multipliedBy(3).minus(untilFirstTest).minus(untilTakeover);
+        return max(latestVeto, interval.multipliedBy(2));
     }
 
     /** Returns the leadership validity period, which starts when the claim or renewal request is sent. */
@@ -208,8 +210,7 @@ public record Timing(
      */
     Duration candidacyBackoff(int failedVerifications) {
         var initial = max(retryInterval(), MIN_CANDIDACY_BACKOFF);
-        var backoff = initial.multipliedBy(1L << Math.min(failedVerifications, MAX_BACKOFF_EXPONENT));
-        return backoff.compareTo(ttl) < 0 ? backoff : max(initial, ttl);
+        return Backoff.doubled(initial, failedVerifications, max(initial, ttl));
     }
 
     /**
@@ -218,7 +219,8 @@ public record Timing(
      * never while the leader renews on time.
      */
     public boolean isRenewalOverdue(Duration leaseRemaining) {
-        return leaseRemaining.compareTo(max(ttl.minus(renewInterval.multipliedBy(2)), renewInterval)) < 0;
+        var remainingAfterTwoMisses = ttl.minus(renewInterval.multipliedBy(2));
+        return leaseRemaining.compareTo(max(remainingAfterTwoMisses, renewInterval)) < 0;
     }
 
     /**
@@ -226,8 +228,8 @@ public record Timing(
      * a call to time out, and then for up to two retries. The result leaves a renew interval of the TTL for noticing
      * the recovery.
      *
-     * @param outranked whether the standby must also outwait one of higher priority, which may notice the recovery
-     *     later
+     * @param outranked whether the standby must also wait for a standby of higher priority, which may notice the
+     *     recovery later
      */
     public Duration resumeWindow(boolean outranked) {
         var window = min(callTimeout.plus(retryInterval().multipliedBy(2)), ttl.dividedBy(2));

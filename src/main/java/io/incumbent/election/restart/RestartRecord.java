@@ -54,21 +54,18 @@ record RestartRecord(List<String> instances, long reportedUntil) {
      */
     static Optional<RestartRecord> decode(byte[] file, String fileId) {
         var lines = new String(file, US_ASCII).split("\n", -1);
-        if (lines.length != 5) {
+        if (lines.length != 5) { // Four lines and the padding
             return Optional.empty();
         }
         var storedFileId = lines[0];
         var reportedUntilText = lines[1];
         var instancesText = lines[2];
         var storedChecksum = lines[3];
-        if (!storedFileId.equals(fileId)) {
+        var content = storedFileId + "\n" + reportedUntilText + "\n" + instancesText + "\n";
+        if (!storedFileId.equals(fileId) || !storedChecksum.equals(checksum(content))) {
             return Optional.empty();
         }
-        var content = storedFileId + "\n" + reportedUntilText + "\n" + instancesText + "\n";
-        return storedChecksum.equals(checksum(content))
-                ? Optional.of(
-                        new RestartRecord(List.of(instancesText.split(" ", -1)), Long.parseLong(reportedUntilText)))
-                : Optional.empty();
+        return Optional.of(new RestartRecord(List.of(instancesText.split(" ", -1)), Long.parseLong(reportedUntilText)));
     }
 
     private static String checksum(String content) {

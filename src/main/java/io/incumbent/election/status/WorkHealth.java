@@ -8,7 +8,7 @@ import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.Work;
-import io.incumbent.election.work.WorkStart;
+import io.incumbent.election.work.WorkTracker.WorkStart;
 import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;

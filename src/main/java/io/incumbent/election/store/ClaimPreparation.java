@@ -15,6 +15,7 @@ public final class ClaimPreparation {
 
     private final ElectionStores stores;
     private final Threads threads;
+    /** Numbers the preparations, so that an old timer does not close the connection of a newer one. */
     private final AtomicLong latest = new AtomicLong();
 
     public ClaimPreparation(ElectionStores stores, Threads threads) {

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A message that an instance broadcasts through the lease store. Losing one causes a delay
- * but never affects safety. Lease releases use the same channel but are not represented by this type.
+ * A message that an instance broadcasts through the lease store. Losing one causes a delay but never affects safety.
+ * Lease releases use the same channel but are not represented by this type.
  */
 public sealed interface Notification {
 
@@ -62,13 +62,17 @@ public sealed interface Notification {
         }
     }
 
+    /** Matches a handover message, such as {@code nominated web-1-319bf855 7 2}. */
     Pattern HANDOVER_PATTERN = Pattern.compile("(?<kind>prepared?|nominated|accepted|ready|declined)"
             + " (?<successor>[\\w.-]+) (?<term>\\d{1,18})(?: (?<number>\\d{1,18}))?");
 
     String COMMAND_ISSUED_TEXT = "ordered by an operator";
     String CONSENT_REQUESTED_TEXT = "consent requested by the leader";
 
-    /** Earlier versions ignore this text as a request to another instance. An unknown one would make them bid. */
+    /**
+     * Has the form of a handover request to an instance named "-", so that earlier versions ignore it. A text that they
+     * cannot parse would make them bid.
+     */
     String RELEASE_ANNOUNCED_TEXT = "prepare - 0";
 
     /**

@@ -7,7 +7,10 @@ import java.util.Comparator;
 /** What decides which of several eligible instances should be the next leader. Safety never depends on it. */
 public record Rank(int priority, RecentFailures failures) {
 
-    /** Orders ranks from the worst to the best: failed instances by the age of their failure, the rest by priority. */
+    /**
+     * Orders ranks from the worst to the best. Instances that {@linkplain RecentFailures#ranksLast rank last} come
+     * first, starting with the most recent failure. The others follow in ascending order of priority.
+     */
     public static Comparator<Rank> order(Duration renewInterval) {
         return Comparator.comparing((Rank rank) -> !rank.failures.ranksLast(renewInterval))
                 .thenComparingLong(rank -> rank.failures.ranksLast(renewInterval)

@@ -23,12 +23,14 @@ public final class RedisReplicas {
     }
 
     /**
-     * Records a count of the primary's replicas. A silent one proves only that Redis is replicated, because a primary
-     * keeps listing the dead connection of a replica that has already reconnected.
+     * Records how many replicas the primary lists, and how many of them respond. Listed replicas that do not respond
+     * only prove that there is at least one, because a primary keeps listing the dead connection of a replica that has
+     * already reconnected.
      */
     public synchronized void onCount(int listed, int responding) {
         online = OptionalInt.of(responding);
-        mostSeen = Math.max(mostSeen, Math.max(responding, Math.min(listed, 1)));
+        int proven = Math.max(responding, Math.min(listed, 1));
+        mostSeen = Math.max(mostSeen, proven);
     }
 
     /** Adopts the number in PostgreSQL, because an instance that starts in an isolated zone sees no replica. */
@@ -63,8 +65,11 @@ public final class RedisReplicas {
     }
 
     /**
-     * Returns the witness of a primary. A primary that has been replaced keeps its ID, so it has no witness while a
-     * replica is missing. The witness includes their number, because a new instance may not know it yet.
+     * Returns the witness of a Redis primary: a value that stays the same only while that primary has seen every
+     * leader.
+     *
+     * <p>A primary that has been replaced keeps its server ID, so it has no witness while a replica is missing. The
+     * witness includes the number of responding replicas, because a new instance may not know yet how many to expect.
      *
      * @param serverId changes whenever Redis restarts or fails over
      * @param epoch changes whenever Redis loses its copy of the term

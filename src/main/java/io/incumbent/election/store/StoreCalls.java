@@ -4,7 +4,6 @@ import io.incumbent.platform.logging.OutageLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /** Runs this instance's calls to the stores. Calls run independently of each other, and each has a timeout. */
@@ -92,16 +91,8 @@ public interface StoreCalls {
      *
      * @param callback receives the error code, or empty if the call succeeded
      */
-    default void check(CallKind kind, Duration timeout, Runnable call, Consumer<Optional<String>> callback) {
-        submit(
-                kind,
-                timeout,
-                Executors.callable(call, true),
-                response -> callback.accept(response.isPresent() ? Optional.empty() : Optional.of("timeout")));
-    }
+    void check(CallKind kind, Duration timeout, Runnable call, Consumer<Optional<String>> callback);
 
     /** Returns the latest status of a store, or empty if it is not known. */
-    default Optional<OutageLog.Status> status(Store store) {
-        return Optional.empty();
-    }
+    Optional<OutageLog.Status> status(Store store);
 }

@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -78,12 +77,6 @@ public class SyncMeters {
      */
     private record CompletedCall(long nanos, int failures) {}
 
-    /** Creates the meters for a group whose lease is in Redis. */
-    public SyncMeters(MeterRegistry registry, Ticker ticker) {
-        this(registry, ticker, LeaseStoreType.REDIS);
-    }
-
-    @Inject
     public SyncMeters(MeterRegistry registry, Ticker ticker, LeaseStoreType leaseStore) {
         this.registry = registry;
         this.ticker = ticker;

@@ -109,6 +109,7 @@ public final class TimeLimitedCalls implements StoreCalls {
                 response -> callback.accept(response.isPresent() ? Optional.empty() : Optional.of(code.get())));
     }
 
+    /** A read-back is covered by the outage log of PostgreSQL. */
     private boolean hasLoggedOutage(Store store) {
         return status(store == Store.REDIS ? Store.REDIS : Store.POSTGRES)
                 .filter(status -> !status.reachable())

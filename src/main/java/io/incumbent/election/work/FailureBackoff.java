@@ -78,14 +78,17 @@ public final class FailureBackoff {
                 failures = failures.plus(entry.age(), entry.run().quick());
             }
         }
-        return failures.after(Duration.ZERO);
+        return failures.after(Duration.ZERO); // Forget the failures if the latest one is too old.
     }
 
     CompletionStage<RecentFailures> failuresOnceLoaded() {
         return loaded.thenApply(_ -> failures());
     }
 
-    /** A backoff delays failbacks. After failed health checks, it also rules out every other handover. */
+    /**
+     * Returns whether the backoff rules out every handover to this instance, which it does after failed health checks.
+     * After other failures, it only delays failbacks.
+     */
     public synchronized boolean preventsHandover(Duration renewInterval) {
         return unhealthyHandoverAt.isPresent()
                 && !Deadline.after(failures().backoff(renewInterval), unhealthyHandoverAt.getAsLong())

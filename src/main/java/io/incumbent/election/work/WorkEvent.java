@@ -3,6 +3,7 @@ package io.incumbent.election.work;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
+import io.incumbent.election.work.WorkMachine.FailedTerm;
 
 /** An input to the {@link WorkMachine}. */
 public sealed interface WorkEvent {

@@ -1,5 +1,6 @@
 package io.incumbent.election.work;
 
+import io.incumbent.election.EndReason;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * @param failuresInTerm the failures in a row within the term of the latest one
  * @param failedInEarlierTerm whether this instance already had recent failures before that term
  * @param progress the latest run that was ready for at least {@link WorkFailure#EARLY_EXIT_TIME}
- * @param failedTerm the term to hand over. Once the work is ready again, it keeps the term until it fails again.
+ * @param failedTerm the term to hand over, which is cleared as soon as the work is ready again
  */
 public record WorkMachine(
         long asOf,
@@ -41,6 +42,20 @@ public record WorkMachine(
 
     /** @param failure the failure to record, if the event caused one */
     public record Step(WorkMachine next, Optional<FailedRun> failure) {}
+
+    /**
+     * How long the work has been ready in one run, up to {@link WorkFailure#RESET_TIME}.
+     *
+     * @param failuresBefore the number of this instance's latest failure before the run
+     */
+    public record Progress(Term term, long failuresBefore, Duration readyFor) {}
+
+    /**
+     * A term that the leader should hand over, because its work has failed.
+     *
+     * @param run the number of the run that failed
+     */
+    public record FailedTerm(Term term, EndReason reason, long run) {}
 
     public static WorkMachine initial(long now) {
         return new WorkMachine(
@@ -104,7 +119,8 @@ public record WorkMachine(
     }
 
     boolean awaitsHandover() {
-        return failedTerm.filter(it -> it.run() == run.number()).isPresent()
+        boolean causedByThisRun = failedTerm.isPresent() && failedTerm.get().run() == run.number();
+        return causedByThisRun
                 && (run.verdict() == WorkRun.Verdict.ENDING || run.verdict() == WorkRun.Verdict.UNHEALTHY);
     }
 
@@ -112,7 +128,10 @@ public record WorkMachine(
         return run.term().equals(term) && run.acceptsTraffic();
     }
 
-    /** The work need not be the target, so deliveries wait for its start only if it is a program with a check. */
+    /**
+     * Deliveries may go to another service than the work. They therefore wait for the work to start only if it is a
+     * program with a health check.
+     */
     public boolean acceptsDeliveries() {
         return checksProgram() ? run.acceptsTraffic() : run.state() != WorkState.STOPPING;
     }

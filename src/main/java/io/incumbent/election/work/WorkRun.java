@@ -28,7 +28,9 @@ public record WorkRun(
     /** Whether the run has failed. Each run fails at most once. */
     public enum Verdict {
         NONE,
-        /** The program has recycled itself before it was ready, so its start continues in the next run. */
+        /**
+         * The program stopped without a failure before its first passed check. The next run continues its start time.
+         */
         RECYCLED_WHILE_STARTING,
         /** The work has failed, and is ending on its own. */
         ENDING,

@@ -8,6 +8,7 @@ import io.incumbent.election.WorkState;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -16,6 +17,17 @@ import java.util.function.BooleanSupplier;
 public final class WorkTracker implements WorkMonitor {
 
     private static final Log LOG = Log.of(WorkTracker.class);
+
+    /**
+     * The start of work that is not ready yet.
+     *
+     * @param timeout how long the start may take, or empty if the work has no health check to pass
+     */
+    public record WorkStart(Duration elapsed, Optional<Duration> timeout) {
+        public boolean isLate() {
+            return timeout.filter(limit -> elapsed.compareTo(limit) > 0).isPresent();
+        }
+    }
 
     private final Ticker ticker;
     private final FailureBackoff backoff;
@@ -45,7 +57,7 @@ public final class WorkTracker implements WorkMonitor {
         return hasWork ? Optional.of(machine.run().state()) : Optional.empty();
     }
 
-    /** Returns the start that the work is in, or empty if it is not starting. */
+    /** Returns how long the work has been starting, or empty if it is not starting. */
     public Optional<WorkStart> start() {
         var current = machine;
         if (current.run().state() != WorkState.STARTING) {
@@ -112,7 +124,8 @@ public final class WorkTracker implements WorkMonitor {
 
     @Override
     public Optional<Term> unhealthyTerm() {
-        return Optional.of(machine.run()).filter(WorkRun::isUnhealthy).map(WorkRun::term);
+        var run = machine.run();
+        return run.isUnhealthy() ? Optional.of(run.term()) : Optional.empty();
     }
 
     @Override

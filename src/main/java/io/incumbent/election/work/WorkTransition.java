@@ -5,6 +5,8 @@ import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
+import io.incumbent.election.work.WorkMachine.FailedTerm;
+import io.incumbent.election.work.WorkMachine.Progress;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -48,15 +50,7 @@ final class WorkTransition {
                 health = Optional.of(policy);
                 failedChecks = policy.failureThreshold();
             }
-            case WorkEvent.Checked(long number, boolean passed) -> {
-                if (before.acceptsCheck(number)) {
-                    if (passed) {
-                        onPassedCheck(WorkRun.Stage.READY);
-                    } else {
-                        onFailedCheck();
-                    }
-                }
-            }
+            case WorkEvent.Checked(long number, boolean passed) -> onChecked(number, passed);
             case WorkEvent.NotReady(long number) -> {
                 if (before.acceptsCheck(number)) {
                     onPassedCheck(WorkRun.Stage.NOT_READY);
@@ -67,13 +61,7 @@ final class WorkTransition {
                     failedTerm = Optional.of(new FailedTerm(run.term(), EndReason.FAILED, run.number()));
                 }
             }
-            case WorkEvent.HandoverRejected(var rejected) -> {
-                if (rejected.run() == run.number() && run.isUnhealthy()) {
-                    run = run.with(WorkRun.Verdict.UNHEALTHY_WITHOUT_STANDBY);
-                } else if (rejected.run() == run.number() && run.verdict() == WorkRun.Verdict.ENDING) {
-                    run = run.with(WorkRun.Verdict.ENDED_WITHOUT_STANDBY);
-                }
-            }
+            case WorkEvent.HandoverRejected(var rejected) -> onHandoverRejected(rejected);
         }
         health.ifPresent(this::evaluateHealth);
         var next = new WorkMachine(
@@ -102,9 +90,11 @@ final class WorkTransition {
 
     private void onReported(WorkState state, Term term) {
         boolean continuesRun = isStartingOrRunning(run.reported()) && run.term().equals(term);
+        boolean stoppedWhileStarting =
+                state == WorkState.STOPPED && run.reported().isActive() && run.awaitsCheck();
         if (isStartingOrRunning(state) && !continuesRun) {
             beginRun(term, state);
-        } else if (state == WorkState.STOPPED && run.reported().isActive() && run.awaitsCheck() && canFail()) {
+        } else if (stoppedWhileStarting && canFail()) {
             run = run.with(state).with(WorkRun.Verdict.RECYCLED_WHILE_STARTING);
         } else {
             run = run.with(state);
@@ -124,10 +114,31 @@ final class WorkTransition {
         }
     }
 
+    private void onHandoverRejected(FailedTerm rejected) {
+        if (rejected.run() == run.number() && run.isUnhealthy()) {
+            run = run.with(WorkRun.Verdict.UNHEALTHY_WITHOUT_STANDBY);
+        } else if (rejected.run() == run.number() && run.verdict() == WorkRun.Verdict.ENDING) {
+            run = run.with(WorkRun.Verdict.ENDED_WITHOUT_STANDBY);
+        }
+    }
+
+    private void onChecked(long runNumber, boolean passed) {
+        if (!before.acceptsCheck(runNumber)) {
+            return;
+        }
+        if (passed) {
+            onPassedCheck(WorkRun.Stage.READY);
+        } else {
+            onFailedCheck();
+        }
+    }
+
     private void onFailedCheck() {
         var policy = health.orElseThrow();
         failedChecks = Math.min(failedChecks + 1, policy.failureThreshold());
-        if (run.awaitsCheck() && run.age().compareTo(policy.startTimeout().orElseThrow()) >= 0 && canFail()) {
+        boolean startTimedOut =
+                run.awaitsCheck() && run.age().compareTo(policy.startTimeout().orElseThrow()) >= 0;
+        if (startTimedOut && canFail()) {
             onUnhealthy(WorkFailure.Cause.NOT_READY);
         }
     }
@@ -136,7 +147,8 @@ final class WorkTransition {
         if (run.isUnhealthy()) {
             beginRun(run.term(), run.reported());
         }
-        if (run.awaitsReadiness() && reached == WorkRun.Stage.READY && run.verdict() == WorkRun.Verdict.NONE) {
+        boolean becomesReady = run.awaitsReadiness() && reached == WorkRun.Stage.READY;
+        if (becomesReady && run.verdict() == WorkRun.Verdict.NONE) {
             failedTerm = Optional.empty();
         }
         failedChecks = 0;
@@ -144,10 +156,8 @@ final class WorkTransition {
     }
 
     private void evaluateHealth(HealthPolicy policy) {
-        if (failedChecks >= policy.failureThreshold()
-                && !run.awaitsCheck()
-                && run.reported().isActive()
-                && canFail()) {
+        boolean started = !run.awaitsCheck() && run.reported().isActive();
+        if (failedChecks >= policy.failureThreshold() && started && canFail()) {
             onUnhealthy(WorkFailure.Cause.UNHEALTHY);
         }
     }

@@ -24,8 +24,8 @@ import io.incumbent.election.store.Membership.Prospect;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.RedisReplicas;
-import io.incumbent.election.store.StoreCalls;
 import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.election.store.UnmonitoredCalls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -48,7 +48,7 @@ class RideThroughOutlookTest {
     private final RideThroughOutlook outlook = new RideThroughOutlook(
             timing,
             replicas,
-            new StoreCalls() {
+            new UnmonitoredCalls() {
                 @Override
                 public <T> void submit(
                         CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {

@@ -21,9 +21,9 @@ import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
-import io.incumbent.election.store.StoreCalls;
 import io.incumbent.election.store.TermStore;
 import io.incumbent.election.store.Threads;
+import io.incumbent.election.store.UnmonitoredCalls;
 import io.incumbent.election.store.Unused;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Ticker;
@@ -126,7 +126,7 @@ class GroupPollerTest {
     }
 
     /** Lets the test respond to the polls in any order. */
-    private final class PendingPolls implements StoreCalls {
+    private final class PendingPolls implements UnmonitoredCalls {
 
         @Override
         @SuppressWarnings("unchecked") // The tests respond only to polls.

@@ -24,6 +24,7 @@ import io.incumbent.election.handover.HandoverCommand.WriteHeartbeat;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.Notification;
@@ -518,7 +519,7 @@ class HandoverMachineTest {
 
     private static Role.Leader leader(Term term, Deadline trustedUntil) {
         var record = new LeaderRecord(BID, term, "host", Instant.EPOCH);
-        return new Role.Leader(BID, record, FAR, FAR, trustedUntil, FAR, FAR, Renewals.GRANTED, Optional.empty());
+        return SampleRoles.leader(BID, record, FAR, FAR, trustedUntil, FAR, FAR, Renewals.GRANTED, Optional.empty());
     }
 
     private static Duration seconds(long seconds) {

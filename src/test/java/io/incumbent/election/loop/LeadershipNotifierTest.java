@@ -10,6 +10,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Role.KnownLeader;
+import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.wiring.ElectionTestBed;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.time.Deadline;
@@ -55,7 +56,7 @@ class LeadershipNotifierTest {
 
     @Test
     void wakesLoopWhenValidityPeriodEnds() {
-        var leader = new Role.Leader(
+        var leader = SampleRoles.leader(
                 OUR_BID,
                 LEADER_RECORD,
                 LATE_DEADLINE,

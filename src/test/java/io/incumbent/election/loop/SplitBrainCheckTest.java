@@ -16,6 +16,7 @@ import io.incumbent.election.protocol.Event.HolderMismatch;
 import io.incumbent.election.protocol.Event.StoresAgreed;
 import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.redis.RedisKeys;
@@ -23,6 +24,7 @@ import io.incumbent.election.redis.RedisLease;
 import io.incumbent.election.redis.client.RedisClients;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.StoreCalls.CallKind;
+import io.incumbent.election.store.UnmonitoredCalls;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;
 import io.incumbent.election.wiring.TestCoordinator;
@@ -110,8 +112,8 @@ class SplitBrainCheckTest {
     }
 
     private SplitBrainCheck newCheck(Duration interval) {
-        var stores = new ElectionStores(
-                lease, leadershipStore, SplitBrainCheckTest::callSynchronously, TIMING.callTimeout());
+        UnmonitoredCalls storeCalls = SplitBrainCheckTest::callSynchronously;
+        var stores = new ElectionStores(lease, leadershipStore, storeCalls, TIMING.callTimeout());
         return new SplitBrainCheck(TIMING, () -> 0, stores, events::add, interval, log);
     }
 
@@ -327,7 +329,7 @@ class SplitBrainCheckTest {
     }
 
     private static Role leaderRole(LeaderRecord record, Deadline trustDeadline) {
-        return new Role.Leader(
+        return SampleRoles.leader(
                 record.bid(),
                 record,
                 trustDeadline,

@@ -13,6 +13,7 @@ import io.incumbent.election.protocol.Event;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.StoreCalls;
+import io.incumbent.election.store.UnmonitoredCalls;
 import io.incumbent.election.store.Unused;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.election.wiring.ElectionSettings;
@@ -158,7 +159,7 @@ class TermConfirmationTest {
     }
 
     /** A {@link StoreCalls} implementation that calls the real store synchronously on the test thread. */
-    private static final class DirectCalls implements StoreCalls {
+    private static final class DirectCalls implements UnmonitoredCalls {
 
         private final List<Runnable> pending = new ArrayList<>();
         private int callCount;

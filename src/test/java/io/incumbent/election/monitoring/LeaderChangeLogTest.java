@@ -9,6 +9,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.protocol.Step;
 import io.incumbent.election.store.Threads;
 import io.incumbent.platform.logging.LogCapture;
@@ -68,7 +69,7 @@ class LeaderChangeLogTest {
     }
 
     private static Role leader(LeaderRecord record) {
-        return new Role.Leader(
+        return SampleRoles.leader(
                 OUR_BID, record, DEADLINE, DEADLINE, DEADLINE, DEADLINE, DEADLINE, Renewals.GRANTED, Optional.empty());
     }
 

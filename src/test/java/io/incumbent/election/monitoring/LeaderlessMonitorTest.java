@@ -15,6 +15,7 @@ import io.incumbent.election.protocol.LeaseHolder.Origin;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
@@ -128,7 +129,7 @@ class LeaderlessMonitorTest {
 
     @Test
     void reportsWhyLeaderCannotRenew() {
-        var leader = new Role.Leader(
+        var leader = SampleRoles.leader(
                 OUR_BID, LEADER, DEADLINE, DEADLINE, DEADLINE, DEADLINE, DEADLINE, Renewals.GRANTED, Optional.empty());
 
         assertThat(waitCode(leader)).contains(Code.RENEWAL);
@@ -233,7 +234,8 @@ class LeaderlessMonitorTest {
 
     private static Role.Leader leaderRenewedAt(long now) {
         var later = Deadline.after(TIMING.ttl(), now);
-        return new Role.Leader(OUR_BID, LEADER, later, later, later, later, later, Renewals.GRANTED, Optional.empty());
+        return SampleRoles.leader(
+                OUR_BID, LEADER, later, later, later, later, later, Renewals.GRANTED, Optional.empty());
     }
 
     private static Role.Standby standby(int failedVerifications) {

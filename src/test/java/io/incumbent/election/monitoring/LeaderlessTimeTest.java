@@ -9,6 +9,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Role.KnownLeader;
+import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,7 +111,7 @@ class LeaderlessTimeTest {
 
     static Role leaderUntil(long until) {
         var deadline = new Deadline(nanosAt(until));
-        return new Role.Leader(
+        return SampleRoles.leader(
                 OUR_BID,
                 OTHER_LEADER,
                 deadline,

@@ -87,7 +87,7 @@ class LeadershipLogTest {
     }
 
     private static Role.Leader leader(LeaderRecord record) {
-        return new Role.Leader(
+        return SampleRoles.leader(
                 OUR_BID, record, DEADLINE, DEADLINE, DEADLINE, DEADLINE, DEADLINE, Renewals.GRANTED, Optional.empty());
     }
 
@@ -120,7 +120,7 @@ class LeadershipLogTest {
 
     private void endLeadershipWith(Event event) {
         var record = new LeaderRecord(OUR_BID, new Term(8), "host", Instant.EPOCH);
-        var leader = new Role.Leader(
+        var leader = SampleRoles.leader(
                 OUR_BID, record, DEADLINE, DEADLINE, DEADLINE, DEADLINE, DEADLINE, Renewals.GRANTED, Optional.empty());
         log.onTransition(
                 leader,

@@ -9,7 +9,7 @@ import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.history.WorkSnapshotQuery;
-import io.incumbent.election.work.Progress;
+import io.incumbent.election.work.WorkMachine.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.stores.NeedsServers;

@@ -9,7 +9,7 @@ import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.work.FailureBackoff;
-import io.incumbent.election.work.Progress;
+import io.incumbent.election.work.WorkMachine.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import java.time.Duration;
 import java.util.List;

@@ -71,7 +71,7 @@ public final class SampleRoles {
     static final Verifying STORING = CLAIMED.withVerified();
     static final Verifying VERIFYING = CLAIMED.withStored(deadlineIn("9s"), Optional.empty());
     static final Verifying RETRYING_VERIFICATION = VERIFYING.withRetryAt(Optional.of(deadlineIn("0.01s")));
-    public static final Leader LEADER = new Leader(
+    public static final Leader LEADER = leader(
             OUR_BID,
             OUR_RECORD,
             deadlineIn("9s"),
@@ -88,6 +88,31 @@ public final class SampleRoles {
     public static final Stopped STOPPED = new Stopped(OUR_BID);
 
     private SampleRoles() {}
+
+    /** Creates a leader that has not polled for the other instances yet. */
+    public static Leader leader(
+            Bid bid,
+            LeaderRecord record,
+            Deadline leaseTrust,
+            Deadline termTrust,
+            Deadline trustedUntil,
+            Deadline renewAt,
+            Deadline notBefore,
+            Renewals renewals,
+            Optional<Deadline> jumpedAt) {
+        return new Leader(
+                bid,
+                record,
+                leaseTrust,
+                termTrust,
+                trustedUntil,
+                renewAt,
+                notBefore,
+                renewals,
+                jumpedAt,
+                RideThrough.initial(termTrust),
+                Continuity.NONE);
+    }
 
     static Timing timing(RedisOutage outage) {
         return new Timing(duration("10s"), duration("3s"), duration("1s"), duration("1s"), duration("2s"), outage);

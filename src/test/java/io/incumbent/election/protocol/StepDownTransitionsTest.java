@@ -68,7 +68,7 @@ class StepDownTransitionsTest {
         var transitions = new StepDownTransitions(new ElectionDeadlines(TIMING, new SplittableRandom(1)));
 
         for (var role : new Role[] {STANDBY, DRAINING, STOPPED}) {
-            assertThatThrownBy(() -> transitions.stepDown(role, EndReason.STEPPED_DOWN, false, NOW))
+            assertThatThrownBy(() -> transitions.stepDown(role, EndReason.STEPPED_DOWN, NOW))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("no lease or term to release");
         }

@@ -12,6 +12,7 @@ import io.incumbent.election.loop.CurrentRole;
 import io.incumbent.election.protocol.Command;
 import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.restart.RuntimeDirectory;
 import io.incumbent.election.store.Threads;
 import io.incumbent.platform.time.Deadline;
@@ -102,7 +103,7 @@ class SessionSocketTest {
         var until = Deadline.after(Duration.ofHours(1), 0);
         var record = new LeaderRecord(BID, TERM, "host", Instant.EPOCH);
         role.publish(
-                new Role.Leader(BID, record, until, until, until, until, until, Renewals.GRANTED, Optional.empty()));
+                SampleRoles.leader(BID, record, until, until, until, until, until, Renewals.GRANTED, Optional.empty()));
         assertThat(client.request("IDLE\n")).isEqualTo("RUN 7 3600000 schema=My+caf%C3%A9");
         return client;
     }

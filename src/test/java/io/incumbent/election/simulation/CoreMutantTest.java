@@ -206,8 +206,8 @@ class CoreMutantTest {
             new CoreMutant(
                     "does not double the backoff",
                     "RecentFailures",
-                    "Math.min(count - 1, MAX_DOUBLINGS)",
-                    "0",
+                    "initial, count - 1",
+                    "initial, 0",
                     Invariant.P10_FAILBACK_BACKS_OFF),
             new CoreMutant(
                     "enforces the stop timeout in a failback",

@@ -5,7 +5,7 @@ import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.election.postgres.WorkFailuresContract;
-import io.incumbent.election.work.Progress;
+import io.incumbent.election.work.WorkMachine.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.TestTicker;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
-import io.incumbent.election.store.StoreCalls;
+import io.incumbent.election.store.UnmonitoredCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * Sends the store calls of one instance over the simulated network. A call executes when it arrives at the store, and
  * executes again if it is duplicated.
  */
-final class SimulatedStoreCalls implements StoreCalls {
+final class SimulatedStoreCalls implements UnmonitoredCalls {
 
     private final Simulation simulation;
     private final SimulatedInstance instance;

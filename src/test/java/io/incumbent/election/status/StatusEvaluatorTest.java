@@ -23,7 +23,7 @@ import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus.Role;
 import io.incumbent.election.store.StoreError;
-import io.incumbent.election.work.WorkStart;
+import io.incumbent.election.work.WorkTracker.WorkStart;
 import io.incumbent.platform.logging.OutageLog;
 import java.time.Duration;
 import java.time.Instant;

@@ -20,7 +20,7 @@ class SyncMetersTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final AtomicLong clock = new AtomicLong();
-    private final SyncMeters meters = new SyncMeters(registry, clock::get);
+    private final SyncMeters meters = new SyncMeters(registry, clock::get, LeaseStoreType.REDIS);
 
     @Test
     void recordsSuccessfulCall() throws Exception {

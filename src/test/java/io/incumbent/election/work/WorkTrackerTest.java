@@ -18,6 +18,7 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.store.ActiveCommands;
 import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.work.WorkMachine.FailedTerm;
 import io.incumbent.platform.probe.Probe;
 import io.incumbent.platform.probe.Probe.Kind;
 import io.incumbent.platform.time.Deadline;

@@ -4,6 +4,7 @@ import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.RedisLease;
 import io.incumbent.election.redis.RedisRecordLog;
 import io.incumbent.election.redis.ReplicaCounter;
+import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.store.SyncMeters;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.LogRateLimiter;
@@ -74,7 +75,7 @@ public final class RedisClients {
                 () -> databaseId,
                 new SecureRandom(),
                 log(keys, databaseId),
-                new SyncMeters(new SimpleMeterRegistry(), System::nanoTime),
+                new SyncMeters(new SimpleMeterRegistry(), System::nanoTime, LeaseStoreType.REDIS),
                 counter);
     }
 
