@@ -15,6 +15,7 @@ import io.incumbent.election.protocol.LeaseHolder.Origin;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.protocol.Renewals;
 import io.incumbent.election.protocol.Role;
+import io.incumbent.election.protocol.SampleRoles;
 import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
@@ -241,7 +242,7 @@ class LeaderlessMonitorTest {
     }
 
     private static Role.Leader leaderValidUntil(Deadline end) {
-        return new Role.Leader(OUR_BID, LEADER, end, end, end, end, end, Renewals.GRANTED, Optional.empty());
+        return SampleRoles.leader(OUR_BID, LEADER, end, end, end, end, end, Renewals.GRANTED, Optional.empty());
     }
 
     private static Role.Verifying verifyingAfterOneFailure() {
