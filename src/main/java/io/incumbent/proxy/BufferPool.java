@@ -38,7 +38,10 @@ final class BufferPool {
 
     private long freeBytes;
 
-    /** @param baseBytes the size of a buffer without a loan */
+    /**
+     * @param baseBytes the size of a buffer without a loan
+     * @param divisor each loan is the free memory divided by this number
+     */
     BufferPool(Direction direction, int baseBytes, long poolBytes, int divisor) {
         this.direction = direction;
         this.baseBytes = baseBytes;
@@ -63,7 +66,7 @@ final class BufferPool {
         return loan;
     }
 
-    /** A loan counts until its data has left the kernel, because a smaller buffer does not free what is queued. */
+    /** Takes back idle loans. Shrinking a buffer does not free its queued data, so a loan lasts until that is gone. */
     void reclaim(long now) {
         while (freeBytes < lowBytes && !loans.isEmpty() && now - loans.getFirst().idleAt >= 0) {
             var loan = loans.getFirst();

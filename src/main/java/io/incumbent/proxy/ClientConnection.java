@@ -10,10 +10,13 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A connection from a client or from another proxy. It runs one {@link Exchange} at a time. */
+/**
+ * A connection from a client or from another proxy, and its {@link Upstream}. Every event on either socket calls {@link
+ * #advance}, which reads a request, runs its {@link Exchange}, and then reads the next request or closes the connection.
+ */
 final class ClientConnection {
 
-    /** How long a client may keep sending after its last response. Many read it only after their upload. */
+    /** How long a client may keep sending after its last response. Many clients read only after their upload. */
     private static final Duration MAX_LINGER = Duration.ofSeconds(30);
 
     private final ClientConnections connections;
@@ -28,10 +31,12 @@ final class ClientConnection {
     private long activeAt = System.nanoTime();
     private long memoryBytes;
     private boolean advancing;
-    private boolean changed;
-    private @Nullable Deadline closeBy;
+    private boolean needsStep;
     private boolean shedding;
     private boolean closed;
+
+    /** Set after the last response, while the connection waits for the client to close its side. */
+    private @Nullable Deadline closeBy;
 
     ClientConnection(
             SocketChannel socket,
@@ -50,14 +55,14 @@ final class ClientConnection {
 
     /** Does whatever is now possible on both sockets. A nested call only schedules another iteration. */
     void advance() {
-        changed = true;
+        needsStep = true;
         if (advancing || closed) {
             return;
         }
         advancing = true;
         try {
-            while (changed && !closed) {
-                changed = false;
+            while (needsStep && !closed) {
+                needsStep = false;
                 step();
             }
         } catch (RuntimeException e) {
@@ -72,25 +77,30 @@ final class ClientConnection {
     }
 
     private void step() {
-        var current = exchange;
         if (channel.isBroken()) {
             abort();
-        } else if (current != null) {
-            activeAt = System.nanoTime();
-            current.advance();
-            channel.flushOutput();
-            if (current.isAnswered() && channel.isWritable() && !channel.isBroken()) {
-                exchange = null;
-                if (!current.response().complete()) {
-                    beginClose();
-                }
-                changed = true;
-                listener.onFinished(current);
-            }
+        } else if (exchange != null) {
+            advanceExchange(exchange);
         } else if (closeBy != null) {
             linger(closeBy);
         } else {
             readRequest();
+        }
+    }
+
+    private void advanceExchange(Exchange current) {
+        activeAt = System.nanoTime();
+        current.advance();
+        channel.flushOutput();
+        boolean responseWritten = current.isAnswered() && channel.isWritable() && !channel.isBroken();
+        if (responseWritten) {
+            exchange = null;
+            boolean keepAlive = current.response().complete();
+            if (!keepAlive) {
+                beginClose();
+            }
+            needsStep = true;
+            listener.onFinished(current);
         }
     }
 
@@ -104,16 +114,16 @@ final class ClientConnection {
             var request = new ProxiedRequest(head, channel.reader().latestBytes(), address);
             channel.buffers().expectInput(System.nanoTime());
             exchange = new Exchange(request, this, listener);
-            changed = true;
+            needsStep = true;
             listener.onStarted(exchange);
         } else if (part != null || channel.hasInputEnded()) {
-            beginClose();
+            beginClose(); // The skipped body is malformed, or the client has no more requests.
         }
     }
 
     private void beginClose() {
         closeBy = Deadline.after(MAX_LINGER, System.nanoTime());
-        changed = true;
+        needsStep = true;
     }
 
     /** Closes in stages, because closing a socket with unread data could destroy the response (RFC 9112, 9.6). */
@@ -128,10 +138,10 @@ final class ClientConnection {
         }
     }
 
+    /** Reads from each socket only while the other one is writable, and reports the memory that both now hold. */
     private void updateFlowControl() {
         closeStaleUpstream(activeAt);
-        long bytes = channel.memoryBytes()
-                + (exchange == null ? 0 : exchange.request().memoryBytes());
+        long bytes = channel.memoryBytes() + requestBytes();
         channel.updateReading(upstream == null || upstream.channel().isWritable());
         if (upstream != null) {
             upstream.channel().updateReading(channel.isWritable());
@@ -157,8 +167,9 @@ final class ClientConnection {
     }
 
     /**
-     * WebSockets and event streams are mostly idle, and reconnect together after a handover. If they kept their buffers
-     * for the usual time, the connections that are opened meanwhile would get small windows for life.
+     * Returns the buffer loans of both sockets early. WebSockets and event streams are mostly idle, and reconnect
+     * together after a handover. If they kept their loans for the usual time, the pool would run low, and connections
+     * that are opened meanwhile would get a small TCP window, which cannot grow later.
      */
     void onStreamStarted() {
         long now = System.nanoTime();
@@ -183,9 +194,9 @@ final class ClientConnection {
         }
     }
 
-    /** Frees the connection's memory. */
+    /** Closes the connection to free its memory. A request that has no response yet is rejected first. */
     void evict() {
-        advancing = true; // No further request may start.
+        advancing = true; // Disables advance(), so that no further request starts.
         var detail = "the memory for headers and bodies is full";
         if (exchange == null || exchange.isAnswered()) {
             listener.onRejected(Rejection.OVERLOADED, detail);
@@ -231,21 +242,26 @@ final class ClientConnection {
         return shedding || connections.isShedding();
     }
 
+    /** Closes the connection after its next response. */
     void shed() {
         shedding = true;
     }
 
-    /** A request does not count as activity if its client may have left. */
+    /** An open request keeps the connection busy, unless its client has half-closed and may therefore have left. */
     boolean isIdleFor(Duration duration, long now) {
-        return (exchange == null || (channel.hasInputEnded() && channel.isWritable()))
-                && now - activeAt >= duration.toNanos();
+        boolean clientMayHaveLeft = channel.hasInputEnded() && channel.isWritable();
+        return (exchange == null || clientMayHaveLeft) && now - activeAt >= duration.toNanos();
     }
 
-    /** Counts headers several times, so that they are evicted before an ordinary transfer that has stalled. */
+    /** Counts headers four times, so that large headers are evicted before an ordinary transfer that has stalled. */
     long evictionScore() {
-        long headers = channel.reader().decoderBytes()
-                + (exchange == null ? 0 : exchange.request().memoryBytes())
+        long headerBytes = channel.reader().decoderBytes()
+                + requestBytes()
                 + (upstream == null ? 0 : upstream.channel().reader().decoderBytes());
-        return memoryBytes + 3 * headers;
+        return memoryBytes + 3 * headerBytes;
+    }
+
+    private long requestBytes() {
+        return exchange == null ? 0 : exchange.request().memoryBytes();
     }
 }

@@ -27,7 +27,7 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
      */
     private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
-    /** A half-close looks like a client that has left, and some applications never react to either. */
+    /** The proxy cannot tell a half-close from a client that has left, and some applications ignore both. */
     private static final Duration HALF_CLOSED_IDLE_TIME = Duration.ofMinutes(1);
 
     /** How long a Service or load balancer may keep sending new connections to a former leader. */
@@ -122,8 +122,10 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
         boolean closeAll = !listener.isOpen() || open.size() > limits.requests();
         for (var connection : List.copyOf(open)) {
             connection.closeStaleUpstream(now);
-            if (((closeAll || connection.isClosing()) && connection.isIdleFor(IDLE_TIME, now))
-                    || (connection.channel().hasInputEnded() && connection.isIdleFor(HALF_CLOSED_IDLE_TIME, now))) {
+            boolean unwanted = closeAll || connection.isClosing();
+            boolean abandoned =
+                    connection.channel().hasInputEnded() && connection.isIdleFor(HALF_CLOSED_IDLE_TIME, now);
+            if (abandoned || (unwanted && connection.isIdleFor(IDLE_TIME, now))) {
                 connection.abort();
             }
         }

@@ -4,10 +4,15 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 
 /**
- * Decides how long a handover waits for requests. In the first phase, the proxy keeps serving while the requests that
- * were open finish. In the second, it holds new requests. That phase is short after an occasional long request, which
- * has used up its time by then. If clients send long requests continuously, one of them starts late in the first phase,
- * and the second lasts almost a whole stop timeout.
+ * Decides how long a handover waits for requests, in two phases:
+ *
+ * <ol>
+ *   <li>The proxy keeps serving new requests until those that were open at the start have finished.
+ *   <li>The proxy holds new requests until all others have finished or are older than the stop timeout.
+ * </ol>
+ *
+ * <p>An occasional long request uses up its stop timeout in the first phase, so new requests are held only briefly. If
+ * clients send long requests continuously, the second phase lasts almost a whole stop timeout.
  */
 record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget target) {
 
@@ -19,7 +24,7 @@ record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget 
         return !routes.isLocal()
                 || target.hasFailed()
                 || target.hasEnded()
-                || sent.inProgress(now).stream().allMatch(it -> it.at() - startedAt > 0);
+                || sent.inProgress(now).stream().allMatch(it -> it.wasSentAfter(startedAt));
     }
 
     /** Returns whether the second phase is over, and then closes the streams. */
@@ -34,8 +39,8 @@ record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget 
     }
 
     /**
-     * Aborts requests for which an application that stops gracefully would wait. While the queues have room, a request
-     * that may change data can still get its response, because its client would otherwise not learn the outcome.
+     * Aborts long requests, which would keep the application from stopping gracefully. A GET is aborted first. Any other
+     * request may change data, so it can run until a queue is half full, to let its client learn the outcome.
      */
     void abortOverdue(long now) {
         boolean halfFull = exchanges.isAnyQueueHalfFull(now);

@@ -13,7 +13,10 @@ import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Relays one request and its response. {@link Exchanges} decides when, and to where. */
+/**
+ * Relays one request and its response. {@link Exchanges} decides when and where to {@link #send} it. The two bodies are
+ * relayed independently, because a server may respond before it has read the request body (the <em>upload</em>).
+ */
 final class Exchange {
 
     interface Listener {
@@ -37,9 +40,11 @@ final class Exchange {
     }
 
     private enum Upload {
+        /** The body stays unread until the request has reached an application, so that it can still be rerouted. */
         HELD,
         FLOWING,
         COMPLETE,
+        /** The client has closed its side before the end of the body. */
         TRUNCATED
     }
 
@@ -50,14 +55,17 @@ final class Exchange {
     private final Listener listener;
     private final long arrivedAt = System.nanoTime();
 
-    /** The next hop, from the moment at which the request may have reached an application. */
+    /** The next hop. It is null before the request is sent, after it is returned, and after the relay has ended. */
     private @Nullable Upstream upstream;
 
     private Upload upload;
-    private boolean bodyBegan;
+    private boolean clientBeganUpload;
     private boolean responseEnded;
+
+    /** Whether the upload continues after the response has ended, because the application may still be reading it. */
     private boolean needsWholeUpload;
-    private boolean keepsUpstream;
+
+    private boolean upstreamReusable;
 
     Exchange(ProxiedRequest request, ClientConnection connection, Listener listener) {
         this.request = request;
@@ -70,12 +78,11 @@ final class Exchange {
 
     void send(Upstream next, boolean queueHalfFull) {
         upstream = next;
-        next.channel()
-                .reader()
-                .expect(request.hasMethod(HttpMethod.HEAD) ? Format.RESPONSES_TO_HEAD : Format.RESPONSES);
-        next.channel().send(request.headFor(next.route(), queueHalfFull));
+        var channel = next.channel();
+        channel.reader().expect(request.hasMethod(HttpMethod.HEAD) ? Format.RESPONSES_TO_HEAD : Format.RESPONSES);
+        channel.send(request.headFor(next.route(), queueHalfFull));
         if (!request.hasBody()) {
-            next.channel().send(LastHttpContent.EMPTY_LAST_CONTENT);
+            channel.send(LastHttpContent.EMPTY_LAST_CONTENT);
         }
         if (next.route() instanceof Route.Local) {
             onAccepted();
@@ -102,30 +109,34 @@ final class Exchange {
         if (upstream != null && !connection.isClosed()) {
             relayRequest(upstream.channel());
         }
-        if (upstream != null && responseEnded && !isUploading(upstream.channel())) {
-            upstream.release(request.mayBeLarge(), System.nanoTime());
-            upstream = null;
-            if (!keepsUpstream || upload != Upload.COMPLETE) {
-                connection.closeUpstream();
-            }
-        }
         if (upstream != null && responseEnded) {
-            response.endBeforeUpload();
+            if (isUploading(upstream.channel())) {
+                response.endBeforeUpload();
+            } else {
+                releaseUpstream(upstream);
+            }
         }
         if (client.hasInputEnded() && !isAnswered()) {
             listener.onHalfClosed(this);
         }
     }
 
+    private void releaseUpstream(Upstream finished) {
+        finished.release(request.mayBeLarge(), System.nanoTime());
+        upstream = null;
+        if (!upstreamReusable || upload != Upload.COMPLETE) {
+            connection.closeUpstream();
+        }
+    }
+
     private boolean isUploading(HttpChannel next) {
-        return needsWholeUpload
-                && !next.isBroken()
-                && !next.hasInputEnded()
-                && (upload == Upload.FLOWING || !next.isWritable());
+        boolean nextIsOpen = !next.isBroken() && !next.hasInputEnded();
+        boolean hasUnsentBody = upload == Upload.FLOWING || !next.isWritable();
+        return needsWholeUpload && nextIsOpen && hasUnsentBody;
     }
 
     private void relayRequest(HttpChannel next) {
-        bodyBegan |= !client.reader().isEmpty();
+        clientBeganUpload |= !client.reader().isEmpty();
         var transfer = upload == Upload.FLOWING ? client.relayBodyTo(next) : Transfer.PENDING;
         next.flushOutput();
         switch (transfer) {
@@ -134,10 +145,8 @@ final class Exchange {
             case CLOSED -> upload = Upload.TRUNCATED;
             case MALFORMED -> fail(Rejection.MALFORMED, "");
         }
-        if (upload == Upload.TRUNCATED
-                || (upload == Upload.COMPLETE
-                        && client.hasInputEnded()
-                        && client.reader().isEmpty())) {
+        boolean halfClosed = client.hasInputEnded() && client.reader().isEmpty();
+        if (upload == Upload.TRUNCATED || (upload == Upload.COMPLETE && halfClosed)) {
             next.shutDownOutput(); // As without a proxy, the application decides whether this cancels the request.
         }
     }
@@ -154,17 +163,29 @@ final class Exchange {
                 return;
             }
         }
-        keepsUpstream &= client.isWritable(); // The application's idle timeout may be running while the client is slow.
-        var transfer = upstream == null ? Transfer.PENDING : channel.relayBodyTo(client);
-        if (transfer == Transfer.CLOSED || transfer == Transfer.MALFORMED) {
-            keepsUpstream = false;
-            needsWholeUpload = false;
-            if (!response.endAtClose(!channel.wasReset() && listener.isServing(from.route()))) {
-                connection.abort();
-                return;
+        if (!client.isWritable()) {
+            upstreamReusable = false; // The application's idle timeout may be running while the client is slow.
+        }
+        if (upstream != null) {
+            relayResponseBody(from);
+        }
+    }
+
+    private void relayResponseBody(Upstream from) {
+        switch (from.channel().relayBodyTo(client)) {
+            case PENDING -> {}
+            case COMPLETE -> responseEnded = true;
+            case CLOSED, MALFORMED -> {
+                upstreamReusable = false;
+                needsWholeUpload = false;
+                boolean closedOnPurpose = !from.channel().wasReset() && listener.isServing(from.route());
+                if (response.tryEndAtClose(closedOnPurpose)) {
+                    responseEnded = true;
+                } else {
+                    connection.abort();
+                }
             }
         }
-        responseEnded |= transfer != Transfer.PENDING;
     }
 
     /**
@@ -195,9 +216,9 @@ final class Exchange {
         } else if (returned) {
             onReturned();
         } else if (head.status().code() >= HttpResponseStatus.OK.code()) {
-            keepsUpstream = allowsReuse(head, from.route());
-            needsWholeUpload = head.status().codeClass() == HttpStatusClass.SUCCESS
-                    && (!response.isContinuePending() || bodyBegan);
+            upstreamReusable = allowsReuse(head, from.route());
+            boolean clientSendsBody = !response.isContinuePending() || clientBeganUpload;
+            needsWholeUpload = head.status().codeClass() == HttpStatusClass.SUCCESS && clientSendsBody;
             startResponse(head);
         } else {
             onInterimResponse(head, from.channel());
@@ -218,7 +239,7 @@ final class Exchange {
         var status = head.status();
         if (status.equals(HttpResponseStatus.CONTINUE) && request.hasBody()) {
             onAccepted();
-            if (!head.headers().contains(Headers.ACCEPTED)) {
+            if (!head.headers().contains(Headers.ACCEPTED)) { // It comes from the application, not from a proxy.
                 response.sendContinue();
             }
         } else if (status.equals(HttpResponseStatus.SWITCHING_PROTOCOLS) && request.isWebSocket()) {
@@ -233,11 +254,12 @@ final class Exchange {
         }
     }
 
+    /** If the rest of the upload may never arrive, the next request could be mistaken for it, so this is the last. */
     private void startResponse(HttpResponse head) {
-        boolean bodyMayNotFollow = upload != Upload.COMPLETE
+        boolean uploadMayNotFinish = upload != Upload.COMPLETE
                 && (upstream == null || upload == Upload.HELD || response.isContinuePending());
         request.discardHead();
-        response.start(head, bodyMayNotFollow || connection.isShedding());
+        response.start(head, uploadMayNotFinish || connection.isShedding());
         if (response.isStream()) {
             connection.onStreamStarted();
         }
@@ -270,17 +292,20 @@ final class Exchange {
         if (isAnswered()) {
             return;
         }
-        if (!client.hasInputEnded() && (!response.hasStarted() || rejection == Rejection.OVERLOADED)) {
+        // A response that is cut off counts as a rejection only if the cause is overload.
+        boolean countsAsRejection = !response.hasStarted() || rejection == Rejection.OVERLOADED;
+        if (countsAsRejection && !client.hasInputEnded()) {
             listener.onRejected(rejection, detail);
         }
         if (response.hasStarted()) {
             connection.abort();
             return;
         }
+        // Once the request has been sent, an application may have processed it, so the client must not simply retry.
         var effective = upstream != null && rejection.isSafeToRetry() ? Rejection.NO_RESPONSE : rejection;
         upstream = null;
         responseEnded = true;
-        startResponse(effective.toResponse(!request.hasMethod(HttpMethod.HEAD)));
+        startResponse(effective.toResponse(/* withBody= */ !request.hasMethod(HttpMethod.HEAD)));
         connection.closeUpstream();
         connection.advance();
     }

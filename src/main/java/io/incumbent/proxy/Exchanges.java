@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dispatches incoming requests, and queues them while no route is available. A request is retried only if the proxy
@@ -40,11 +41,14 @@ final class Exchanges implements Exchange.Listener {
     private final InstanceIdentity identity;
     private final Limits limits;
     private final WaitQueue<Exchange> queue = new WaitQueue<>();
+
+    /** The requests whose client has closed its side of the connection, in the order in which that happened. */
     private final LinkedHashSet<Exchange> halfClosed = new LinkedHashSet<>();
+
     private Duration waitTimeout;
-    private int open;
+    private int openRequests;
     private boolean pollScheduled;
-    private Optional<Route> failedRoute = Optional.empty();
+    private @Nullable Route failedRoute;
     private Deadline retryAt = new Deadline(System.nanoTime());
     private Deadline standbyHalfFullUntil = new Deadline(System.nanoTime());
     private String lastError = "";
@@ -70,7 +74,7 @@ final class Exchanges implements Exchange.Listener {
 
     @Override
     public void onStarted(Exchange exchange) {
-        metrics.setLoad(++open, queue.size());
+        metrics.setLoad(++openRequests, queue.size());
         var request = exchange.request();
         var rejection = request.rejectionBy(identity);
         if (rejection != null) {
@@ -80,19 +84,29 @@ final class Exchanges implements Exchange.Listener {
         if (request.isFromHalfFullQueue()) {
             standbyHalfFullUntil = Deadline.after(REPORT_LIFETIME, System.nanoTime());
         }
-        if (open > limits.requests() && !halfClosed.isEmpty()) {
+        if (isOverRequestLimit() && !halfClosed.isEmpty()) {
+            // Make room by dropping a request whose client has probably left. The abort calls onFinished immediately.
             halfClosed.getFirst().connection().abort();
         }
-        if (open <= limits.requests()
-                && !memory.isTooLowFor(
-                        request.memoryBytes() + exchange.connection().channel().memoryBytes())) {
-            connectOrWait(exchange);
-        } else if (request.isForwarded() && (!queue.isEmpty() || !routes.isLocal())) {
-            exchange.fail(Rejection.RETURNED, ""); // The sender has room for it until the leader has changed.
+        long bytes = request.memoryBytes() + exchange.connection().channel().memoryBytes();
+        if (isOverRequestLimit() || memory.isTooLowFor(bytes)) {
+            rejectForOverload(exchange);
         } else {
-            exchange.fail(
-                    Rejection.OVERLOADED,
-                    open > limits.requests() ? "the limit is " + limits.requests() : "memory is low");
+            connectOrWait(exchange);
+        }
+    }
+
+    private boolean isOverRequestLimit() {
+        return openRequests > limits.requests();
+    }
+
+    /** A forwarded request that would have to wait here is returned instead, so that it can wait at its sender. */
+    private void rejectForOverload(Exchange exchange) {
+        if (exchange.request().isForwarded() && (!queue.isEmpty() || !routes.isLocal())) {
+            exchange.fail(Rejection.RETURNED, "");
+        } else {
+            var detail = isOverRequestLimit() ? "the limit is " + limits.requests() : "memory is low";
+            exchange.fail(Rejection.OVERLOADED, detail);
         }
     }
 
@@ -100,15 +114,21 @@ final class Exchanges implements Exchange.Listener {
         if (exchange.isAnswered()) {
             return;
         }
-        usableRoute()
-                .filter(route ->
-                        route instanceof Route.Local || !exchange.request().isForwarded())
-                .ifPresentOrElse(route -> connect(exchange, route), () -> await(exchange));
+        var route = usableRoute();
+        boolean wouldForwardTwice =
+                route instanceof Route.Remote && exchange.request().isForwarded();
+        if (route == null || wouldForwardTwice) {
+            await(exchange);
+        } else {
+            connect(exchange, route);
+        }
     }
 
-    private Optional<Route> usableRoute() {
-        return routes.current()
-                .filter(it -> retryAt.hasPassed(System.nanoTime()) || !failedRoute.equals(Optional.of(it)));
+    /** Returns the current route, or null if there is none or it has failed within the retry delay. */
+    private @Nullable Route usableRoute() {
+        var route = routes.current().orElse(null);
+        boolean backingOff = route != null && !retryAt.hasPassed(System.nanoTime()) && route.equals(failedRoute);
+        return backingOff ? null : route;
     }
 
     private void connect(Exchange exchange, Route route) {
@@ -131,10 +151,10 @@ final class Exchanges implements Exchange.Listener {
     }
 
     private void onConnectFailed(Exchange exchange, Route route, Throwable error) {
-        if (route instanceof Route.Local
-                && error instanceof ConnectException
-                && !(error instanceof ConnectTimeoutException)) {
-            sent.closeStreams(); // A server that has closed its port waits for them, and keeps the term meanwhile.
+        boolean portClosed = error instanceof ConnectException && !(error instanceof ConnectTimeoutException);
+        if (route instanceof Route.Local && portClosed) {
+            // An application that is stopping closes its port and then waits for its streams, which prolongs the term.
+            sent.closeStreams();
         }
         onAttemptFailed(exchange, route, Causes.message(error));
     }
@@ -156,7 +176,7 @@ final class Exchanges implements Exchange.Listener {
     }
 
     private void onAttemptFailed(Exchange exchange, Route route, String error) {
-        failedRoute = Optional.of(route);
+        failedRoute = route;
         retryAt = Deadline.after(RETRY_DELAY, System.nanoTime());
         lastError = error;
         await(exchange);
@@ -171,7 +191,7 @@ final class Exchanges implements Exchange.Listener {
     }
 
     private void schedulePoll() {
-        metrics.setLoad(open, queue.size());
+        metrics.setLoad(openRequests, queue.size());
         if (!pollScheduled && !queue.isEmpty()) {
             pollScheduled = true;
             var _ = loop.schedule(this::poll, POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
@@ -180,7 +200,6 @@ final class Exchanges implements Exchange.Listener {
 
     private void poll() {
         pollScheduled = false;
-
         routes.refresh(loop);
         for (var exchange : queue.waiting()) {
             if (exchange.request().isForwarded() && (!routes.isLeader() || exchange.isOlderThan(MAX_FORWARDED_WAIT))) {
@@ -196,7 +215,7 @@ final class Exchanges implements Exchange.Listener {
     }
 
     private void release() {
-        if (usableRoute().isPresent()) {
+        if (usableRoute() != null) {
             queue.release(System.nanoTime()).forEach(this::connectOrWait);
         }
     }
@@ -236,12 +255,12 @@ final class Exchanges implements Exchange.Listener {
             loop.execute(this::release);
         }
         var _ = sent.remove(exchange);
-        metrics.setLoad(--open, queue.size());
+        metrics.setLoad(--openRequests, queue.size());
     }
 
-    /** The queue can use the capacity and the memory that the requests in progress do not. */
+    /** The queue is half full when it holds as many requests as can still be admitted, or half the memory is used. */
     private boolean isQueueHalfFull() {
-        return !queue.isEmpty() && (queue.size() >= limits.requests() - open || memory.isHalfFull());
+        return !queue.isEmpty() && (queue.size() >= limits.requests() - openRequests || memory.isHalfFull());
     }
 
     /** Returns whether the queue of this proxy, or of one that forwards to it, is at least half full. */

@@ -3,6 +3,7 @@ package io.incumbent.proxy;
 import io.incumbent.platform.logging.Causes;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -116,17 +117,20 @@ final class HttpChannel extends ChannelDuplexHandler {
             buffers.onSendBlocked(System.nanoTime());
         }
         if (!written.isSuccess()) {
-            unsentBytes = size;
-            var _ = written.addListener(_ -> {
-                unsentBytes = 0;
-                broken |= !written.isSuccess();
-                // A write consumes the socket's error. EPIPE means that an orderly close came before the reset.
-                reset |= !written.isSuccess()
-                        && !Causes.anyMatch(
-                                written.cause(), it -> Causes.message(it).contains("Broken pipe"));
-                onChange.run();
-            });
+            unsentBytes = size; // The write is either pending or has failed.
+            var _ = written.addListener(_ -> onWriteFinished(written));
         }
+    }
+
+    private void onWriteFinished(ChannelFuture written) {
+        unsentBytes = 0;
+        if (!written.isSuccess()) {
+            broken = true;
+            // The failed write has consumed the socket's error, so a read will not report the reset. EPIPE means that
+            // the peer closed in an orderly way first, so no input was lost.
+            reset |= !Causes.anyMatch(written.cause(), it -> Causes.message(it).contains("Broken pipe"));
+        }
+        onChange.run();
     }
 
     /** Resumes or suspends reading. */

@@ -35,13 +35,15 @@ record Limits(int requests, long memoryBytes, OptionalLong containerBytes) {
         return requests + Math.ceilDiv(requests, 4);
     }
 
-    /** A supervised program owns most of its container, so count only what the Helm chart adds: 3.5 times the heap. */
+    /**
+     * Returns the limits for {@code incumbent run}. The program uses most of the container's memory, so the proxy counts
+     * only the share that the Helm chart adds for Incumbent, which is 3.5 times the heap.
+     */
     Limits besideProgram(long heapBytes) {
-        return containerBytes.isEmpty()
-                ? this
-                : new Limits(
-                        requests,
-                        memoryBytes,
-                        OptionalLong.of(Math.min(containerBytes.getAsLong(), heapBytes / 2 * 7)));
+        if (containerBytes.isEmpty()) {
+            return this;
+        }
+        long ownShare = Math.min(containerBytes.getAsLong(), heapBytes / 2 * 7);
+        return new Limits(requests, memoryBytes, OptionalLong.of(ownShare));
     }
 }

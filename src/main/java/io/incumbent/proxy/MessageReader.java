@@ -83,15 +83,11 @@ final class MessageReader {
     private boolean decode() {
         int available = input.readableBytes();
         if (format == Format.OPAQUE) {
-            return decoded.add(new DefaultHttpContent(input.readRetainedSlice(available)));
+            decoded.add(new DefaultHttpContent(input.readRetainedSlice(available)));
+            return true;
         }
         if (decoder == null) {
-            var config = new HttpDecoderConfig()
-                    .setMaxInitialLineLength(MAX_LINE_BYTES)
-                    .setMaxHeaderSize(MAX_HEADER_BYTES)
-                    .setAllowDuplicateContentLengths(format != Format.REQUESTS)
-                    .setMaxChunkSize(Integer.MAX_VALUE);
-            decoder = format == Format.REQUESTS ? new RequestDecoder(config) : new ResponseDecoder(config);
+            decoder = newDecoder();
         }
         try {
             decoder.decodeInput();
@@ -100,10 +96,10 @@ final class MessageReader {
         }
         int consumed = available - input.readableBytes();
         var result = decoded.isEmpty() ? null : decoded.getLast();
-        int lines = consumed
-                - (result instanceof HttpContent chunk ? chunk.content().readableBytes() : 0);
-        lineBufferBytes = Math.max(lineBufferBytes, 2L * lines);
-        partialBytes += lines;
+        int bodyBytes = result instanceof HttpContent chunk ? chunk.content().readableBytes() : 0;
+        int lineBytes = consumed - bodyBytes;
+        lineBufferBytes = Math.max(lineBufferBytes, 2L * lineBytes); // The line buffer grows by doubling.
+        partialBytes += lineBytes;
         if (result != null) {
             latestBytes = partialBytes;
             partialBytes = 0;
@@ -112,6 +108,15 @@ final class MessageReader {
             disposeDecoder();
         }
         return consumed > 0;
+    }
+
+    private Decoder newDecoder() {
+        var config = new HttpDecoderConfig()
+                .setMaxInitialLineLength(MAX_LINE_BYTES)
+                .setMaxHeaderSize(MAX_HEADER_BYTES)
+                .setAllowDuplicateContentLengths(format != Format.REQUESTS)
+                .setMaxChunkSize(Integer.MAX_VALUE);
+        return format == Format.REQUESTS ? new RequestDecoder(config) : new ResponseDecoder(config);
     }
 
     private void disposeDecoder() {

@@ -3,6 +3,7 @@ package io.incumbent.proxy;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
@@ -28,7 +29,7 @@ final class ProxiedRequest {
 
     private static final AsciiString FORWARDED_FOR = AsciiString.cached("X-Forwarded-For");
 
-    /** CGI, WSGI and PHP do not distinguish a hyphen from other punctuation in a header's name. */
+    /** Matches the proxy's headers with any separator, because CGI, WSGI and PHP treat all punctuation alike. */
     private static final Pattern RESERVED = Pattern.compile("(?i)incumbent.(term|proxy|forwarded)");
 
     private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}");
@@ -97,15 +98,7 @@ final class ProxiedRequest {
         var headers = head.headers();
         var clients = new ArrayList<>(headers.getAll(FORWARDED_FOR));
         Headers.removeHopByHop(headers);
-        var reserved = new HashSet<CharSequence>();
-        headers.iteratorCharSequence().forEachRemaining(header -> {
-            var name = header.getKey();
-            if (Character.toLowerCase(name.charAt(0)) == 'i'
-                    && RESERVED.matcher(name).matches()) {
-                reserved.add(name);
-            }
-        });
-        reserved.forEach(headers::remove);
+        removeReservedHeaders(headers);
         if (forwarded == null) { // The application sees one hop, whichever instance received the request.
             clients.add(clientAddress);
             headers.set(FORWARDED_FOR, String.join(", ", clients));
@@ -116,11 +109,23 @@ final class ProxiedRequest {
         if (webSocket) {
             headers.set("Connection", "Upgrade").set("Upgrade", "websocket");
         }
-        // Netty reads bytes outside ASCII as ISO 8859-1, but would write them as UTF-8.
+        // Percent-encode bytes outside ASCII, because Netty reads them as ISO 8859-1 but would write them as UTF-8.
         var uri = NON_ASCII.matcher(head.uri()).replaceAll(match -> "%%%02X"
                 .formatted(match.group().charAt(0) & 0xff));
         memoryBytes += uri.length() - head.uri().length();
         head.setProtocolVersion(HttpVersion.HTTP_1_1).setUri(uri);
+    }
+
+    private static void removeReservedHeaders(HttpHeaders headers) {
+        var reserved = new HashSet<CharSequence>();
+        headers.iteratorCharSequence().forEachRemaining(header -> {
+            var name = header.getKey();
+            boolean mayMatch = Character.toLowerCase(name.charAt(0)) == 'i'; // Spares most names the pattern.
+            if (mayMatch && RESERVED.matcher(name).matches()) {
+                reserved.add(name);
+            }
+        });
+        reserved.forEach(headers::remove);
     }
 
     /** Returns why this instance must not pass the request on, or null if it may. */

@@ -20,7 +20,11 @@ final class ProxiedResponse {
     private boolean started;
     private boolean endless;
     private boolean keepAlive;
+
+    /** Whether the body from the next hop has no framing, so that it ends when that connection is closed. */
     private boolean receivedUntilClose;
+
+    /** Whether the body for the client has no framing either, because HTTP/1.0 has no chunks. */
     private boolean sentUntilClose;
 
     ProxiedResponse(ProxiedRequest request, HttpChannel client) {
@@ -97,7 +101,7 @@ final class ProxiedResponse {
      * @param orderly whether the sender has closed the connection on purpose
      * @return false if only a reset can tell the client that the body is truncated
      */
-    boolean endAtClose(boolean orderly) {
+    boolean tryEndAtClose(boolean orderly) {
         if (receivedUntilClose && orderly) {
             client.send(LastHttpContent.EMPTY_LAST_CONTENT);
             return true;

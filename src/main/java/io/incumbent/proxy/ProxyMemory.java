@@ -27,7 +27,7 @@ final class ProxyMemory extends DefaultMaxMessagesRecvByteBufAllocator {
         used += bytes;
     }
 
-    /** Returns how much of a waiting request to read. Only after its end can the proxy see that the client has left. */
+    /** Returns how much of a waiting request to read. The proxy sees that a client has left only after all its data. */
     int readAhead() {
         return isPlentiful() ? 2 * LARGE_READ : SMALL_READ;
     }
@@ -45,7 +45,7 @@ final class ProxyMemory extends DefaultMaxMessagesRecvByteBufAllocator {
         return used > limit;
     }
 
-    /** Otherwise, reads are so small that every request can stall in both directions within the budget. */
+    /** Large reads need plenty of memory. Small reads fit the limit even if all requests stall in both directions. */
     private boolean isPlentiful() {
         return used < limit / 8;
     }

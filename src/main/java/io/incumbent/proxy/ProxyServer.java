@@ -43,7 +43,8 @@ final class ProxyServer {
     private final ClientConnections connections;
     private final Exchanges exchanges;
     private final Drain drain;
-    /** How much of the shutdown's allowance for waiting requests has been used before {@link #finishRequests}. */
+
+    /** How long the shutdown has waited so far. Later waits subtract this, so that the total stays limited. */
     private volatile Duration spentInShutdown = Duration.ZERO;
 
     private volatile OptionalLong shutdownAt = OptionalLong.empty();
@@ -62,7 +63,6 @@ final class ProxyServer {
         this.target = target;
         this.routes = routes;
         this.sent = new SentRequests(routes);
-
         this.exchanges = new Exchanges(
                 loop,
                 routes,
@@ -131,6 +131,7 @@ final class ProxyServer {
         spentInShutdown = spent.plus(timeInShutdown(start));
     }
 
+    /** Returns how much of the time since the given moment has been spent shutting down, which may be zero. */
     private Duration timeInShutdown(long since) {
         long now = System.nanoTime();
         return Duration.ofNanos(Math.min(now - since, now - shutdownAt.orElse(now)));
@@ -153,8 +154,8 @@ final class ProxyServer {
 
     /**
      * Keeps forwarding for as long as new connections arrive. On a busy node, kube-proxy applies a change of the
-     * Service late, and a connection to a pod that is gone hangs until its timeout. This wait shares its allowance with
-     * {@link #awaitOpenRequests}.
+     * Service late, and a connection to a pod that is gone hangs until its timeout. This method and
+     * {@link #awaitOpenRequests} together take at most half of the wait timeout.
      */
     void awaitRerouting() throws InterruptedException {
         long start = System.nanoTime();
@@ -172,7 +173,7 @@ final class ProxyServer {
 
     /** Forwards the remaining requests, and returns when all connections are closed or the time is up. */
     void finishRequests() throws InterruptedException {
-        await(LINGER, () -> false);
+        await(LINGER, () -> false); // A sleep that cancelWaits() can end.
         loop.execute(connections::stopAccepting);
         var limit = Collections.max(List.of(settings.waitTimeout().plus(CLEANUP_TIME), target.stopTimeout()))
                 .minus(spentInShutdown);

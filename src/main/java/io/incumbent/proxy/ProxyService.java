@@ -50,21 +50,23 @@ public final class ProxyService implements TermWork {
 
     /** Starts listening. Call this before the instance joins the election, because the port may be in use. */
     public void start(ProxyTarget target) {
-        settings.ifPresent(it -> {
-            var available = Limits.ofThisProcess();
-            var limits = runMode == RunMode.RUN
-                    ? available.besideProgram(Runtime.getRuntime().maxMemory())
-                    : available;
-            var routes = new Routes(leadership, identity, target, it.target(), new LeaderQuery(pool, identity));
-            var started = new ProxyServer(it, limits, identity, target, routes, registry);
-            started.listen();
-            server = Optional.of(started);
-            events.subscribe(() -> server.ifPresent(ProxyServer::onLeadershipChanged));
-            LOG.info(LogMessage.of("proxy listening")
-                    .with("address", it.advertised())
-                    .with("target", it.target())
-                    .with("maxRequests", limits.requests()));
-        });
+        if (settings.isEmpty()) {
+            return;
+        }
+        var proxy = settings.get();
+        var available = Limits.ofThisProcess();
+        var limits = runMode == RunMode.RUN
+                ? available.besideProgram(Runtime.getRuntime().maxMemory())
+                : available;
+        var routes = new Routes(leadership, identity, target, proxy.target(), new LeaderQuery(pool, identity));
+        var started = new ProxyServer(proxy, limits, identity, target, routes, registry);
+        started.listen();
+        server = Optional.of(started);
+        events.subscribe(() -> server.ifPresent(ProxyServer::onLeadershipChanged));
+        LOG.info(LogMessage.of("proxy listening")
+                .with("address", proxy.advertised())
+                .with("target", proxy.target())
+                .with("maxRequests", limits.requests()));
     }
 
     /** Keeps serving until the requests that are now open have ended. Call this before {@link #drain}. */

@@ -49,17 +49,7 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
                 .orElseThrow(
                         () -> new ConfigurationException("incumbent.proxy.target is not a supported URL. Use plain HTTP"
                                 + " with only a host and a port, such as http://localhost:3000."));
-        ownPorts.forEach((key, ownPort) -> {
-            if (ownPort == port) {
-                throw new ConfigurationException(
-                        "incumbent.proxy.port and " + key + " are both " + port + ". Use two different ports.");
-            }
-            requireOtherPort(target, key, ownPort);
-        });
-        if (isWildcard(listener.host())
-                || (target.port() == port && resolve(listener.host()).equals(resolve(target.host())))) {
-            requireOtherPort(target, "incumbent.proxy.port", port);
-        }
+        requireDistinctPorts(listener, target, ownPorts);
         var advertised = config.advertisedAddress()
                 .map(text -> parseAdvertised(text, port))
                 .orElseGet(
@@ -67,7 +57,24 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
         return Optional.of(new ProxySettings(listener, target, advertised, config.waitTimeout()));
     }
 
-    /** A URL allows brackets only around an IPv6 address, but a manifest needs one template for both families. */
+    private static void requireDistinctPorts(
+            ServerAddress listener, ServerAddress target, Map<String, Integer> ownPorts) {
+        int port = listener.port();
+        ownPorts.forEach((key, ownPort) -> {
+            if (ownPort == port) {
+                throw new ConfigurationException(
+                        "incumbent.proxy.port and " + key + " are both " + port + ". Use two different ports.");
+            }
+            requireOtherPort(target, key, ownPort);
+        });
+        // The proxy and the application can share a port number if they listen on different addresses.
+        if (isWildcard(listener.host())
+                || (target.port() == port && resolve(listener.host()).equals(resolve(target.host())))) {
+            requireOtherPort(target, "incumbent.proxy.port", port);
+        }
+    }
+
+    /** Accepts {@code http://[192.0.2.7]:80}, so that one template in a manifest works for both IPv4 and IPv6. */
     private static String withoutIpv4Brackets(String url) {
         return url.replaceFirst("^http://\\[(\\d+(?:\\.\\d+){3})](?=[:/]|$)", "http://$1");
     }

@@ -14,7 +14,6 @@ enum Rejection {
     NOT_ACTIVE(503, "the leader's application did not become active in time"),
     APPLICATION_UNREACHABLE(503, "the leader's application did not accept a connection in time"),
     OVERLOADED(503, "too many requests are waiting or in progress"),
-
     HALF_CLOSED(503, "the client closed its side of the connection while the request was waiting"),
     NO_RESPONSE(502, "the application did not respond, but it may have processed the request"),
     INVALID_RESPONSE(502, "the application sent an invalid response, but it may have processed the request"),

@@ -67,13 +67,15 @@ final class Routes {
     Optional<Route> current() {
         var term = leadership.term();
         if (term.isPresent()) {
-            return term.filter(it -> !paused && target.acceptsRequests(it))
-                    .map(it -> new Route.Local(targetAddress, it, identity.instance()));
+            return !paused && target.acceptsRequests(term.get())
+                    ? Optional.of(new Route.Local(targetAddress, term.get(), identity.instance()))
+                    : Optional.empty();
         }
-        return registration
-                .map(Registration::route)
-                .filter(route -> !isOver(route) && !route.instance().equals(identity.instance()))
-                .map(route -> route);
+        if (registration.isEmpty()) {
+            return Optional.empty();
+        }
+        var remote = registration.get().route();
+        return isOver(remote) || remote.instance().equals(identity.instance()) ? Optional.empty() : Optional.of(remote);
     }
 
     /** Returns whether requests currently go to this instance's application. */
@@ -111,13 +113,13 @@ final class Routes {
     void followElection(Executor loop) {
         leadership.state().leader().ifPresent(leader -> observe(leader.term().number(), leader.instance()));
         if (queriedTerm < latestTerm) {
-            query(false, loop);
+            query(/* mayRepeat= */ false, loop);
         }
     }
 
     /** Looks up the leader because requests are waiting. */
     void refresh(Executor loop) {
-        query(true, loop);
+        query(/* mayRepeat= */ true, loop);
     }
 
     private void observe(long term, String instance) {
@@ -162,10 +164,13 @@ final class Routes {
 
     private void onFound(Optional<Registration> found) {
         registration = found;
-        if (found.isPresent() && queriedTerm == latestTerm) {
-            // No newer information has arrived, so even a lower term counts, as it does after a restore.
+        if (found.isEmpty()) {
+            return;
+        }
+        if (queriedTerm == latestTerm) {
+            // No new term was seen during the lookup, so accept even a lower term. A database restore can cause one.
             latestTerm = 0;
         }
-        found.ifPresent(it -> observe(it.term(), it.route().instance()));
+        observe(found.get().term(), found.get().route().instance());
     }
 }

@@ -21,6 +21,10 @@ final class SentRequests {
         boolean isOlderThan(Duration age, long now) {
             return now - at >= age.toNanos();
         }
+
+        boolean wasSentAfter(long time) {
+            return at - time > 0;
+        }
     }
 
     private final Routes routes;
@@ -68,6 +72,7 @@ final class SentRequests {
         }
     }
 
+    /** A stream expires with its term. For any other request, the end of the term starts the grace period. */
     private boolean hasExpired(Exchange exchange, Route route, long now) {
         boolean stream = exchange.response().isStream();
         // A slow client may still be reading a response that the former leader has sent in full.

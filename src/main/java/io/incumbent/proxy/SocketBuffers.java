@@ -42,12 +42,13 @@ final class SocketBuffers {
     private long freeReserveBytes;
 
     SocketBuffers(Limits limits) {
-        long total = limits.containerBytes().orElse(0) / 2;
+        long requestable = limits.containerBytes().orElse(0) / 2; // Linux doubles every size that is requested.
+        long equalShare = requestable / 8 / BUFFERS_PER_REQUEST / limits.requests();
+        long poolBytes = requestable / 32;
         this.limited = limits.containerBytes().isPresent();
-        this.baseBytes =
-                Math.clamp(total / 8 / BUFFERS_PER_REQUEST / limits.requests(), MIN_BYTES, BufferPool.MAX_BYTES);
-        this.receivePool = new BufferPool(Direction.RECEIVE, baseBytes, total / 32, 64);
-        this.sendPool = new BufferPool(Direction.SEND, baseBytes, total / 32, 16);
+        this.baseBytes = Math.clamp(equalShare, MIN_BYTES, BufferPool.MAX_BYTES);
+        this.receivePool = new BufferPool(Direction.RECEIVE, baseBytes, poolBytes, /* divisor= */ 64);
+        this.sendPool = new BufferPool(Direction.SEND, baseBytes, poolBytes, /* divisor= */ 16);
         this.reserveBytes = limits.containerBytes().orElse(0) / 12;
         this.freeReserveBytes = reserveBytes;
     }

@@ -108,16 +108,20 @@ final class Upstream {
         return idleUntil != null && (idleUntil.hasPassed(now) || !channel.isReusable());
     }
 
-    /**
-     * After a response, a reset keeps clients without keep-alive from using up the local ports in TIME_WAIT. Some
-     * applications log resets, so they get them only at a high rate of connections, and never on loopback, where Linux
-     * reuses these ports. During a request, a reset tells another proxy that this is not a half-close.
-     */
     void close() {
         idle.remove(this);
-        if (idleUntil == null ? route instanceof Route.Remote : !mayBeSending && !mayLeaveTimeWait.getAsBoolean()) {
+        if (shouldReset()) {
             channel.setResetOnClose(true);
         }
         channel.abort();
+    }
+
+    private boolean shouldReset() {
+        if (!isIdle()) {
+            return route instanceof Route.Remote; // Tells the other proxy that this is not a half-close.
+        }
+        // A reset keeps clients without keep-alive from using up the local ports in TIME_WAIT. Some applications log
+        // resets, so they get them only at a high rate of connections, and never on loopback, where Linux reuses ports.
+        return !mayBeSending && !mayLeaveTimeWait.getAsBoolean();
     }
 }

@@ -47,8 +47,9 @@ final class WaitQueue<T> {
             releasingSince = OptionalLong.of(now);
             released.clear();
         }
-        int window = INITIAL_WINDOW
-                << Math.clamp((now - releasingSince.getAsLong()) / DOUBLING_TIME.toNanos(), 0, MAX_DOUBLINGS);
+        long elapsed = now - releasingSince.getAsLong();
+        int doublings = Math.clamp(elapsed / DOUBLING_TIME.toNanos(), 0, MAX_DOUBLINGS);
+        int window = INITIAL_WINDOW << doublings;
         var next = waiting.stream().limit(Math.max(0, window - released.size())).toList();
         next.forEach(waiting::remove);
         released.addAll(next);
