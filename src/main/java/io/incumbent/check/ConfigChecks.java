@@ -48,12 +48,8 @@ public final class ConfigChecks {
     /** Loads the configuration files, and reports the lines that would be ignored or misread. */
     public static List<Result> files(Supplier<ConfigFiles> files) {
         try {
-            var warnings = files.get().check();
-            return warnings.isEmpty()
-                    ? List.of(Result.ok(FILES, "No setting is ignored or misread."))
-                    : warnings.stream()
-                            .map(warning -> Result.ofText(FILES, Status.WARNING, warning, DEFAULT_FIX))
-                            .toList();
+            return okOrWarnings(
+                    FILES, "No setting is ignored or misread.", files.get().check());
         } catch (IllegalArgumentException | NoSuchElementException | ConfigurationException e) {
             return List.of(Result.ofText(FILES, Status.FAILED, String.valueOf(e.getMessage()), DEFAULT_FIX));
         }
@@ -61,11 +57,16 @@ public final class ConfigChecks {
 
     /** Reports on a configuration with which Quarkus has started, given the warnings that were logged meanwhile. */
     public static List<Result> validSettings(List<String> warnings) {
-        return warnings.isEmpty()
-                ? List.of(Result.ok(SETTINGS, "All settings are valid."))
-                : warnings.stream()
-                        .map(warning -> Result.ofText(SETTINGS, Status.WARNING, warning, DEFAULT_FIX))
-                        .toList();
+        return okOrWarnings(SETTINGS, "All settings are valid.", warnings);
+    }
+
+    private static List<Result> okOrWarnings(String name, String okMessage, List<String> warnings) {
+        if (warnings.isEmpty()) {
+            return List.of(Result.ok(name, okMessage));
+        }
+        return warnings.stream()
+                .map(warning -> Result.ofText(name, Status.WARNING, warning, DEFAULT_FIX))
+                .toList();
     }
 
     /** Reports the error that prevented Quarkus from starting. */

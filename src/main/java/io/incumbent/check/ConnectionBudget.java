@@ -14,7 +14,7 @@ final class ConnectionBudget {
     private static final SqlStatement SELECT_TIGHTEST_LIMIT =
             SqlStatement.load("platform/schema.sql", "select_tightest_connection_limit");
 
-    /** An application's own table named "instances" has no such column. */
+    /** Tests for a column as well, because the application may have its own table named "instances". */
     private static final String CAN_LIST_INSTANCES = """
             SELECT EXISTS (SELECT FROM pg_attribute
                             WHERE attrelid = to_regclass('instances') AND attname = 'connections_max'
@@ -39,11 +39,7 @@ final class ConnectionBudget {
 
     private ConnectionBudget() {}
 
-    /**
-     * Runs the check.
-     *
-     * @param own the maximum number of connections that an instance with this configuration opens
-     */
+    /** @param own the maximum number of connections that an instance with this configuration opens */
     static Result check(Connection connection, boolean pooled, int own) throws SQLException {
         if (pooled) {
             return Result.skipped(

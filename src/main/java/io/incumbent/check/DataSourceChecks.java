@@ -70,7 +70,7 @@ class DataSourceChecks implements Check {
         try {
             actual = logIn(connections);
         } catch (SQLException e) {
-            return PostgresChecks.failure(name, e, errors);
+            return CheckSession.failure(name, e, errors);
         }
         var key = DataSourceUrl.of(config, dataSource).key();
         if (!actual.database().equals(expected.database())) {

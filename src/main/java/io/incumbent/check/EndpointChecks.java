@@ -20,30 +20,25 @@ final class EndpointChecks {
 
     /** Checks the target whose URL is in the setting {@code key}. */
     static Check target(String name, String key, TargetProbe probe) {
-        return new SingleCheck(name, () -> {
-            var target = probe.route().target();
-            var proxy = probe.route().proxy();
-            var problem = probe.connect();
-            if (problem.isPresent()) {
-                return Result.ofText(
-                        name,
-                        Status.FAILED,
-                        target.name() + ": " + problem.get(),
-                        "Check " + key + (proxy.isPresent() ? ", the proxy settings" : "")
-                                + " and that the target is running and reachable from this host.");
-            }
-            if (proxy.isPresent() && !target.secure()) {
-                return Result.ok(
-                        name,
-                        "Connected to %s. Only a request would show whether it can reach %s."
-                                .formatted(proxy.get(), target.name()));
-            }
-            return Result.ok(
-                    name,
-                    "Connected to " + target.name()
-                            + proxy.map(via -> " via " + via).orElse("")
-                            + (target.secure() ? ", and verified its certificate." : "."));
-        });
+        return new SingleCheck(name, () -> connect(name, key, probe));
+    }
+
+    private static Result connect(String name, String key, TargetProbe probe) {
+        var target = probe.route().target();
+        var proxy = probe.route().proxy();
+        var problem = probe.connect();
+        if (problem.isPresent()) {
+            var fix = "Check " + key + (proxy.isPresent() ? ", the proxy settings" : "")
+                    + " and that the target is running and reachable from this host.";
+            return Result.ofText(name, Status.FAILED, target.name() + ": " + problem.get(), fix);
+        }
+        if (proxy.isPresent() && !target.secure()) {
+            var caveat = "Only a request would show whether it can reach " + target.name() + ".";
+            return Result.ok(name, "Connected to " + proxy.get() + ". " + caveat);
+        }
+        var via = proxy.isPresent() ? " via " + proxy.get() : "";
+        var verified = target.secure() ? ", and verified its certificate" : "";
+        return Result.ok(name, "Connected to " + target.name() + via + verified + ".");
     }
 
     static Check application(Probe probe) {
@@ -76,12 +71,10 @@ final class EndpointChecks {
 
     /** An invalid token file has already been reported, because it prevents startup. */
     private static Check tokenFile(String name, Path file) {
-        return new SingleCheck(
-                name,
-                () -> Result.ok(
-                        name,
-                        "%s is valid (tokens: %d)."
-                                .formatted(file, TokenLine.readAll(file).size())));
+        return new SingleCheck(name, () -> {
+            int tokens = TokenLine.readAll(file).size();
+            return Result.ok(name, "%s is valid (tokens: %d).".formatted(file, tokens));
+        });
     }
 
     private static Result keySet(String location, AccessConfig config) {

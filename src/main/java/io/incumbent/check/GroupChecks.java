@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -63,18 +64,24 @@ final class GroupChecks {
         if (members.isEmpty()) {
             return List.of(emptyGroup(all));
         }
+        var running = "Running in group %s: %s.".formatted(identity.group(), join(members, Instance::id));
+        var results = new ArrayList<>(List.of(Result.ok(INSTANCES, running)));
+        results.addAll(compareSettings(members));
+        return results;
+    }
+
+    private List<Result> compareSettings(List<Instance> members) {
         var results = new ArrayList<Result>();
-        results.add(Result.ok(
-                INSTANCES, "Running in group %s: %s.".formatted(identity.group(), join(members, Instance::id))));
-        compare(members, "incumbent.election.ttl", timing.ttl(), Instance::ttl).ifPresent(results::add);
-        compare(members, "incumbent.election.margin", timing.margin(), Instance::margin)
-                .ifPresent(results::add);
-        compare(members, "incumbent.election.renew-interval", timing.renewInterval(), Instance::renewInterval)
-                .ifPresent(results::add);
-        differences(members, identity.version(), instance -> Optional.of(instance.version()))
-                .ifPresent(found -> results.add(
-                        Result.ok(SETTINGS, "This is version %s, and %s.".formatted(identity.version(), found))));
-        if (results.size() == 1) {
+        results.addAll(compare(members, "incumbent.election.ttl", timing.ttl(), Instance::ttl));
+        results.addAll(compare(members, "incumbent.election.margin", timing.margin(), Instance::margin));
+        results.addAll(
+                compare(members, "incumbent.election.renew-interval", timing.renewInterval(), Instance::renewInterval));
+        var otherVersions = differences(members, identity.version(), instance -> Optional.of(instance.version()));
+        if (!otherVersions.isEmpty()) {
+            results.add(
+                    Result.ok(SETTINGS, "This is version %s, and %s.".formatted(identity.version(), otherVersions)));
+        }
+        if (results.isEmpty()) {
             results.add(Result.ok(SETTINGS, "All instances have this TTL, margin, renewal interval and version."));
         }
         return results;
@@ -100,34 +107,32 @@ final class GroupChecks {
     private Result emptyGroup(List<Instance> others) {
         var message = "No instance is running in group " + identity.group();
         // Groups may share a database, so other groups do not show that this group's name is wrong.
-        return Result.ok(
-                INSTANCES,
-                others.isEmpty()
-                        ? message + "."
-                        : message + ". These other groups have instances: " + join(others, Instance::group) + ".");
+        var hint = others.isEmpty() ? "" : " These other groups have instances: " + join(others, Instance::group) + ".";
+        return Result.ok(INSTANCES, message + "." + hint);
     }
 
-    private static Optional<Result> compare(
+    private static List<Result> compare(
             List<Instance> members, String key, Duration own, Function<Instance, Optional<String>> setting) {
         var value = ConfigRules.formatDuration(own);
-        return differences(members, value, setting)
-                .map(found -> Result.warning(
-                        SETTINGS,
-                        "%s is %s here, but %s.".formatted(key, value, found),
-                        "Set " + key + " to the same value on all instances, so that failover times are predictable."));
+        var others = differences(members, value, setting);
+        if (others.isEmpty()) {
+            return List.of();
+        }
+        var fix = "Set " + key + " to the same value on all instances, so that failover times are predictable.";
+        return List.of(Result.warning(SETTINGS, "%s is %s here, but %s.".formatted(key, value, others), fix));
     }
 
-    private static Optional<String> differences(
+    /** Lists the members with another value, as in "web-1 has 5s, web-2 has 6s". The text is empty if all agree. */
+    private static String differences(
             List<Instance> members, String own, Function<Instance, Optional<String>> setting) {
-        var found = members.stream()
-                .flatMap(
-                        member -> setting
-                                .apply(member)
-                                .filter(value -> !value.equals(own))
-                                .map(value -> member.id() + " has " + value)
-                                .stream())
-                .toList();
-        return found.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", found));
+        var found = new StringJoiner(", ");
+        for (var member : members) {
+            var value = setting.apply(member).orElse(own);
+            if (!value.equals(own)) {
+                found.add(member.id() + " has " + value);
+            }
+        }
+        return found.toString();
     }
 
     private static String join(List<Instance> instances, Function<Instance, String> field) {

@@ -42,7 +42,7 @@ final class LockCheck {
         }
     }
 
-    /** Waits for the current holders to finish, and returns those that remain and are in the way. */
+    /** Returns the transactions that keep their lock for the whole wait, and were seen blocking at least once. */
     private static List<LockHolder> findBlockers(Connection connection, String group) throws SQLException {
         var remaining = LockHolders.read(connection, group);
         var blocking = new HashSet<String>();

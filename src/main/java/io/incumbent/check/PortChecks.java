@@ -62,9 +62,8 @@ public class PortChecks {
     List<Check> checks(List<String> enabledServers) {
         var checks = new ArrayList<Check>();
         if (enabledServers.contains(HTTP)) {
-            if (setting(HTTP + ".insecure-requests")
-                    .filter("disabled"::equalsIgnoreCase)
-                    .isEmpty()) {
+            var plainHttp = setting(HTTP + ".insecure-requests").orElse("enabled");
+            if (!plainHttp.equalsIgnoreCase("disabled")) {
                 checks.add(checkOf(new Endpoint("port.http", HTTP, HTTP + ".port", 8080, false)));
             }
             try {
@@ -77,8 +76,8 @@ public class PortChecks {
         }
         if (enabledServers.contains(MANAGEMENT)) {
             try {
-                checks.add(checkOf(new Endpoint(
-                        "port.management", MANAGEMENT, MANAGEMENT + ".port", 9000, tls.loadForManagement())));
+                boolean usesTls = tls.loadForManagement();
+                checks.add(checkOf(new Endpoint("port.management", MANAGEMENT, MANAGEMENT + ".port", 9000, usesTls)));
             } catch (ConfigurationException e) {
                 checks.add(invalidTls("port.management", e));
             }
@@ -94,13 +93,9 @@ public class PortChecks {
     }
 
     private static Check invalidTls(String name, ConfigurationException error) {
-        return new SingleCheck(
-                name,
-                () -> Result.ofText(
-                        name,
-                        Result.Status.FAILED,
-                        String.valueOf(error.getMessage()),
-                        "Correct the setting; see docs/security.md."));
+        var message = String.valueOf(error.getMessage());
+        var fix = "Correct the setting; see docs/security.md.";
+        return new SingleCheck(name, () -> Result.ofText(name, Result.Status.FAILED, message, fix));
     }
 
     private Result check(Endpoint endpoint) {
@@ -115,7 +110,7 @@ public class PortChecks {
             socket.bind(new InetSocketAddress(host, port));
             return Result.ok(endpoint.name(), "Port " + port + " is free.");
         } catch (IOException | IllegalArgumentException e) {
-            if (endpoint.server().equals(PROXY)) { // A request to that port would reach the application.
+            if (endpoint.server().equals(PROXY)) { // Do not probe it, because the request would reach the application.
                 return Result.warning(
                         endpoint.name(),
                         "The proxy cannot listen on %s:%d (%s).".formatted(host, port, e.getMessage()),

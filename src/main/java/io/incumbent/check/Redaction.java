@@ -18,7 +18,12 @@ public final class Redaction {
     private static final Pattern MAY_CONTAIN_SECRET = Pattern.compile("incumbent\\.(.*-headers|.*-conditions"
             + "|schedules\\..*\\.body|.*-body)|quarkus\\..*(password|secret|token|header|encryption|passphrase).*");
 
+    /** Matches the query in {@code see 'http://host?a=b', then}, without the punctuation that follows it. */
     private static final Pattern QUERY_IN_TEXT = Pattern.compile("(?<=\\S\\?)\\S*[^\\s'\",]");
+
+    /** Matches an empty value, or an unexpanded variable such as <code>${DATABASE_URL}</code>. */
+    private static final Pattern EMPTY_OR_VARIABLE = Pattern.compile("(\\$\\{\\w+})?");
+
     private static final Pattern PARAMETER = Pattern.compile("([\\w.-]+)=.*", Pattern.DOTALL);
 
     /** Matches the PostgreSQL URL parameters that help with a diagnosis and are never secret. */
@@ -37,15 +42,18 @@ public final class Redaction {
         if (SettingNames.isSecret(key) || MAY_CONTAIN_SECRET.matcher(key).matches()) {
             return REDACTED;
         }
-        if (SecretRecorder.isUrl(key) && !UrlCredentials.isUrl(value) && !value.matches("(\\$\\{\\w+})?")) {
-            return REDACTED;
+        boolean expectsUrl = SecretRecorder.isUrl(key);
+        if (expectsUrl
+                && !UrlCredentials.isUrl(value)
+                && !EMPTY_OR_VARIABLE.matcher(value).matches()) {
+            return REDACTED; // A malformed URL could have a password anywhere.
         }
-        if (!SecretRecorder.isUrl(key) && !value.contains("://") && !value.startsWith("jdbc:")) {
+        if (!expectsUrl && !value.contains("://") && !value.startsWith("jdbc:")) {
             return LogText.withoutCredentials(value);
         }
         var redacted = paths(LogText.withoutCredentials(UrlCredentials.redact(value)));
-        int start = redacted.indexOf('?') + 1;
-        return start == 0 ? redacted : redacted.substring(0, start) + query(redacted.substring(start));
+        int mark = redacted.indexOf('?');
+        return mark < 0 ? redacted : redacted.substring(0, mark) + "?" + query(redacted.substring(mark + 1));
     }
 
     /** Redacts the credentials, long path segments and query parameters of all URLs in a message. */
@@ -70,8 +78,8 @@ public final class Redaction {
         if (PUBLIC_PARAMETER.matcher(parameter).matches()) {
             return parameter;
         }
-        // A Base64 token without a name also ends with an equals sign.
-        var matcher = PARAMETER.matcher(parameter);
-        return matcher.matches() && !parameter.matches("[^=]*=+") ? matcher.group(1) + "=" + REDACTED : REDACTED;
+        boolean mayBeBase64Token = parameter.matches("[^=]*=+"); // Its padding makes it look like a name.
+        var named = PARAMETER.matcher(parameter);
+        return named.matches() && !mayBeBase64Token ? named.group(1) + "=" + REDACTED : REDACTED;
     }
 }

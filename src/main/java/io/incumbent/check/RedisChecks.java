@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** All checks of Redis. They only read. */
 final class RedisChecks implements Check {
@@ -33,6 +34,11 @@ final class RedisChecks implements Check {
     /** The election works without these commands, but handovers are slower or the eviction policy is not checked. */
     private static final Set<String> OPTIONAL_COMMANDS = Set.of("publish", "subscribe", "info");
 
+    /** Captures the host in an address such as {@code redis://***@host:6379} or {@code redis://[::1]}. */
+    private static final Pattern ADDRESS = Pattern.compile("^\\w+://(\\*\\*\\*@)?(?<host>\\[.*]|[^:/]*).*");
+
+    private static final Pattern VERSION_BEFORE_6_2 = Pattern.compile("([0-5]\\.|6\\.[01]\\.).*");
+
     private final LeaseInspection redis;
     private final RedisKeys keys;
     private final List<String> addresses;
@@ -40,11 +46,7 @@ final class RedisChecks implements Check {
     private final RedisErrorMessage errors;
     private final Supplier<Optional<String>> databaseId;
 
-    /**
-     * Creates the checks.
-     *
-     * @param databaseId waits for the ID of this configuration's database, and returns empty if it is unknown
-     */
+    /** @param databaseId waits for the ID of this configuration's database, and returns empty if it is unknown */
     RedisChecks(RedisClient client, RedisKeys keys, RedisConfig config, Supplier<Optional<String>> databaseId) {
         this.redis = new LeaseInspection(client.commands(), keys, CALL_TIMEOUT);
         this.keys = keys;
@@ -62,7 +64,7 @@ final class RedisChecks implements Check {
     @Override
     public void run(Consumer<Result> results) {
         try {
-            var _ = redis.keyType();
+            var _ = redis.keyType(); // Tests the connection. Even a denied command shows that the login works.
         } catch (RuntimeException e) {
             if (!isDenied(e)) {
                 results.accept(failure(CONNECTION, e));
@@ -120,7 +122,7 @@ final class RedisChecks implements Check {
     }
 
     private static boolean isLocal(String address) {
-        var host = LogText.withoutParameters(address).replaceFirst("^\\w+://(\\*\\*\\*@)?(\\[.*]|[^:/]*).*", "$2");
+        var host = ADDRESS.matcher(LogText.withoutParameters(address)).replaceFirst("${host}");
         return address.startsWith("unix:") || Loopback.matches(host);
     }
 
@@ -158,18 +160,26 @@ final class RedisChecks implements Check {
 
     /** Evaluates the output of {@code INFO}. */
     static List<Result> server(String info) {
-        var eviction = RedisEvictionCheck.warningFor(info)
-                .map(warning -> Result.of("redis.eviction", Status.WARNING, warning))
-                .orElseGet(() -> parseField(info, "maxmemory_policy").isPresent()
-                        ? Result.ok("redis.eviction", "Redis does not evict keys.")
-                        : Result.skipped("redis.eviction", "The server does not report its eviction policy."));
-        var role = parseField(info, "role").filter("slave"::equals).isPresent()
-                ? Result.failed(
-                        "redis.primary",
-                        "The server is a replica.",
-                        "Set incumbent.redis.hosts to the primary, or set quarkus.redis.client-type=sentinel.")
-                : Result.ok("redis.primary", "The server is a primary.");
-        return List.of(version(info), role, eviction);
+        return List.of(version(info), role(info), eviction(info));
+    }
+
+    private static Result role(String info) {
+        var name = "redis.primary";
+        var fix = "Set incumbent.redis.hosts to the primary, or set quarkus.redis.client-type=sentinel.";
+        return parseField(info, "role").equals(Optional.of("slave"))
+                ? Result.failed(name, "The server is a replica.", fix)
+                : Result.ok(name, "The server is a primary.");
+    }
+
+    private static Result eviction(String info) {
+        var name = "redis.eviction";
+        var warning = RedisEvictionCheck.warningFor(info);
+        if (warning.isPresent()) {
+            return Result.of(name, Status.WARNING, warning.get());
+        }
+        return parseField(info, "maxmemory_policy").isPresent()
+                ? Result.ok(name, "Redis does not evict keys.")
+                : Result.skipped(name, "The server does not report its eviction policy.");
     }
 
     private static Result version(String info) {
@@ -178,22 +188,23 @@ final class RedisChecks implements Check {
         if (valkey.isPresent()) {
             return Result.ok(name, "Valkey " + valkey.get() + " is supported.");
         }
-        return parseField(info, "redis_version")
-                .map(version -> version.matches("([0-5]\\.|6\\.[01]\\.).*")
-                        ? Result.warning(
-                                name,
-                                "Redis " + version + " is not supported, so an instance may not work.",
-                                "Upgrade to Redis 6.2 or later.")
-                        : Result.ok(name, "Redis " + version + " is supported."))
-                .orElse(Result.skipped(name, "The server does not report its version."));
+        var version = parseField(info, "redis_version");
+        if (version.isEmpty()) {
+            return Result.skipped(name, "The server does not report its version.");
+        }
+        var product = "Redis " + version.get();
+        var fix = "Upgrade to Redis 6.2 or later.";
+        return VERSION_BEFORE_6_2.matcher(version.get()).matches()
+                ? Result.warning(name, product + " is not supported, so an instance may not work.", fix)
+                : Result.ok(name, product + " is supported.");
     }
 
     private Result lease() {
-        return databaseId
-                .get()
-                .map(id -> redis.holder(id).map(this::lease).orElse(Result.ok(LEASE, "No instance holds the lease.")))
-                .orElse(Result.skipped(
-                        LEASE, "The lease cannot be compared with the database, which could not be read."));
+        var id = databaseId.get();
+        if (id.isEmpty()) {
+            return Result.skipped(LEASE, "The lease cannot be compared with the database, which could not be read.");
+        }
+        return redis.holder(id.get()).map(this::lease).orElse(Result.ok(LEASE, "No instance holds the lease."));
     }
 
     private Result lease(LeaseHolder holder) {

@@ -6,7 +6,6 @@ import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.ReplicaCounter;
 import io.incumbent.election.redis.client.RedisClient;
 import io.incumbent.election.store.RedisReplicas;
-import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -41,17 +40,18 @@ record RedisReplicasCheck(
                 .onReport(report)
                 .join();
         replicas.onStored(stored.getAsInt());
-        results.accept(replicas.obstacle()
-                .map(this::unavailable)
-                .or(() -> replicas.settingTooLow().map(it -> Result.warning(name(), it.problem(), it.fix())))
-                .orElseGet(this::available));
+        results.accept(evaluate());
     }
 
-    private Result unavailable(Diagnosis obstacle) {
-        return Result.warning(name(), "Ride-through is unavailable. " + obstacle.problem(), obstacle.fix());
-    }
-
-    private Result available() {
+    private Result evaluate() {
+        var obstacle = replicas.obstacle().orElse(null);
+        if (obstacle != null) {
+            return Result.warning(name(), "Ride-through is unavailable. " + obstacle.problem(), obstacle.fix());
+        }
+        var tooLow = replicas.settingTooLow().orElse(null);
+        if (tooLow != null) {
+            return Result.warning(name(), tooLow.problem(), tooLow.fix());
+        }
         int expected = replicas.expected().orElseThrow();
         return Result.ok(
                 name(),

@@ -66,9 +66,9 @@ public record Result(String name, Status status, String message, Optional<String
      */
     static Result ofText(String name, Status status, String text, String defaultFix) {
         var proseAndFields = START_OF_FIELDS.split(text, 2);
+        var fields = proseAndFields.length > 1 ? " " + proseAndFields[1] : "";
         var problemAndAdvice = END_OF_SENTENCE.split(proseAndFields[0], 2);
-        var message = problemAndAdvice[0] + (proseAndFields.length > 1 ? " " + proseAndFields[1] : "");
-        return new Result(
-                name, status, message, Optional.of(problemAndAdvice.length > 1 ? problemAndAdvice[1] : defaultFix));
+        var fix = problemAndAdvice.length > 1 ? problemAndAdvice[1] : defaultFix;
+        return new Result(name, status, problemAndAdvice[0] + fields, Optional.of(fix));
     }
 }

@@ -26,21 +26,23 @@ class RuntimeDirectoryCheck implements Check {
 
     @Override
     public void run(Consumer<Result> results) {
-        results.accept(directory
-                .map(path -> check(Path.of(path)))
-                .orElseGet(() -> Result.skipped(name(), "No runtime directory is configured.")));
+        results.accept(check());
     }
 
-    private Result check(Path path) {
-        return findProblem(path)
-                .map(problem -> Result.warning(
-                        name(),
-                        problem + ", so failover after a crash waits until the lease expires.",
-                        "Set incumbent.instance.runtime-directory to a writable local directory. Ignore this if"
-                                + " your service manager provides the directory when it starts the instance."))
-                .orElseGet(() -> Result.ok(
-                        name(),
-                        "The directory is local and writable. Whether another instance uses it is not checked."));
+    private Result check() {
+        if (directory.isEmpty()) {
+            return Result.skipped(name(), "No runtime directory is configured.");
+        }
+        var problem = findProblem(Path.of(directory.get()));
+        if (problem.isEmpty()) {
+            return Result.ok(
+                    name(), "The directory is local and writable. Whether another instance uses it is not checked.");
+        }
+        return Result.warning(
+                name(),
+                problem.get() + ", so failover after a crash waits until the lease expires.",
+                "Set incumbent.instance.runtime-directory to a writable local directory. Ignore this if"
+                        + " your service manager provides the directory when it starts the instance.");
     }
 
     private static Optional<String> findProblem(Path directory) {

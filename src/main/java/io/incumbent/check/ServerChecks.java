@@ -80,9 +80,8 @@ final class ServerChecks {
         if (mode.verifyPeerName() && !trustsAll) {
             return Result.ok(name, "TLS is in use, and the certificate and host name are verified.");
         }
-        if (Stream.of(String.valueOf(PGProperty.PG_HOST.getOrDefault(properties))
-                        .split(","))
-                .allMatch(Loopback::matches)) {
+        var hosts = String.valueOf(PGProperty.PG_HOST.getOrDefault(properties));
+        if (Stream.of(hosts.split(",")).allMatch(Loopback::matches)) {
             return Result.ok(name, "The connection is local, so it does not need verified TLS.");
         }
         String problem;

@@ -29,31 +29,41 @@ public record Setting(String key, Optional<String> value, String origin, boolean
     /** The ordinal of the built-in application.properties. All sources that users control have a higher one. */
     private static final int BUILT_IN_ORDINAL = 250;
 
+    /** Matches a key such as {@code incumbent.sources.shop.url}. */
     private static final Pattern NAMED_PREFIX =
-            Pattern.compile("(incumbent\\.(?:schedules|sources)\\.)(\"[^\"]+\"|[^.*]+)\\..*");
+            Pattern.compile("(?<section>incumbent\\.(?:schedules|sources)\\.)(?<name>\"[^\"]+\"|[^.*]+)\\..*");
+
+    /** Captures the path in a name such as {@code PropertiesConfigSource[source=file:/etc/a.properties]}. */
     private static final Pattern FILE_SOURCE = Pattern.compile(".*\\[source=(?:file:(?://)?)?(.*)]");
 
     /** Lists all Incumbent settings, and the Quarkus settings that are set in the environment or in a file. */
     public static List<Setting> listAll(Config config) {
         var names = StreamSupport.stream(config.getPropertyNames().spliterator(), false)
                 .toList();
-        var incumbent = Stream.concat(
-                        ConfigKeys.ALL.stream().filter(key -> !key.contains("*")),
-                        names.stream().flatMap(Setting::keysOfSameScheduleOrSource))
+        return Stream.concat(incumbentSettings(config, names), quarkusSettings(config, names))
+                .sorted(Comparator.comparing(Setting::key))
+                .toList();
+    }
+
+    private static Stream<Setting> incumbentSettings(Config config, List<String> names) {
+        var fixedKeys = ConfigKeys.ALL.stream().filter(key -> !key.contains("*"));
+        var namedKeys = names.stream().flatMap(Setting::keysOfSameScheduleOrSource);
+        return Stream.concat(fixedKeys, namedKeys)
                 .distinct()
                 .flatMap(key -> read(config, key, names).stream())
                 .filter(setting -> !ConfigKeys.OBSOLETE.contains(setting.key()) || !setting.isDefault());
-        // An environment variable is listed under several spellings. The one with hyphens sorts first.
-        var quarkus = new TreeMap<String, Setting>();
+    }
+
+    /** An environment variable is listed under several spellings. This keeps the one with hyphens, which sorts first. */
+    private static Stream<Setting> quarkusSettings(Config config, List<String> names) {
+        var byVariable = new TreeMap<String, Setting>();
         names.stream()
                 .filter(name -> name.startsWith("quarkus."))
                 .sorted()
                 .flatMap(name -> read(config, name).stream())
                 .filter(setting -> !List.of(DEFAULT, "system property").contains(setting.origin()))
-                .forEach(setting -> quarkus.putIfAbsent(SettingNames.toVariable(setting.key()), setting));
-        return Stream.concat(incumbent, quarkus.values().stream())
-                .sorted(Comparator.comparing(Setting::key))
-                .toList();
+                .forEach(setting -> byVariable.putIfAbsent(SettingNames.toVariable(setting.key()), setting));
+        return byVariable.values().stream();
     }
 
     /** Returns this setting with the value in effect, if the timing was derived and differs from the default. */
@@ -72,8 +82,8 @@ public record Setting(String key, Optional<String> value, String origin, boolean
         var matcher = NAMED_PREFIX.matcher(name);
         return matcher.matches()
                 ? ConfigKeys.ALL.stream()
-                        .filter(key -> key.startsWith(matcher.group(1)))
-                        .map(key -> key.replace("*", matcher.group(2)))
+                        .filter(key -> key.startsWith(matcher.group("section")))
+                        .map(key -> key.replace("*", matcher.group("name")))
                 : Stream.empty();
     }
 

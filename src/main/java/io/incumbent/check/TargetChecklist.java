@@ -59,9 +59,10 @@ class TargetChecklist {
     private static List<Target> targets(DispatchConfig dispatch, SourcesConfig sources) {
         var targets = new ArrayList<Target>();
         dispatch.url().ifPresent(url -> targets.add(new Target(NAME, "incumbent.dispatch.url", url)));
-        new TreeMap<>(sources.all()).forEach((name, source) -> source.url()
-                .ifPresent(
-                        url -> targets.add(new Target(NAME + "." + name, "incumbent.sources." + name + ".url", url))));
+        new TreeMap<>(sources.all()).forEach((name, source) -> {
+            var key = "incumbent.sources." + name + ".url";
+            source.url().ifPresent(url -> targets.add(new Target(NAME + "." + name, key, url)));
+        });
         return targets;
     }
 
@@ -70,7 +71,7 @@ class TargetChecklist {
             SourcesConfig sources, SignalsConfig signals, SchedulesConfig schedules) {
         var names = new TreeSet<>(sources.all().keySet());
         schedules.all().forEach((name, schedule) -> names.add(schedule.source().orElse(name)));
-        // If any source is configured, the authentication may be meant only for it.
+        // Authentication implies that the default source is in use, unless it could be meant for a named source.
         if (signals.authentication().isPresent() && sources.all().isEmpty()) {
             names.add("default");
         }
