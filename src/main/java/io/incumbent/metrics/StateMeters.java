@@ -47,17 +47,9 @@ class StateMeters {
         booleanGauge(
                 "incumbent.application.healthy", state -> state.application().map(Application::healthy));
         if (election.leaseStore() == LeaseStoreType.REDIS) {
-            booleanGauge(
-                    "incumbent.store.reachable",
-                    state -> state.stores().redis().map(Status::reachable),
-                    "store",
-                    "redis");
+            reachableGauge("redis", state -> state.stores().redis());
         }
-        booleanGauge(
-                "incumbent.store.reachable",
-                state -> state.stores().postgresql().map(Status::reachable),
-                "store",
-                "postgres");
+        reachableGauge("postgres", state -> state.stores().postgresql());
         for (var role : PublicRole.values()) {
             booleanGauge("incumbent.role", state -> Optional.of(state.role() == role), "role", label(role));
         }
@@ -77,18 +69,17 @@ class StateMeters {
         gauge("incumbent.ttl", _ -> timing.ttl().toNanos() / NANOS_PER_SECOND);
         gauge("incumbent.trust.limit", _ -> timing.trust().toNanos() / NANOS_PER_SECOND);
         gauge("incumbent.connections.own", _ -> pools.maxConnections());
-        gauge(
-                "incumbent.build.info",
-                _ -> 1,
-                "version",
-                version,
-                "java",
-                String.valueOf(Runtime.version().feature()));
+        var javaVersion = String.valueOf(Runtime.version().feature());
+        gauge("incumbent.build.info", _ -> 1, "version", version, "java", javaVersion);
         registry.more().counter("incumbent.log.dropped", Tags.empty(), this, _ -> LogQueue.droppedCount());
     }
 
     private void gauge(String name, ToDoubleFunction<LeadershipState> value, String... tags) {
         registry.gauge(name, Tags.of(tags), leadership, source -> value.applyAsDouble(source.state()));
+    }
+
+    private void reachableGauge(String store, Function<LeadershipState, Optional<Status>> status) {
+        booleanGauge("incumbent.store.reachable", state -> status.apply(state).map(Status::reachable), "store", store);
     }
 
     /** Registers a gauge that reports 1 for true, 0 for false, and NaN while the value is unknown. */

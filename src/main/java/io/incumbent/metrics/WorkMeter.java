@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 
 /**
  * Exposes the consecutive failures of the group's work. Standbys report it too, because a leader whose program fails
- * may exit before it is scraped. Without a current sample, the value is NaN, unless the leader sees its own work keep
- * failing, which matters while it rides through a PostgreSQL outage.
+ * may exit before it is scraped. Without a current sample, the value is NaN. The exception is a leader whose own work
+ * keeps failing: it reports the failure limit, so that alerts also fire while it rides through a PostgreSQL outage.
  */
 @Singleton
 public class WorkMeter {
@@ -57,8 +57,11 @@ public class WorkMeter {
     }
 
     private double value(Optional<Term> ownTerm) {
-        return latest.filter(sample -> !sample.expiry().hasPassed(ticker.nanos()))
-                .map(Sample::failures)
-                .orElseGet(() -> ownTerm.filter(failsLocally).isPresent() ? WorkFailure.FAILURE_LIMIT : Double.NaN);
+        var sample = latest;
+        if (sample.isPresent() && !sample.get().expiry().hasPassed(ticker.nanos())) {
+            return sample.get().failures();
+        }
+        boolean ownWorkKeepsFailing = ownTerm.isPresent() && failsLocally.test(ownTerm.get());
+        return ownWorkKeepsFailing ? WorkFailure.FAILURE_LIMIT : Double.NaN;
     }
 }

@@ -1,5 +1,6 @@
 package io.incumbent.api.access;
 
+import io.incumbent.api.access.BearerMechanism.BearerRequest;
 import io.incumbent.platform.auth.BearerTokens;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig.Authentication;

@@ -5,12 +5,14 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.quarkus.security.identity.IdentityProviderManager;
 import io.quarkus.security.identity.SecurityIdentity;
 import io.quarkus.security.identity.request.AuthenticationRequest;
+import io.quarkus.security.identity.request.BaseAuthenticationRequest;
 import io.quarkus.vertx.http.runtime.security.ChallengeData;
 import io.quarkus.vertx.http.runtime.security.HttpAuthenticationMechanism;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
+import java.util.List;
 import java.util.Set;
 
 /** Authenticates requests by the bearer token in their Authorization header (RFC 6750). */
@@ -44,5 +46,20 @@ class BearerMechanism implements HttpAuthenticationMechanism {
         context.response().putHeader(HttpHeaderNames.WWW_AUTHENTICATE, CHALLENGE);
         EarlyRejection.send(context.vertx(), context.request(), AccessRules.UNAUTHENTICATED);
         return Uni.createFrom().item(true);
+    }
+
+    /** The credentials that are passed to {@link BearerIdentityProvider}. */
+    static final class BearerRequest extends BaseAuthenticationRequest {
+
+        private final List<String> authorization;
+
+        BearerRequest(List<String> authorization) {
+            this.authorization = authorization;
+        }
+
+        /** Returns all values of the Authorization header. A valid request has exactly one. */
+        List<String> authorization() {
+            return authorization;
+        }
     }
 }

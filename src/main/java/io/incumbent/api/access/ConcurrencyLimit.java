@@ -29,16 +29,15 @@ class ConcurrencyLimit {
     private final RequestQuota changes = new RequestQuota(HEAP_BYTES_PER_REQUEST);
 
     void install(@Observes Router router) {
-        router.route().order(AFTER_ENDPOINT_CHECK_ORDER).handler(context -> {
-            EndpointCheck.matchedEndpoint(context)
-                    .filter(endpoint -> !UNLIMITED.contains(endpoint.path()))
-                    .ifPresent(endpoint -> admit(endpoint, context));
-            context.next();
-        });
+        router.route().order(AFTER_ENDPOINT_CHECK_ORDER).handler(this::admit);
     }
 
-    private void admit(Endpoint endpoint, RoutingContext context) {
-        var quota = endpoint.method().equals(HttpMethod.GET) ? queries : changes;
-        quota.take(1, RequestQuota.whenResponseEnds(context));
+    private void admit(RoutingContext context) {
+        var endpoint = EndpointCheck.matchedEndpoint(context).orElse(null);
+        if (endpoint != null && !UNLIMITED.contains(endpoint.path())) {
+            var quota = endpoint.method().equals(HttpMethod.GET) ? queries : changes;
+            quota.take(1, RequestQuota.whenResponseEnds(context));
+        }
+        context.next();
     }
 }

@@ -112,19 +112,23 @@ class EndpointCheck {
      * Checks the parameters of a protected endpoint after authorization, so that 401 and 403 take precedence over 400.
      */
     private static void afterAuthorization(RoutingContext context) {
-        matchedEndpoint(context)
-                .filter(endpoint -> !endpoint.bypassesAuthorization())
-                .ifPresentOrElse(endpoint -> checkParameters(context, endpoint), context::next);
+        var endpoint = matchedEndpoint(context);
+        if (endpoint.isEmpty() || endpoint.get().bypassesAuthorization()) {
+            context.next();
+        } else {
+            checkParameters(context, endpoint.get());
+        }
     }
 
     private static void checkParameters(RoutingContext context, Endpoint endpoint) {
-        if (context.request().query() == null) {
+        Optional<String> unknown = context.request().query() == null
+                ? Optional.empty()
+                : endpoint.findUnknownParameter(context.queryParams());
+        if (unknown.isPresent()) {
+            reject(context, Problem.unknownParameter(LogText.sanitizeValue(unknown.get()), endpoint.parameters()));
+        } else {
             context.next();
-            return;
         }
-        endpoint.findUnknownParameter(context.queryParams())
-                .map(name -> Problem.unknownParameter(LogText.sanitizeValue(name), endpoint.parameters()))
-                .ifPresentOrElse(problem -> reject(context, problem), context::next);
     }
 
     private static void reject(RoutingContext context, Problem problem) {

@@ -53,10 +53,10 @@ final class NotFoundHints {
             return Optional.of("An instance shows only its own group. To see all groups, run 'incumbent observe'.");
         }
         var conventional = conventionalPathHint(path).map(hint -> hint + " on " + managementPort + ".");
-        return searched.equals(Endpoints.MANAGEMENT)
-                ? conventional.or(() ->
-                        Optional.of("This port serves only /q/health and /q/metrics. The API is on " + mainPort + "."))
-                : conventional;
+        if (conventional.isEmpty() && searched.equals(Endpoints.MANAGEMENT)) {
+            return Optional.of("This port serves only /q/health and /q/metrics. The API is on " + mainPort + ".");
+        }
+        return conventional;
     }
 
     /** Recognizes the paths that Kubernetes components, Prometheus exporters and Spring Boot use. */

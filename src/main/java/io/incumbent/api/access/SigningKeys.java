@@ -45,7 +45,8 @@ class SigningKeys {
         if (location.startsWith("https")) {
             client.setSslSocketFactory(tls.sslContext().getSocketFactory());
         }
-        if (location.matches("https://[^/?#]*_.*")) {
+        boolean hostHasUnderscore = location.matches("https://[^/?#]*_.*");
+        if (hostHasUnderscore) {
             client.setHostnameVerifier(new UnderscoreHostVerifier());
         }
         var response = client.get(location);

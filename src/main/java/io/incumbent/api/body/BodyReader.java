@@ -8,7 +8,10 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -77,7 +80,7 @@ public record BodyReader(
             request.endHandler(_ -> {
                 if (finish()) {
                     var bytes = body.toBytes();
-                    body = new SegmentedBuffer(); // This object lives until the response is sent.
+                    body = new SegmentedBuffer(); // Frees the copy, which would stay until the response is sent.
                     onBody.accept(bytes);
                 }
             });
@@ -90,12 +93,7 @@ public record BodyReader(
          */
         private void startTimeout() {
             if (!finished) {
-                timerId = vertx.setTimer(
-                        timeout.toMillis(),
-                        _ -> reject(Problem.of(
-                                408,
-                                "The complete request body was not received within %s."
-                                        .formatted(DurationText.of(timeout)))));
+                timerId = vertx.setTimer(timeout.toMillis(), _ -> reject(timedOut()));
             }
         }
 
@@ -133,6 +131,10 @@ public record BodyReader(
         }
     }
 
+    private Problem timedOut() {
+        return Problem.of(408, "The complete request body was not received within " + DurationText.of(timeout) + ".");
+    }
+
     private Problem tooLarge() {
         return Problem.of(413, "The request body exceeds the limit of %d bytes.".formatted(maxBytes));
     }
@@ -144,6 +146,35 @@ public record BodyReader(
             return length == null ? 0 : Long.parseLong(length);
         } catch (NumberFormatException e) {
             return Long.MAX_VALUE;
+        }
+    }
+
+    /** Collects a body in segments. A single growing buffer would take up to three times the size of its content. */
+    private static final class SegmentedBuffer {
+
+        private static final int SEGMENT_BYTES = 32 * 1024;
+
+        private final List<byte[]> segments = new ArrayList<>();
+        private Buffer tail = Buffer.buffer(0);
+        private int length;
+
+        void append(Buffer chunk) {
+            length += chunk.length();
+            if (tail.appendBuffer(chunk).length() >= SEGMENT_BYTES) {
+                segments.add(tail.getBytes());
+                tail = Buffer.buffer(0);
+            }
+        }
+
+        int length() {
+            return length;
+        }
+
+        byte[] toBytes() {
+            var all = ByteBuffer.allocate(length);
+            segments.forEach(all::put);
+            tail.getBytes(all.array(), all.position());
+            return all.array();
         }
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -69,10 +70,11 @@ public class RequestBodies {
     private <T> T readAndParse(HttpServerRequest request, Function<byte[], T> parser) throws InterruptedException {
         var result = new CompletableFuture<T>();
         var eventLoop = ((HttpServerRequestInternal) request).context();
-        eventLoop.runOnContext(_ -> reader.read(request, body -> parse(body, parser, result), problem -> {
+        Consumer<Problem> reject = problem -> {
             EarlyRejection.discardBody(vertx, request);
             result.completeExceptionally(new ProblemException(problem));
-        }));
+        };
+        eventLoop.runOnContext(_ -> reader.read(request, body -> parse(body, parser, result), reject));
         try {
             return result.get();
         } catch (ExecutionException e) {

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -46,8 +45,6 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
     private boolean evicting;
 
     /**
-     * Creates the limit for one port.
-     *
      * @param portName the name of the port in metrics and logs
      * @param firstRequestTimeout how long a connection may stay open without a request while the port is full
      */
@@ -58,10 +55,7 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
         this.evictions = registry.counter("incumbent.http.connections.refused", "port", portName);
     }
 
-    /**
-     * Returns whether more than 75% of the allowed connections are open. Idle connections are closed above this
-     * threshold.
-     */
+    /** Returns whether more than 75% of the allowed connections are open, in which case idle ones are closed. */
     synchronized boolean isNearLimit() {
         return openChannels.size() > maxConnections / 4 * 3;
     }
@@ -141,9 +135,10 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
         }
         evictions.increment();
         // Bypass the HTTP handlers, which would first wait for the client to read its response.
-        Optional.ofNullable(connection.pipeline().firstContext()).ifPresent(first -> {
+        var first = connection.pipeline().firstContext();
+        if (first != null) {
             var _ = first.close();
-        });
+        }
     }
 
     private boolean isUnused(Channel connection) {

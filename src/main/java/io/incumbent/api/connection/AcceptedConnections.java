@@ -21,7 +21,7 @@ public final class AcceptedConnections extends ChannelInitializerExtension {
 
     @Override
     public void postInitializeServerListenerChannel(ServerChannel channel) {
-
+        // The port, and therefore the limit, is known only after the channel has been bound.
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelActive(ChannelHandlerContext context) {

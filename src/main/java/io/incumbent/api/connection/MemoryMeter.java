@@ -31,7 +31,7 @@ final class MemoryMeter {
 
     private static final long CONNECTION_OVERHEAD = 7 * 1024;
 
-    /** The additional state of TLS, and again of HTTP/2. */
+    /** The additional state of TLS or HTTP/2. A connection that uses both needs twice as much. */
     private static final long PROTOCOL_OVERHEAD = 16 * 1024;
 
     /** The largest response that is written at once. Larger ones are written only as fast as the client reads them. */
@@ -39,9 +39,9 @@ final class MemoryMeter {
 
     private static final long UNSENT_CHECK_MILLIS = 100;
 
-    /** The objects that represent one request, and one of its headers or query parameters. */
     private static final long REQUEST_OVERHEAD = 2048;
 
+    /** The objects that represent one header or query parameter. */
     private static final int FIELD_OVERHEAD = 160;
 
     /** The security and REST contexts, which webhooks do not have. */
@@ -58,11 +58,11 @@ final class MemoryMeter {
     /** The decoder keeps a buffer for the longest line that it has seen. */
     private long decoderBuffer;
 
-    /** A pipelined HTTP/1 request that is waiting for its turn. */
-    private long queuedRequest;
+    /** The size of the pipelined HTTP/1 requests that are waiting to be served. */
+    private long queuedBytes;
 
-    /** The current HTTP/1 request, or the largest request on an HTTP/2 connection. */
-    private long request;
+    /** The size of the current HTTP/1 request, or of the largest request on an HTTP/2 connection. */
+    private long requestBytes;
 
     private long requestCount;
 
@@ -92,8 +92,8 @@ final class MemoryMeter {
     void onRequest(RoutingContext context) {
         var received = context.request();
         boolean http2 = received.version() == HttpVersion.HTTP_2;
-        request = Math.max(estimate(received), http2 ? request : 0);
-        queuedRequest = 0;
+        requestBytes = Math.max(estimate(received), http2 ? requestBytes : 0);
+        queuedBytes = 0;
         if (requestCount == 0) { // The first request may have been decoded before AfterDecoder was in place.
             undecodedBytes = 0;
             undecodedLines = 0;
@@ -105,11 +105,11 @@ final class MemoryMeter {
 
     /** Records that the current request is about to enter the filters of Quarkus. */
     void onFrameworkRequest(HttpServerRequest received) {
-        request = Math.max(request, estimate(received) + FRAMEWORK_OVERHEAD);
+        requestBytes = Math.max(requestBytes, estimate(received) + FRAMEWORK_OVERHEAD);
         report();
     }
 
-    /** A request that was rejected early stays in memory while its body is discarded. */
+    /** Stops counting an HTTP/1 request, unless it was rejected early and its body is still being discarded. */
     private void onResponse(HttpServerRequest received, long number) {
         boolean hasBody = received.headers().contains(HttpHeaders.CONTENT_LENGTH)
                 || received.headers().contains(HttpHeaders.TRANSFER_ENCODING);
@@ -122,7 +122,7 @@ final class MemoryMeter {
             if (http2) {
                 http2Responses.put(stream, size);
             } else if (finished && number == requestCount) {
-                request = 0;
+                requestBytes = 0;
             }
             report();
         });
@@ -152,7 +152,7 @@ final class MemoryMeter {
             }
         }
         context.fireChannelRead(message);
-        if (undecodedBytes > 0 || queuedRequest > 0) {
+        if (undecodedBytes > 0 || queuedBytes > 0) {
             report();
         }
     }
@@ -164,12 +164,17 @@ final class MemoryMeter {
     private void report() {
         var http2 = channel.pipeline().get(Http2ConnectionHandler.class);
         decoderBuffer = Math.max(decoderBuffer, undecodedBytes);
-        long protocols = (http2 == null ? 0 : 1) + (channel.pipeline().get(SslHandler.class) == null ? 0L : 1L);
-        long requests = http2 == null
-                ? decoderBuffer + undecoded() + queuedRequest + request
-                : request * http2.connection().numActiveStreams();
-        long unsent = http2 == null ? unsentHttp1Bytes() : unsentHttp2Bytes(http2);
-        budget.update(channel, CONNECTION_OVERHEAD + protocols * PROTOCOL_OVERHEAD + requests + unsent);
+        boolean tls = channel.pipeline().get(SslHandler.class) != null;
+        long overhead = CONNECTION_OVERHEAD + (tls ? PROTOCOL_OVERHEAD : 0);
+        long unsent;
+        if (http2 == null) {
+            unsent = unsentHttp1Bytes();
+            budget.update(channel, overhead + decoderBuffer + undecoded() + queuedBytes + requestBytes + unsent);
+        } else {
+            long streams = requestBytes * http2.connection().numActiveStreams();
+            unsent = unsentHttp2Bytes(http2);
+            budget.update(channel, overhead + PROTOCOL_OVERHEAD + streams + unsent);
+        }
         if (unsent > 0 && !unsentCheckScheduled && channel.isOpen()) {
             unsentCheckScheduled = true;
             var _ = channel.eventLoop().schedule(this::checkUnsent, UNSENT_CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -223,7 +228,7 @@ final class MemoryMeter {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            queuedRequest += message instanceof HttpRequest ? undecoded() : 0;
+            queuedBytes += message instanceof HttpRequest ? undecoded() : 0;
             undecodedBytes = 0;
             undecodedLines = 0;
             context.fireChannelRead(message);

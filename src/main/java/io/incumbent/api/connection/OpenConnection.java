@@ -30,10 +30,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
 
     private static final int CHECKS_PER_TIMEOUT = 4;
 
-    /**
-     * The number of idle ticks before a connection is closed. It is high enough to span the gap between two requests
-     * from a busy sender.
-     */
+    /** High enough to span the gap between two requests from a busy sender. */
     private static final int IDLE_TICKS_BEFORE_CLOSE = 10;
 
     private static final long NO_ERROR = 0;
@@ -167,7 +164,8 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
 
     private void checkTimeouts() {
         boolean timedOut = System.nanoTime() - lastActivityAt >= timeoutNanos;
-        if ((activeRequests == 0 && timedOut && (awaitingHeaders || nearLimit.getAsBoolean())) || isClientStalled()) {
+        boolean idleTooLong = activeRequests == 0 && timedOut && (awaitingHeaders || nearLimit.getAsBoolean());
+        if (idleTooLong || isClientStalled()) {
             var _ = channel.close();
         }
     }

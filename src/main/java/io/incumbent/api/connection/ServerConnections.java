@@ -32,6 +32,7 @@ import java.util.regex.Pattern;
 @Singleton
 public class ServerConnections {
 
+    /** Matches {@code /signals} and {@code /signals/SOURCE}, but not the queue's own endpoints at that level. */
     private static final Pattern INTAKE_PATH = Pattern.compile("/signals(/(?!(claims|retry)/*$)[^/]+)?/*");
 
     private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
@@ -93,7 +94,8 @@ public class ServerConnections {
             connection.servedAsLeader = true;
             scheduleLeadershipCheck();
         }
-        if (draining || (isWebhook && !servedAsLeader && !standbysStoreSignals)) {
+        boolean senderShouldFindLeader = isWebhook && !servedAsLeader && !standbysStoreSignals;
+        if (draining || senderShouldFindLeader) {
             connection.closeAfterResponse = true;
             if (context.request().version() != HttpVersion.HTTP_2) { // HTTP/2 forbids this header.
                 context.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);

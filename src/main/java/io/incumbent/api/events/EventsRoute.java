@@ -33,18 +33,12 @@ class EventsRoute {
     /** Places the route before the REST resources. */
     private static final int ROUTE_ORDER = -3;
 
-    /**
-     * The interval between keep-alive comments, which stop proxies from closing an idle stream. It is at most half of a
-     * typical proxy idle timeout.
-     */
+    /** Keep-alive comments stop proxies from closing an idle stream. This is at most half of their usual timeout. */
     private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(15);
 
     private static final String KEEP_ALIVE_COMMENT = ":\n\n";
 
-    /**
-     * The maximum number of open streams, which is far more than a typical deployment needs. Each stream uses about 20
-     * kB.
-     */
+    /** Far more than a typical deployment needs. Each stream uses about 20 kB. */
     private static final int MAX_STREAMS = 2_000;
 
     private static final int RETRY_SECONDS = 5;
@@ -68,11 +62,7 @@ class EventsRoute {
         this(events, KEEP_ALIVE_INTERVAL, timing.renewInterval(), MAX_STREAMS, registry);
     }
 
-    /**
-     * Creates the route with explicit intervals and limits.
-     *
-     * @param trustEventInterval how often the leader sends its remaining validity period, normally the renew interval
-     */
+    /** @param trustEventInterval how often the leader sends its remaining validity period */
     EventsRoute(
             LeadershipEvents events,
             Duration keepAliveInterval,
@@ -97,12 +87,9 @@ class EventsRoute {
     private void open(RoutingContext context) {
         if (openStreams.incrementAndGet() > maxStreams) {
             openStreams.decrementAndGet();
-            Problem.of(
-                            503,
-                            "too-many-streams",
-                            ("This instance has reached its limit of %d event streams."
-                                            + " Connect to another instance or retry later.")
-                                    .formatted(maxStreams))
+            var detail = "This instance has reached its limit of %d event streams.".formatted(maxStreams)
+                    + " Connect to another instance or retry later.";
+            Problem.of(503, "too-many-streams", detail)
                     .withRetryAfter(RETRY_SECONDS)
                     .send(context.response());
             return;

@@ -49,8 +49,8 @@ class LeadershipEvents {
             return;
         }
         long number = previous.isEmpty() ? 1 : previous.getLast().number() + 1;
-        var updated = new ArrayList<>(
-                previous.subList(Math.max(0, previous.size() + 1 - MAX_RECENT_EVENTS), previous.size()));
+        int dropped = Math.max(0, previous.size() + 1 - MAX_RECENT_EVENTS);
+        var updated = new ArrayList<>(previous.subList(dropped, previous.size()));
         updated.add(new LeadershipEvent(number, state, Instant.now()));
         recent = List.copyOf(updated);
         listeners.forEach(Runnable::run);
@@ -106,9 +106,10 @@ class LeadershipEvents {
      * leader. The event has no ID, because it is not a change.
      */
     Optional<Buffer> trustEvent() {
-        return Optional.of(recent.getLast())
-                .filter(event -> event.state().term().isPresent())
-                .map(event -> Buffer.buffer("event: trust\n" + encodeData(event)));
+        var latest = recent.getLast();
+        return latest.state().term().isPresent()
+                ? Optional.of(Buffer.buffer("event: trust\n" + encodeData(latest)))
+                : Optional.empty();
     }
 
     /**

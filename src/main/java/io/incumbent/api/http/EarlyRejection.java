@@ -52,7 +52,9 @@ public final class EarlyRejection {
                 request.connection().close();
             }
         });
-        // The timer keeps the connection in memory, and an HTTP/1 request is not told of a close after its response.
+        // Cancel the timer when the connection closes, because it keeps the connection in memory. Vert.x does not
+        // report
+        // a close to an HTTP/1 request that already has its response, so listen on the channel.
         var closed = ((ConnectionBase) request.connection()).channel().closeFuture();
         ChannelFutureListener onClose = _ -> vertx.cancelTimer(timer);
         Runnable stopWaiting = () -> {

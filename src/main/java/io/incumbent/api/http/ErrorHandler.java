@@ -98,13 +98,10 @@ public class ErrorHandler {
         var error = LogText.detail(String.valueOf(e.getMessage()));
         log.log(Level.WARN, "database", LogMessage.of("database request failed").with("error", error), null);
         boolean outcomeUnknown = e instanceof SQLException failure && SqlStates.mayHaveCommitted(failure);
-        return Problem.of(
-                        503,
-                        "ledger-unavailable",
-                        outcomeUnknown
-                                ? "The database did not respond. The request may still have taken effect."
-                                : "The database is unavailable. GET /leadership still works"
-                                        + " because it is served from memory.")
+        var detail = outcomeUnknown
+                ? "The database did not respond. The request may still have taken effect."
+                : "The database is unavailable. GET /leadership still works because it is served from memory.";
+        return Problem.of(503, "ledger-unavailable", detail)
                 .withExtensions(outcomeUnknown ? Map.of("reason", "outcome_unknown") : Map.of())
                 .withRetryAfter(DATABASE_RETRY_SECONDS)
                 .toResponse();
@@ -115,11 +112,9 @@ public class ErrorHandler {
      */
     @ServerExceptionMapper
     public Response mapPoolExhausted(PoolExhaustedException e) {
-        return Problem.of(
-                        503,
-                        "pool-exhausted",
-                        "The request was not processed: " + e.getMessage()
-                                + ". Retry later. If the problem persists, increase incumbent.pool.max-size.")
+        var detail = "The request was not processed: " + e.getMessage()
+                + ". Retry later. If the problem persists, increase incumbent.pool.max-size.";
+        return Problem.of(503, "pool-exhausted", detail)
                 .withRetryAfter(Problem.OVERLOAD_RETRY_SECONDS)
                 .toResponse();
     }

@@ -113,11 +113,8 @@ public record Problem(
 
     /** Returns the problem for a request that was rejected because too many others are in progress. */
     public static Problem overloaded() {
-        return of(
-                        503,
-                        "overloaded",
-                        "This instance is handling too many requests. The request was not processed; retry later.")
-                .withRetryAfter(OVERLOAD_RETRY_SECONDS);
+        var detail = "This instance is handling too many requests. The request was not processed; retry later.";
+        return of(503, "overloaded", detail).withRetryAfter(OVERLOAD_RETRY_SECONDS);
     }
 
     private static String defaultDetail(int status) {

@@ -67,11 +67,11 @@ public record QueryParams(Map<String, List<String>> parameters) {
     private static final Pattern DURATION = Pattern.compile("[1-9][0-9]{0,11}(ms|s|m|h|d)");
     private static final Pattern REASON = Pattern.compile("[a-z0-9_-]{1,60}");
 
-    /** Returns one page of results, followed by the cursor of the next page if there is one. */
     public QueryParams(UriInfo uri) {
         this(uri.getQueryParameters());
     }
 
+    /** Returns one page of results, followed by the cursor of the next page if there is one. */
     public <T> Response page(String name, IntFunction<List<T>> query, Function<T, String> cursorOf) {
         int limit = limit();
         var found = query.apply(limit + 1);
@@ -83,10 +83,14 @@ public record QueryParams(Map<String, List<String>> parameters) {
     }
 
     public int limit() {
-        return parameter("limit", "an integer from 1 to " + MAX_LIMIT, value -> tryMatch(NUMBER, value)
-                        .map(_ -> Integer.valueOf(value))
-                        .filter(limit -> limit >= 1 && limit <= MAX_LIMIT))
+        return parameter("limit", "an integer from 1 to " + MAX_LIMIT, QueryParams::parseLimit)
                 .orElse(DEFAULT_LIMIT);
+    }
+
+    private static Optional<Integer> parseLimit(String value) {
+        return tryMatch(NUMBER, value)
+                .map(_ -> Integer.valueOf(value))
+                .filter(limit -> limit >= 1 && limit <= MAX_LIMIT);
     }
 
     public Optional<Duration> staleAfter() {
@@ -114,15 +118,15 @@ public record QueryParams(Map<String, List<String>> parameters) {
     }
 
     public Optional<UUID> cursor() {
-        return parameter("cursor", CURSOR_DESCRIPTION, value -> switch (value) {
-            case String text when UUID_PATTERN.matcher(text).matches() -> Optional.of(UUID.fromString(text));
-            case String base64
-            when LEGACY_CURSOR.matcher(base64).matches() -> {
-                var bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(base64));
-                yield Optional.of(new UUID(bytes.getLong(), bytes.getLong()));
-            }
-            default -> Optional.empty();
-        });
+        return parameter("cursor", CURSOR_DESCRIPTION, QueryParams::parseCursor);
+    }
+
+    private static Optional<UUID> parseCursor(String value) {
+        if (LEGACY_CURSOR.matcher(value).matches()) {
+            var bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(value));
+            return Optional.of(new UUID(bytes.getLong(), bytes.getLong()));
+        }
+        return tryMatch(UUID_PATTERN, value).map(_ -> UUID.fromString(value));
     }
 
     public Optional<Position> historyCursor() {
@@ -143,9 +147,8 @@ public record QueryParams(Map<String, List<String>> parameters) {
      * Parses the {@code reason} parameter. Unknown reasons are accepted, because a newer release may have stored them.
      */
     public Optional<String> reason() {
-        return parameter(
-                "reason", "a value of the whyLost or cause field, such as expired", value -> tryMatch(REASON, value)
-                        .map(Matcher::group));
+        var expected = "a value of the whyLost or cause field, such as expired";
+        return parameter("reason", expected, value -> tryMatch(REASON, value)).map(Matcher::group);
     }
 
     public Optional<Instant> from() {
@@ -164,10 +167,8 @@ public record QueryParams(Map<String, List<String>> parameters) {
     }
 
     private Optional<Instant> timestampParameter(String name) {
-        return parameter(
-                name,
-                "a timestamp with a UTC offset and a year from 1 to 9999, such as 2026-01-02T03:04:05Z",
-                QueryParams::parseTimestamp);
+        var expected = "a timestamp with a UTC offset and a year from 1 to 9999, such as 2026-01-02T03:04:05Z";
+        return parameter(name, expected, QueryParams::parseTimestamp);
     }
 
     private Optional<String> singleLineParameter(String name, String description, int maxLength) {

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A limited amount of something that requests hold until their response has been sent or their connection closed. */
+/** A semaphore, sized by the heap, whose units a request holds until its response is sent or its connection closed. */
 public final class RequestQuota {
 
     private final int capacity;

@@ -72,16 +72,14 @@ public record GroupList(Instant asOf, List<Entry> groups) {
 
     /** Says why {@link #read} failed, and how to fix it. */
     public static String explain(RuntimeException failure, DatabaseErrorMessage errors) {
-        return switch (failure) {
-            case DatabaseUnavailableException e
-            when e.isMissingTable() ->
-                "Incumbent's tables were not found, or are outdated. Check the database, and that the role has the"
-                        + " schema in its search_path and USAGE on it. After an upgrade, run 'incumbent migrate'.";
-            case DatabaseUnavailableException e
-            when e.isMissingPrivilege() ->
-                "the role lacks CONNECT on the database or SELECT on a table. See docs/monitoring.md#all-groups.";
-            default -> errors.explain(failure).withoutRetry().text();
-        };
+        if (failure instanceof DatabaseUnavailableException e && e.isMissingTable()) {
+            return "Incumbent's tables were not found, or are outdated. Check the database, and that the role has the"
+                    + " schema in its search_path and USAGE on it. After an upgrade, run 'incumbent migrate'.";
+        }
+        if (failure instanceof DatabaseUnavailableException e && e.isMissingPrivilege()) {
+            return "the role lacks CONNECT on the database or SELECT on a table. See docs/monitoring.md#all-groups.";
+        }
+        return errors.explain(failure).withoutRetry().text();
     }
 
     private static Entry evaluate(Evidence evidence, DeliveryState deliveries) {

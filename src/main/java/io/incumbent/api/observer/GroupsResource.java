@@ -59,10 +59,11 @@ class GroupsResource {
     @Path("{group}/status")
     public JsonNode status(@PathParam("group") String group) {
         var status = query(group, DatabaseOnlyStatus::status);
-        if (status.path("instances").isNull()) {
+        var instances = status.path("instances");
+        if (instances.isNull()) { // The status omits what PostgreSQL could not provide.
             throw new ProblemException(UNAVAILABLE);
         }
-        if (status.path("instances").isEmpty() && !status.hasNonNull("leader") && !status.hasNonNull("job")) {
+        if (instances.isEmpty() && !status.hasNonNull("leader") && !status.hasNonNull("job")) {
             throw new ProblemException(NO_SUCH_GROUP);
         }
         return status;

@@ -75,15 +75,14 @@ public final class DatabaseOnlyOperator {
                 var command = new Command(action, Optional.of(request.successor()), request.reason(), caller);
                 yield service.handOver(command, request.term(), Duration.ZERO);
             }
-            case PAUSE, RESUME ->
-                service.pauseOrResume(new Command(
-                        action,
-                        Optional.empty(),
-                        parse(body, CommandRequest.class).reason(),
-                        caller));
-            case CORDON, UNCORDON ->
-                service.cordonOrUncordon(new Command(
-                        action, instance, parse(body, CommandRequest.class).reason(), caller));
+            case PAUSE, RESUME -> {
+                var request = parse(body, CommandRequest.class);
+                yield service.pauseOrResume(new Command(action, Optional.empty(), request.reason(), caller));
+            }
+            case CORDON, UNCORDON -> {
+                var request = parse(body, CommandRequest.class);
+                yield service.cordonOrUncordon(new Command(action, instance, request.reason(), caller));
+            }
         };
     }
 

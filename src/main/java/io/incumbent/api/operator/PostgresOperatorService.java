@@ -33,11 +33,12 @@ final class PostgresOperatorService implements OperatorService {
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration LOCAL_STATE_TIMEOUT = Duration.ofSeconds(1);
-
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
     private static final Duration FAILED_QUERY_DELAY = Duration.ofMillis(200);
+
+    private static final Outcome NO_LEADER =
+            new Outcome.Rejected("nobody-leads", "Cannot hand over leadership: there is no leader.");
 
     private final CommandTable table;
     private final Runnable notifyInstances;
@@ -83,28 +84,28 @@ final class PostgresOperatorService implements OperatorService {
     public Outcome handOver(Command command, Optional<Long> term, Duration cooldown)
             throws SQLException, InterruptedException {
         var deadline = Deadline.after(HANDOVER_TIMEOUT, ticker.nanos());
-        var lastKnownLeader = table.latestLeader();
-        if (lastKnownLeader.filter(Leader::held).isEmpty()) {
+        var latest = table.latestLeader();
+        if (latest.isEmpty()) {
+            return NO_LEADER;
+        }
+        var leader = latest.get();
+        if (!leader.held()) {
             // A repeated request can arrive between the end of its term and the election.
-            var former = lastKnownLeader.filter(leader -> term.equals(Optional.of(leader.term())));
-            var earlier = former.isPresent()
-                    ? table.findHandover(command, former.get().term())
-                    : Optional.<Long>empty();
-            return earlier.isPresent()
-                    ? awaitHandover(command, former.orElseThrow(), earlier.get(), deadline)
-                    : new Outcome.Rejected("nobody-leads", "Cannot hand over leadership: there is no leader.");
+            boolean namesEndedTerm = term.equals(Optional.of(leader.term()));
+            var earlier = namesEndedTerm ? table.findHandover(command, leader.term()) : Optional.<Long>empty();
+            return earlier.isPresent() ? awaitHandover(command, leader, earlier.get(), deadline) : NO_LEADER;
         }
-        var leader = lastKnownLeader.get();
-        if (term.filter(requested -> requested < leader.term()).isPresent()) {
-            return new Outcome.Done(lastKnownLeader, table.slowStop(term.get()));
+        long termToEnd = term.orElse(leader.term());
+        if (termToEnd < leader.term()) {
+            return new Outcome.Done(latest, table.slowStop(termToEnd));
         }
-        if (command.instance().equals(Optional.of(leader.instance()))) {
-            return new Outcome.Done(lastKnownLeader);
+        boolean successorIsLeader = command.instance().equals(Optional.of(leader.instance()));
+        if (successorIsLeader) {
+            return new Outcome.Done(latest);
         }
-        if (term.filter(requested -> requested > leader.term()).isPresent()) {
-            return new Outcome.Rejected(
-                    "no-such-term",
-                    "Term %d does not exist. The current term is %d.".formatted(term.get(), leader.term()));
+        if (termToEnd > leader.term()) {
+            var detail = "Term %d does not exist. The current term is %d.".formatted(termToEnd, leader.term());
+            return new Outcome.Rejected("no-such-term", detail);
         }
 
         var candidates = awaitCandidates(command.instance(), deadline);
@@ -140,7 +141,7 @@ final class PostgresOperatorService implements OperatorService {
         do {
             try {
                 leader = table.latestLeader().filter(Leader::held);
-                // Read after the leader, because the release that precedes a new term records an overrun.
+                // Query this second. An overrun is recorded before the next term begins, so it cannot be missed.
                 slowStop = table.slowStop(former.term());
                 if (leader.isPresent() && leader.get().term() > former.term()) {
                     return judgeSuccessor(command, former, leader.get(), slowStop);
@@ -165,13 +166,12 @@ final class PostgresOperatorService implements OperatorService {
                     "not-carried-out",
                     "The leader stepped down, but was elected again because its successor failed." + warning);
         }
-        return command.instance().orElse(leader.instance()).equals(leader.instance())
-                ? new Outcome.Done(Optional.of(leader), slowStop)
-                : new Outcome.Rejected(
-                        "another-leads",
-                        "The term ended, but %s was elected before the requested instance could take over."
-                                        .formatted(leader.instance())
-                                + warning);
+        if (command.instance().isPresent() && !command.instance().get().equals(leader.instance())) {
+            var detail = "The term ended, but " + leader.instance()
+                    + " was elected before the requested instance could take over.";
+            return new Outcome.Rejected("another-leads", detail + warning);
+        }
+        return new Outcome.Done(Optional.of(leader), slowStop);
     }
 
     @Override
@@ -245,18 +245,14 @@ final class PostgresOperatorService implements OperatorService {
         if (ineligibilityReason.isEmpty()) {
             return unknownInstanceMessage(successor.get());
         }
-        return cannotLeadMessage(successor.get(), ineligibilityReason.get());
-    }
-
-    private static String cannotLeadMessage(String instance, String ineligibilityReason) {
         var reason =
-                switch (ineligibilityReason) {
+                switch (ineligibilityReason.get()) {
                     case "silent" -> "it has stopped sending heartbeats";
                     case "draining" -> "it is shutting down";
                     case "backoff" -> "its application has recently been unhealthy; uncordon it to end the backoff";
-                    default -> "it is " + ineligibilityReason;
+                    default -> "it is " + ineligibilityReason.get();
                 };
-        return "Cannot transfer leadership to %s: %s.".formatted(instance, reason);
+        return "Cannot transfer leadership to %s: %s.".formatted(successor.get(), reason);
     }
 
     private static String unknownInstanceMessage(String instance) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The names of the sources that this instance knows, against which workers and operators are checked for typos. */
+/** The names of the known sources, which reveal a misspelled name in a request from a worker or an operator. */
 @Singleton
 class KnownSources {
 

@@ -6,6 +6,7 @@ import io.incumbent.api.http.Problem;
 import io.incumbent.api.http.ProblemException;
 import io.incumbent.api.http.QueryParams;
 import io.incumbent.api.http.RequestQuota;
+import io.incumbent.api.queue.QueueCommandRequests.BulkRetryRequest;
 import io.incumbent.api.queue.QueueCommandRequests.DeleteRequest;
 import io.incumbent.webhook.dispatch.queue.ManualRetry;
 import io.incumbent.webhook.dispatch.queue.ManualRetry.RetryResult;
@@ -109,12 +110,8 @@ class SignalResource {
         return switch (manualRetry.retry(signal, callerDescriber.describe(request))) {
             case RetryResult.Queued() -> statusResponse(signal, DeliveryStatus.QUEUED);
             case RetryResult.NotRetryable(var status) ->
-                Problem.of(
-                                409,
-                                "not-waiting",
-                                "The signal is %s. Only DEAD, FAILED or COMPLETED signals can be retried."
-                                        .formatted(status))
-                        .toResponse();
+                notWaiting(
+                        "The signal is %s. Only DEAD, FAILED or COMPLETED signals can be retried.".formatted(status));
             case RetryResult.NotFound() -> Problem.noSuchSignal().toResponse();
         };
     }
@@ -128,14 +125,14 @@ class SignalResource {
         return switch (operations.delete(signal, new QueueCommand(callerDescriber.describe(request), body.reason()))) {
             case DELETED -> statusResponse(signal, DeliveryStatus.DELETED);
             case IN_PROGRESS ->
-                Problem.of(
-                                409,
-                                "not-waiting",
-                                "The signal is being delivered. Pause its source, and"
-                                        + " delete it once the attempt has ended.")
-                        .toResponse();
+                notWaiting(
+                        "The signal is being delivered. Pause its source, and delete it once the attempt has ended.");
             case NOT_FOUND -> Problem.noSuchSignal().toResponse();
         };
+    }
+
+    private static Response notWaiting(String detail) {
+        return Problem.of(409, "not-waiting", detail).toResponse();
     }
 
     @POST

@@ -84,11 +84,8 @@ class WorkerResource {
         body.requireKnownSources(knownSources::canReceiveSignals);
         sourceNames.take(body.sources().map(List::size).orElse(0), responseEnded);
         if (isDeliveredByPush(body.sources())) {
-            return Problem.of(
-                            409,
-                            "delivered-by-push",
-                            "These signals are pushed to a delivery target, so pull workers cannot claim them.")
-                    .toResponse();
+            var detail = "These signals are pushed to a delivery target, so pull workers cannot claim them.";
+            return Problem.of(409, "delivered-by-push", detail).toResponse();
         }
 
         var sources = body.sources()
@@ -162,23 +159,19 @@ class WorkerResource {
         if (claimStillValid) {
             return SignalResource.statusResponse(claim.signal(), status);
         }
-        return signals.timeSinceQueued(claim.signal()).isPresent()
-                ? Problem.of(
-                                409,
-                                "claim-lost",
-                                "This claim is no longer valid: the signal is finished, or"
-                                        + " another worker may have claimed it. Nothing was changed. The"
-                                        + " signal may be processed again with the same ID.")
-                        .toResponse()
-                : Problem.noSuchSignal().toResponse();
+        boolean signalExists = signals.timeSinceQueued(claim.signal()).isPresent();
+        if (!signalExists) {
+            return Problem.noSuchSignal().toResponse();
+        }
+        var detail = "This claim is no longer valid: the signal is finished, or another worker may have claimed it."
+                + " Nothing was changed. The signal may be processed again with the same ID.";
+        return Problem.of(409, "claim-lost", detail).toResponse();
     }
 
     private static Response notLeader() {
-        return Problem.of(
-                        503,
-                        "not-the-leader",
-                        "This instance is not the leader, and only the leader processes"
-                                + " the queue. Use GET /leadership to find the leader.")
+        var detail = "This instance is not the leader, and only the leader processes the queue."
+                + " Use GET /leadership to find the leader.";
+        return Problem.of(503, "not-the-leader", detail)
                 .withExtensions(Map.of("reason", "not_leader"))
                 .withRetryAfter(LEADER_RETRY_SECONDS)
                 .toResponse();

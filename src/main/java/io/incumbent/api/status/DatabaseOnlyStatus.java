@@ -65,10 +65,10 @@ public final class DatabaseOnlyStatus {
         var entries = found.stream().limit(limit).toList();
         var page = json.createObjectNode();
         page.set("history", json.valueToTree(entries));
-        return found.size() > limit
-                ? page.put(
-                        "next",
-                        QueryParams.cursorAfter(Position.of(entries.getLast().entry())))
-                : page.putNull("next");
+        if (found.size() <= limit) {
+            return page.putNull("next");
+        }
+        return page.put(
+                "next", QueryParams.cursorAfter(Position.of(entries.getLast().entry())));
     }
 }

@@ -17,7 +17,9 @@ public final class DeliveryFindings {
     public static List<Finding> of(DeliveryState deliveries) {
         var findings = new ArrayList<Finding>();
         if (!deliveries.pauses().isEmpty()) {
-            findings.add(Finding.of("Delivery is paused for %s.".formatted(describe(deliveries.pauses())))
+            var pauses =
+                    deliveries.pauses().stream().map(DeliveryFindings::describe).collect(joining(", "));
+            findings.add(Finding.of("Delivery is paused for %s.".formatted(pauses))
                     .withLabel("delivery paused")
                     .withAction("Run 'incumbent queue resume' when the target is ready."));
         }
@@ -44,12 +46,8 @@ public final class DeliveryFindings {
                 .withAction("Search the logs of the instances for 'signal not taken' to see the cause.");
     }
 
-    private static String describe(List<DeliveryPause> pauses) {
-        return pauses.stream()
-                .map(pause -> pause.source().map(name -> "source " + name).orElse("all sources")
-                        + pause.reason()
-                                .map(reason -> " (reason: " + reason + ")")
-                                .orElse(""))
-                .collect(joining(", "));
+    private static String describe(DeliveryPause pause) {
+        var scope = pause.source().map(name -> "source " + name).orElse("all sources");
+        return scope + pause.reason().map(reason -> " (reason: " + reason + ")").orElse("");
     }
 }

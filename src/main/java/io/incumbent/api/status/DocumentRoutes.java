@@ -34,14 +34,20 @@ class DocumentRoutes {
     /** Places the routes before the REST resources. */
     private static final int ROUTE_ORDER = -3;
 
-    private static final String OPENAPI = "/META-INF/openapi.yaml";
-
     private enum Document {
-        WEB_UI,
-        GROUPS_UI,
-        RUNBOOKS,
-        OPENAPI_YAML,
-        OPENAPI_JSON
+        WEB_UI("/META-INF/page.html", "text/html"),
+        GROUPS_UI("/META-INF/groups.html", "text/html"),
+        RUNBOOKS("/META-INF/runbooks.html", "text/html"),
+        OPENAPI_YAML("/META-INF/openapi.yaml", "application/yaml"),
+        OPENAPI_JSON("/META-INF/openapi.yaml", "application/json");
+
+        private final String resource;
+        private final String mediaType;
+
+        Document(String resource, String mediaType) {
+            this.resource = resource;
+            this.mediaType = mediaType;
+        }
     }
 
     private final Vertx vertx;
@@ -100,31 +106,18 @@ class DocumentRoutes {
     @SuppressWarnings("deprecation") // Vert.x 4 has no other way to send a buffer without copying it.
     private void send(RoutingContext context, Document document) {
         context.request().resume();
-        context.response().putHeader(HttpHeaders.CONTENT_TYPE, mediaType(document) + ";charset=UTF-8");
+        context.response().putHeader(HttpHeaders.CONTENT_TYPE, document.mediaType + ";charset=UTF-8");
         var eventLoop = vertx.getOrCreateContext();
         contents.computeIfAbsent(document, _ -> vertx.executeBlocking(() -> load(document)))
                 .onSuccess(content -> eventLoop.runOnContext(_ -> context.end(Buffer.buffer(content.duplicate()))))
                 .onFailure(context::fail);
     }
 
-    private static String mediaType(Document document) {
-        return switch (document) {
-            case WEB_UI, GROUPS_UI, RUNBOOKS -> "text/html";
-            case OPENAPI_YAML -> "application/yaml";
-            case OPENAPI_JSON -> "application/json";
-        };
-    }
-
     private static ByteBuf load(Document document) throws IOException {
-        var text =
-                switch (document) {
-                    case WEB_UI -> Resources.readString("/META-INF/page.html");
-                    case GROUPS_UI -> Resources.readString("/META-INF/groups.html");
-                    case RUNBOOKS -> Resources.readString("/META-INF/runbooks.html");
-                    case OPENAPI_YAML -> Resources.readString(OPENAPI);
-                    case OPENAPI_JSON ->
-                        new YAMLMapper().readTree(Resources.readString(OPENAPI)).toPrettyString();
-                };
+        var text = Resources.readString(document.resource);
+        if (document == Document.OPENAPI_JSON) {
+            text = new YAMLMapper().readTree(text).toPrettyString();
+        }
         var bytes = text.getBytes(UTF_8);
         return Unpooled.unreleasableBuffer(
                 Unpooled.directBuffer(bytes.length, bytes.length).writeBytes(bytes));

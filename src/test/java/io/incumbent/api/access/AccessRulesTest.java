@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.incumbent.api.access.BearerMechanism.BearerRequest;
 import io.incumbent.api.http.Problem;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
