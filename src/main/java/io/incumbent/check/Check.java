@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /** The checks for one component. They run sequentially, while different components are checked concurrently. */
-interface Check {
+public interface Check {
 
     /** Returns the name under which a timeout or an unexpected error is reported. */
     String name();

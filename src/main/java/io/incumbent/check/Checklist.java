@@ -16,11 +16,16 @@ import java.util.stream.Stream;
 @Singleton
 public class Checklist {
 
+    /** Selects the checks of PostgreSQL and Redis. The {@code store} package implements this interface. */
+    public interface Stores {
+        List<Check> checks();
+    }
+
     private final List<Check> checks = new ArrayList<>();
     private final PortChecks ports;
 
     Checklist(
-            StoreChecklist stores,
+            Stores stores,
             TargetChecklist targets,
             PortChecks ports,
             RoutingCheck routing,

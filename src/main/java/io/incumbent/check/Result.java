@@ -34,24 +34,24 @@ public record Result(String name, Status status, String message, Optional<String
         }
     }
 
-    static Result ok(String name, String message) {
+    public static Result ok(String name, String message) {
         return new Result(name, Status.OK, message, Optional.empty());
     }
 
-    static Result skipped(String name, String reason) {
+    public static Result skipped(String name, String reason) {
         return new Result(name, Status.SKIPPED, reason, Optional.empty());
     }
 
-    static Result warning(String name, String message, String fix) {
+    public static Result warning(String name, String message, String fix) {
         return new Result(name, Status.WARNING, message, Optional.of(fix));
     }
 
-    static Result failed(String name, String message, String fix) {
+    public static Result failed(String name, String message, String fix) {
         return new Result(name, Status.FAILED, message, Optional.of(fix));
     }
 
     /** Reports a problem that an instance would log. */
-    static Result of(String name, Status status, Diagnosis diagnosis) {
+    public static Result of(String name, Status status, Diagnosis diagnosis) {
         var message = LogMessage.of(diagnosis.problem()).append(diagnosis.details());
         var fix = LogMessage.of(diagnosis.fix().isEmpty() ? DEFAULT_FIX : diagnosis.fix());
         return new Result(name, status, message.text(), Optional.of(fix.text()));

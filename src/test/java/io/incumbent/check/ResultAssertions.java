@@ -6,16 +6,21 @@ import io.incumbent.check.Result.Status;
 import java.util.List;
 
 /** Assertions on the results of checks. */
-final class ResultAssertions {
+public final class ResultAssertions {
 
     private ResultAssertions() {}
 
-    static void assertResult(List<Result> results, String name, Status status, String message) {
+    /** Runs checks as {@code incumbent check} does, so that an exception or a timeout becomes a result. */
+    public static List<Result> runChecks(List<? extends Check> checks) {
+        return CheckRunner.run(checks);
+    }
+
+    public static void assertResult(List<Result> results, String name, Status status, String message) {
         assertResult(results, name, status, message, "");
     }
 
     /** Asserts that there is a result whose message and fix contain the given texts. */
-    static void assertResult(List<Result> results, String name, Status status, String message, String fix) {
+    public static void assertResult(List<Result> results, String name, Status status, String message, String fix) {
         assertThat(results)
                 .anyMatch(
                         result -> result.name().equals(name)
@@ -25,7 +30,7 @@ final class ResultAssertions {
                         String.join(" / ", name, status.label(), message, fix));
     }
 
-    static void assertNoFailure(List<Result> results) {
+    public static void assertNoFailure(List<Result> results) {
         assertThat(results).isNotEmpty().noneMatch(result -> result.status() == Status.FAILED);
     }
 }

@@ -1,4 +1,4 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
 import static io.incumbent.check.Result.Status.FAILED;
 import static io.incumbent.check.Result.Status.OK;
@@ -6,10 +6,12 @@ import static io.incumbent.check.Result.Status.SKIPPED;
 import static io.incumbent.check.Result.Status.WARNING;
 import static io.incumbent.check.ResultAssertions.assertNoFailure;
 import static io.incumbent.check.ResultAssertions.assertResult;
+import static io.incumbent.check.ResultAssertions.runChecks;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.incumbent.check.Result;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.wiring.ElectionConfig;
@@ -441,7 +443,7 @@ class PostgresChecksTest {
                         "ride-through",
                         "incumbent.election.renew-interval",
                         "2s")));
-        return CheckRunner.run(List.of(new PostgresChecks(
+        return runChecks(List.of(new PostgresChecks(
                 connections,
                 schema.directUrl().map(direct -> () -> new LoginDriver().connect(direct, login)),
                 new SearchPath(schema.name()),

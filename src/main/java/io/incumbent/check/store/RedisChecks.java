@@ -1,7 +1,9 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
 import static io.incumbent.election.redis.InfoFields.parseField;
 
+import io.incumbent.check.Check;
+import io.incumbent.check.Result;
 import io.incumbent.check.Result.Status;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.redis.LeaseInspection;

@@ -1,5 +1,6 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
+import io.incumbent.check.Result;
 import io.incumbent.check.Result.Status;
 import io.incumbent.platform.database.schema.SchemaInspection;
 import io.incumbent.platform.database.sql.Sql;

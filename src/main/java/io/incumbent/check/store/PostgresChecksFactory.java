@@ -1,4 +1,4 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
 import io.agroal.api.AgroalDataSource;
 import io.incumbent.election.protocol.Timing;

@@ -1,5 +1,7 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
+import io.incumbent.check.Check;
+import io.incumbent.check.Result;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.redis.LeaseInspection;
 import io.incumbent.election.redis.RedisKeys;

@@ -1,5 +1,6 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
+import io.incumbent.check.Result;
 import io.incumbent.platform.database.connection.PoolStates;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;

@@ -1,5 +1,7 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
+import io.incumbent.check.Check;
+import io.incumbent.check.Result;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.PoolerCheck;

@@ -1,7 +1,8 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
-import io.incumbent.check.CheckSession.Query;
+import io.incumbent.check.Result;
 import io.incumbent.check.Result.Status;
+import io.incumbent.check.store.CheckSession.Query;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.SearchPath;
 import io.incumbent.platform.database.schema.SchemaInspection;

@@ -1,4 +1,4 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
 import static io.incumbent.check.Result.Status.FAILED;
 import static io.incumbent.check.Result.Status.OK;
@@ -6,10 +6,12 @@ import static io.incumbent.check.Result.Status.SKIPPED;
 import static io.incumbent.check.Result.Status.WARNING;
 import static io.incumbent.check.ResultAssertions.assertNoFailure;
 import static io.incumbent.check.ResultAssertions.assertResult;
+import static io.incumbent.check.ResultAssertions.runChecks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.incumbent.check.Result;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.client.RedisClients;
 import io.incumbent.election.redis.client.RedisConfig;
@@ -174,7 +176,7 @@ class RedisChecksTest {
                         renewInterval)));
         var client = RedisClients.create(vertx, server.url());
         try {
-            return CheckRunner.run(List.of(new RedisReplicasCheck(
+            return runChecks(List.of(new RedisReplicasCheck(
                     () -> client, KEYS, new RedisReplicas(configured), timing, System::nanoTime, () -> stored)));
         } finally {
             client.close();
@@ -191,7 +193,7 @@ class RedisChecksTest {
         var client = RedisClients.create(vertx, url);
         try {
             var config = TestConfig.of(RedisConfig.class, Map.of("incumbent.redis.hosts", url));
-            return CheckRunner.run(List.of(new RedisChecks(() -> client, KEYS, config, () -> Optional.of("own"))));
+            return runChecks(List.of(new RedisChecks(() -> client, KEYS, config, () -> Optional.of("own"))));
         } finally {
             client.close();
         }

@@ -1,4 +1,4 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
 import java.util.regex.Pattern;
 

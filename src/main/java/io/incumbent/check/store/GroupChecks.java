@@ -1,5 +1,6 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
+import io.incumbent.check.Result;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;

@@ -1,5 +1,6 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
+import io.incumbent.check.Result;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.PoolerCheck;
 import java.sql.Connection;

@@ -1,5 +1,6 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
+import io.incumbent.check.Result;
 import io.incumbent.election.postgres.RedisOutageCheck;
 import io.incumbent.election.postgres.Replication;
 import io.incumbent.platform.database.schema.SchemaInspection;

@@ -1,6 +1,8 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
 import io.agroal.api.AgroalDataSource;
+import io.incumbent.check.Check;
+import io.incumbent.check.Result;
 import io.incumbent.platform.config.DataSourceUrl;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.SearchPath;

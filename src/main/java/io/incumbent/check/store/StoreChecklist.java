@@ -1,5 +1,7 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
+import io.incumbent.check.Check;
+import io.incumbent.check.Checklist;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.client.RedisClient;
@@ -15,7 +17,7 @@ import java.util.Optional;
 
 /** Selects the checks of PostgreSQL and, if it holds the lease, Redis. */
 @Singleton
-class StoreChecklist {
+class StoreChecklist implements Checklist.Stores {
 
     private final List<Check> checks = new ArrayList<>();
 
@@ -41,7 +43,8 @@ class StoreChecklist {
         }
     }
 
-    List<Check> checks() {
+    @Override
+    public List<Check> checks() {
         return checks;
     }
 }
