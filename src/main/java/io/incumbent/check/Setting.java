@@ -54,7 +54,7 @@ public record Setting(String key, Optional<String> value, String origin, boolean
                 .filter(setting -> !ConfigKeys.OBSOLETE.contains(setting.key()) || !setting.isDefault());
     }
 
-    /** An environment variable is listed under several spellings. This keeps the one with hyphens, which sorts first. */
+    /** An environment variable is listed under several spellings. The one with hyphens sorts first and is kept. */
     private static Stream<Setting> quarkusSettings(Config config, List<String> names) {
         var byVariable = new TreeMap<String, Setting>();
         names.stream()

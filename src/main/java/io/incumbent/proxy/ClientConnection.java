@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection from a client or from another proxy, and its {@link Upstream}. Every event on either socket calls {@link
- * #advance}, which reads a request, runs its {@link Exchange}, and then reads the next request or closes the connection.
+ * #advance}, which reads a request, runs its {@link Exchange}, and then reads the next request or disconnects.
  */
 final class ClientConnection {
 

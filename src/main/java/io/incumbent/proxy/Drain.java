@@ -39,8 +39,8 @@ record Drain(SentRequests sent, Exchanges exchanges, Routes routes, ProxyTarget 
     }
 
     /**
-     * Aborts long requests, which would keep the application from stopping gracefully. A GET is aborted first. Any other
-     * request may change data, so it can run until a queue is half full, to let its client learn the outcome.
+     * Aborts long requests, which would keep the application from stopping gracefully. A request other than GET may
+     * change data, so it can run until a queue is half full. Its client would otherwise not learn the outcome.
      */
     void abortOverdue(long now) {
         boolean halfFull = exchanges.isAnyQueueHalfFull(now);

@@ -254,8 +254,8 @@ final class Exchange {
         }
     }
 
-    /** If the rest of the upload may never arrive, the next request could be mistaken for it, so this is the last. */
     private void startResponse(HttpResponse head) {
+        // An unfinished upload closes the connection, because the next request would be read as the rest of the body.
         boolean uploadMayNotFinish = upload != Upload.COMPLETE
                 && (upstream == null || upload == Upload.HELD || response.isContinuePending());
         request.discardHead();

@@ -36,8 +36,8 @@ record Limits(int requests, long memoryBytes, OptionalLong containerBytes) {
     }
 
     /**
-     * Returns the limits for {@code incumbent run}. The program uses most of the container's memory, so the proxy counts
-     * only the share that the Helm chart adds for Incumbent, which is 3.5 times the heap.
+     * Returns the limits for {@code incumbent run}. The program uses most of the container's memory, so the proxy
+     * counts only the share that the Helm chart adds for Incumbent, which is 3.5 times the heap.
      */
     Limits besideProgram(long heapBytes) {
         if (containerBytes.isEmpty()) {

@@ -120,7 +120,7 @@ final class ProxiedRequest {
         var reserved = new HashSet<CharSequence>();
         headers.iteratorCharSequence().forEachRemaining(header -> {
             var name = header.getKey();
-            boolean mayMatch = Character.toLowerCase(name.charAt(0)) == 'i'; // Spares most names the pattern.
+            boolean mayMatch = Character.toLowerCase(name.charAt(0)) == 'i'; // Skips the pattern for most names.
             if (mayMatch && RESERVED.matcher(name).matches()) {
                 reserved.add(name);
             }

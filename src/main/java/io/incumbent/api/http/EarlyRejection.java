@@ -53,8 +53,7 @@ public final class EarlyRejection {
             }
         });
         // Cancel the timer when the connection closes, because it keeps the connection in memory. Vert.x does not
-        // report
-        // a close to an HTTP/1 request that already has its response, so listen on the channel.
+        // report a close to an HTTP/1 request that already has its response, so listen on the channel.
         var closed = ((ConnectionBase) request.connection()).channel().closeFuture();
         ChannelFutureListener onClose = _ -> vertx.cancelTimer(timer);
         Runnable stopWaiting = () -> {
