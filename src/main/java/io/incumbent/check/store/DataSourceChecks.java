@@ -1,6 +1,8 @@
-package io.incumbent.check;
+package io.incumbent.check.store;
 
 import io.agroal.api.AgroalDataSource;
+import io.incumbent.check.Check;
+import io.incumbent.check.Result;
 import io.incumbent.platform.config.DataSourceUrl;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.SearchPath;
@@ -70,7 +72,7 @@ class DataSourceChecks implements Check {
         try {
             actual = logIn(connections);
         } catch (SQLException e) {
-            return PostgresChecks.failure(name, e, errors);
+            return CheckSession.failure(name, e, errors);
         }
         var key = DataSourceUrl.of(config, dataSource).key();
         if (!actual.database().equals(expected.database())) {
