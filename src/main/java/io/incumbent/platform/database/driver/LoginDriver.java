@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.Log;
-import io.incumbent.platform.network.HostOrder;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.net.URLEncoder;
 import java.sql.Connection;

@@ -1,4 +1,4 @@
-package io.incumbent.platform.network;
+package io.incumbent.platform.database.driver;
 
 import io.incumbent.platform.logging.Causes;
 import java.net.NoRouteToHostException;
