@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record EachGroup(Map<String, Long> terms) {
 
-    /** The estimated cost grows with the number of groups, and JIT compilation would take longer than the query. */
+    /**
+     * JIT compilation is off, because the estimated cost grows with the number of groups and compiling would take
+     * longer than the query. Locking the dummy relation {@code route} makes a pooler send the query to the primary.
+     */
     private static final String TEMPLATE = """
             SELECT set_config('jit', 'off', true) FOR KEY SHARE;
             SELECT each_group.each_name, q.*
@@ -53,13 +56,8 @@ public record EachGroup(Map<String, Long> terms) {
         var sql = TEMPLATE.formatted(subquery.text());
         // The best plan depends on the number of groups.
         var request = new Sql.Request(sql, values, /* cached= */ false, /* indivisible= */ true);
-        return Sql.query(
-                        connection,
-                        request,
-                        row -> Map.entry(row.getString("each_name"), mapper.read(row)),
-                        0,
-                        List.of())
-                .stream()
+        Sql.RowMapper<Map.Entry<String, T>> withGroup = row -> Map.entry(row.getString("each_name"), mapper.read(row));
+        return Sql.query(connection, request, withGroup, /* ignoredQueries= */ 0, List.of()).stream()
                 .collect(Collectors.groupingBy(
                         Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
     }

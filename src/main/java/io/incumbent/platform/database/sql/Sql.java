@@ -62,8 +62,8 @@ public final class Sql {
      */
     record Request(String sql, List<@Nullable Object> values, boolean cached, boolean indivisible) {
 
-        Request(String sql, @Nullable Object[] values, boolean cached, boolean indivisible) {
-            this(sql, Arrays.<@Nullable Object>asList(values), cached, indivisible);
+        private Request(String sql, Object[] values) {
+            this(sql, Arrays.<@Nullable Object>asList(values), /* cached= */ true, /* indivisible= */ false);
         }
 
         private Request precededBy(TransactionTimeouts timeouts, boolean autoCommit) {
@@ -80,7 +80,7 @@ public final class Sql {
 
     /** Executes the SQL and returns the update count of its first statement, or -1 if that statement is a query. */
     public static int execute(Connection connection, String sql, Object... values) throws SQLException {
-        return execute(connection, new Request(sql, values, true, false));
+        return execute(connection, new Request(sql, values));
     }
 
     static int execute(Connection connection, Request request) throws SQLException {
@@ -90,7 +90,7 @@ public final class Sql {
     /** Executes the SQL and returns the rows of its last query. */
     public static <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... values)
             throws SQLException {
-        return query(connection, new Request(sql, values, true, false), mapper, 0, List.of());
+        return query(connection, new Request(sql, values), mapper, 0, List.of());
     }
 
     /** @param ignoredQueries the number of queries at the end of the statement whose rows are not wanted */
@@ -98,27 +98,34 @@ public final class Sql {
             Connection connection, Request request, RowMapper<T> mapper, int ignoredQueries, List<Listener> listeners)
             throws SQLException {
         return send(connection, request, statement -> {
-            var results = new ArrayList<ResultSet>();
-            boolean isQuery = statement.getUpdateCount() < 0;
-            for (int position = 0; isQuery || statement.getUpdateCount() >= 0; position++) {
-                if (isQuery) {
-                    results.add(statement.getResultSet());
-                    for (var listener : listeners) {
-                        while (listener.position() == position
-                                && results.getLast().next()) {
-                            listener.rows().accept(results.getLast());
-                        }
-                    }
-                }
-                isQuery = statement.getMoreResults(Statement.KEEP_CURRENT_RESULT);
-            }
-            var rows = new ArrayList<T>();
+            var results = collectResults(statement, listeners);
             int wanted = results.size() - 1 - ignoredQueries;
+            var rows = new ArrayList<T>();
             while (wanted >= 0 && results.get(wanted).next()) {
                 rows.add(mapper.read(results.get(wanted)));
             }
             return rows;
         });
+    }
+
+    /** Returns the result of each query in the round trip, after the listeners have read their rows. */
+    private static List<ResultSet> collectResults(Statement executed, List<Listener> listeners) throws SQLException {
+        var results = new ArrayList<ResultSet>();
+        // JDBC reports an update count of -1 both for a query and after the last result.
+        boolean isQuery = executed.getUpdateCount() < 0;
+        for (int position = 0; isQuery || executed.getUpdateCount() >= 0; position++) {
+            if (isQuery) {
+                var result = executed.getResultSet();
+                results.add(result);
+                for (var listener : listeners) {
+                    while (listener.position() == position && result.next()) {
+                        listener.rows().accept(result);
+                    }
+                }
+            }
+            isQuery = executed.getMoreResults(Statement.KEEP_CURRENT_RESULT);
+        }
+        return results;
     }
 
     public static <T> Optional<T> queryFirst(Connection connection, String sql, RowMapper<T> mapper, Object... values)
@@ -168,7 +175,7 @@ public final class Sql {
             statement.execute();
             ReplicationWaits.requireNotCanceled(statement);
             if (timeouts.isPresent()) {
-                statement.getMoreResults();
+                statement.getMoreResults(); // Skips the result of the query that sets the timeouts.
             }
             return reader.read(statement);
         }

@@ -1,6 +1,5 @@
 package io.incumbent.platform.database.sql;
 
-import io.incumbent.platform.config.Resources;
 import io.incumbent.platform.database.waits.ReplicationWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,8 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,20 +21,6 @@ import org.jspecify.annotations.Nullable;
  * default is, unless it is marked {@link #expendable}.
  */
 public final class SqlStatement {
-
-    /** Matches a parameter, and everything in which a colon does not start one. */
-    private static final Pattern TOKEN = Pattern.compile("""
-              (?<verbatim> :: | \\b[Ee]'(?:[^'\\\\]++|\\\\.|'')*+' | '[^']*+' | "[^"]*+"
-                         | (?<!\\w)(?<tag>\\$\\w*\\$) .*? \\k<tag> )
-            | (?<lineComment> ^\\h*--[^\\n]*\\n | \\h*--[^\\n]* )
-            | /\\* (?<blockComment>.*?) \\*/
-            | (?<![\\w)]) : (?<parameter>[A-Za-z_]\\w*)
-            | (?<separator>;)
-            | [?'"] | /\\* | (?<!\\w)\\$
-            """, Pattern.COMMENTS | Pattern.DOTALL | Pattern.MULTILINE);
-
-    private static final Pattern WRITE =
-            Pattern.compile("(?i)\\b(?:INSERT\\s+INTO|DELETE\\s+FROM|MERGE\\s+INTO|UPDATE(?:\\s+\\S+){1,3}\\s+SET)\\b");
 
     /**
      * With {@code synchronous_commit = off}, the server responds before the commit is on disk. With {@code local}, a
@@ -62,64 +45,27 @@ public final class SqlStatement {
         COMMITS
     }
 
-    private final String text;
-
-    /** The name of each placeholder in the text. A name appears once for every use. */
-    private final List<String> names;
+    private final SqlText sql;
 
     /** The value of each placeholder, or null if it is not bound yet. */
     private final @Nullable Object[] values;
 
     private final Set<Option> options;
-    private final int statementCount;
+
     private final List<Sql.Listener> listeners;
 
-    private SqlStatement(
-            String text,
-            List<String> names,
-            @Nullable Object[] values,
-            Set<Option> options,
-            int statementCount,
-            List<Sql.Listener> listeners) {
-        this.text = text;
-        this.names = names;
+    private SqlStatement(SqlText sql, @Nullable Object[] values, Set<Option> options, List<Sql.Listener> listeners) {
+        this.sql = sql;
         this.values = values;
         this.options = options;
-        this.statementCount = statementCount;
         this.listeners = listeners;
     }
 
     /** Parses one statement, or several that are separated by semicolons. Comments are not sent to the server. */
     public static SqlStatement of(String sql) {
-        var names = new ArrayList<String>();
-        var text = TOKEN.matcher(sql).replaceAll(token -> {
-            if (token.group("parameter") != null) {
-                names.add(token.group("parameter"));
-                return "?";
-            } else if (token.group("verbatim") != null || token.group("separator") != null) {
-                return Matcher.quoteReplacement(token.group());
-            } else if (token.group("lineComment") != null) {
-                return "";
-            } else if (token.group("blockComment") != null
-                    && !token.group("blockComment").contains("/*")) {
-                return " ";
-            }
-            throw new IllegalArgumentException(
-                    "positional parameter, unclosed quote, or unclosed or nested comment at: "
-                            + sql.substring(token.start()));
-        });
-        text = text.strip().replaceFirst(";$", "");
-        long separators = TOKEN.matcher(text)
-                .results()
-                .filter(token -> token.group().equals(";"))
-                .count();
-        return new SqlStatement(
-                text,
-                List.copyOf(names),
-                new Object[names.size()],
-                WRITE.matcher(text).find() ? Set.of(Option.DURABLE) : Set.of(),
-                Math.toIntExact(separators + 1),
-                List.of());
+        var parsed = SqlText.parse(sql);
+        Set<Option> options = parsed.changesRows() ? Set.of(Option.DURABLE) : Set.of();
+        return new SqlStatement(parsed, new Object[parsed.parameters().size()], options, List.of());
     }
 
     /** Parses the statement that follows the line {@code -- name: <name>} in a file of the resource directory sql. */
@@ -129,13 +75,7 @@ public final class SqlStatement {
 
     /** Returns the text that {@link #load} would parse, including its comments. */
     public static String source(String file, String name) {
-        var sections = Arrays.stream(Resources.readString("/sql/" + file).split("(?m)^-- name: "))
-                .filter(section -> section.lines().limit(1).anyMatch(name::equals))
-                .toList();
-        if (sections.size() != 1) {
-            throw new IllegalArgumentException(file + " has " + sections.size() + " statements named " + name);
-        }
-        return sections.getFirst().substring(name.length());
+        return SqlText.readSection(file, name);
     }
 
     /**
@@ -173,12 +113,12 @@ public final class SqlStatement {
      */
     public SqlStatement onEachRow(Sql.RowConsumer consumer) {
         var all = new ArrayList<>(listeners);
-        all.add(new Sql.Listener(statementCount - 1, consumer));
-        return new SqlStatement(text, names, values, options, statementCount, all);
+        all.add(new Sql.Listener(sql.statementCount() - 1, consumer));
+        return new SqlStatement(sql, values, options, all);
     }
 
     private SqlStatement withOptions(Set<Option> newOptions) {
-        return new SqlStatement(text, names, values, newOptions, statementCount, listeners);
+        return new SqlStatement(sql, values, newOptions, listeners);
     }
 
     private Set<Option> optionsPlus(Set<Option> additional) {
@@ -190,9 +130,10 @@ public final class SqlStatement {
 
     /** Returns a copy in which every use of the parameter is bound to the value. */
     public SqlStatement with(String name, Object value) {
+        var names = sql.parameters();
         int first = names.indexOf(name);
         if (first < 0 || values[first] != null) {
-            throw new IllegalArgumentException("parameter :" + name + " is unused or already bound in: " + text);
+            throw new IllegalArgumentException("parameter :" + name + " is unused or already bound in: " + this);
         }
         var bound = values.clone();
         for (int i = first; i < bound.length; i++) {
@@ -200,7 +141,7 @@ public final class SqlStatement {
                 bound[i] = value;
             }
         }
-        return new SqlStatement(text, names, bound, options, statementCount, listeners);
+        return new SqlStatement(sql, bound, options, listeners);
     }
 
     /**
@@ -213,15 +154,9 @@ public final class SqlStatement {
         System.arraycopy(next.boundValues(), 0, allValues, values.length, next.values.length);
         var allListeners = new ArrayList<>(listeners);
         for (var listener : next.listeners) {
-            allListeners.add(new Sql.Listener(statementCount + listener.position(), listener.rows()));
+            allListeners.add(new Sql.Listener(sql.statementCount() + listener.position(), listener.rows()));
         }
-        return new SqlStatement(
-                text + ";\n" + next.text,
-                List.of(),
-                allValues,
-                optionsPlus(next.options),
-                statementCount + next.statementCount,
-                allListeners);
+        return new SqlStatement(sql.followedBy(next.sql), allValues, optionsPlus(next.options), allListeners);
     }
 
     /** Returns the update count of the first statement, or -1 if that statement is a query. */
@@ -236,7 +171,8 @@ public final class SqlStatement {
 
     /** Returns the rows of the last query. */
     public <T> List<T> query(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
-        return Sql.query(connection, prepare(connection), mapper, options.contains(Option.DURABLE) ? 1 : 0, listeners);
+        int ignoredQueries = options.contains(Option.DURABLE) ? 1 : 0; // REQUIRE_DURABLE_COMMIT is a query too.
+        return Sql.query(connection, prepare(connection), mapper, ignoredQueries, listeners);
     }
 
     public <T> Optional<T> queryFirst(Connection connection, Sql.RowMapper<T> mapper) throws SQLException {
@@ -249,51 +185,43 @@ public final class SqlStatement {
     }
 
     private Sql.Request prepare(Connection connection) throws SQLException {
-        var sql = new StringJoiner(";\n").add(text);
-        if (options.contains(Option.DURABLE)) {
+        boolean durable = options.contains(Option.DURABLE);
+        boolean commits = options.contains(Option.COMMITS);
+        var text = new StringJoiner(";\n").add(sql.text());
+        if (durable) {
             ReplicationWaits.requireNoStall(connection);
-            sql.add(REQUIRE_DURABLE_COMMIT);
+            text.add(REQUIRE_DURABLE_COMMIT);
         }
-        if (options.contains(Option.COMMITS)) {
-            sql.add("COMMIT");
+        if (commits) {
+            text.add("COMMIT");
         }
-        boolean indivisible =
-                options.contains(Option.COMMITS) || (options.contains(Option.DURABLE) && connection.getAutoCommit());
-        return new Sql.Request(sql.toString(), boundValues(), !options.contains(Option.UNCACHED), indivisible);
+        boolean cached = !options.contains(Option.UNCACHED);
+        boolean indivisible = commits || (durable && connection.getAutoCommit());
+        return new Sql.Request(text.toString(), Arrays.<@Nullable Object>asList(boundValues()), cached, indivisible);
     }
 
     @Nullable
     Object[] boundValues() {
         int missing = Arrays.asList(values).indexOf(null);
         if (missing >= 0) {
-            throw new IllegalStateException("parameter :" + names.get(missing) + " is not bound in: " + text);
+            throw new IllegalStateException("parameter :" + parameters().get(missing) + " is not bound in: " + this);
         }
         return values;
     }
 
     /** Returns the SQL before, between and after the placeholders. A quoted question mark is not a placeholder. */
     List<String> fragments() {
-        var fragments = new ArrayList<String>();
-        var token = TOKEN.matcher(text);
-        int start = 0;
-        while (token.find()) {
-            if (token.group().equals("?")) {
-                fragments.add(text.substring(start, token.start()));
-                start = token.end();
-            }
-        }
-        fragments.add(text.substring(start));
-        return fragments;
+        return sql.fragments();
     }
 
     /** Returns the name of each placeholder in {@link #toString}. */
     public List<String> parameters() {
-        return names;
+        return sql.parameters();
     }
 
     /** Returns the SQL with placeholders instead of values. */
     @Override
     public String toString() {
-        return text;
+        return sql.text();
     }
 }
