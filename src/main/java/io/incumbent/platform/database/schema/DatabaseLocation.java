@@ -5,9 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.platform.config.DataSourceUrl;
 import io.incumbent.platform.database.driver.PostgresUri;
-import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -41,24 +39,37 @@ public record DatabaseLocation(Optional<String> url, Optional<String> schema, Op
 
     /** Returns digests of the settings, salted with the instance ID. No password contributes to them. */
     public String fingerprint(String instance) {
-        return String.join("-", digests(instance));
+        var digests = digests(instance);
+        return String.join("-", digests.url(), digests.schema(), digests.user());
     }
 
     /** Returns whether every setting that is specified here is known to have the same value on the instance. */
     public boolean matches(String instance, String fingerprint) {
         var own = digests(instance);
-        var other = Arrays.copyOf(fingerprint.split("-", -1), own.size());
+        var other = Digests.parse(fingerprint);
         boolean namesSchema = url.isPresent() || schema.isPresent(); // A URL alone means the default schema.
-        return (url.isEmpty() || own.get(0).equals(other[0]))
-                && (!namesSchema || own.get(1).equals(other[1]))
-                && (user.isEmpty() || own.get(2).equals(other[2]));
+        return (url.isEmpty() || own.url().equals(other.url()))
+                && (!namesSchema || own.schema().equals(other.schema()))
+                && (user.isEmpty() || own.user().equals(other.user()));
     }
 
-    private List<String> digests(String instance) {
-        return Stream.of(url.map(DatabaseLocation::locationOf), schema, user)
-                .map(value -> Sha256.of((instance + " " + value.orElse("")).getBytes(UTF_8)))
-                .map(digest -> HexFormat.of().formatHex(digest, 0, DIGEST_BYTES))
-                .toList();
+    private record Digests(String url, String schema, String user) {
+        static Digests parse(String fingerprint) {
+            var parts = (fingerprint + "--").split("-", -1); // A missing part is empty, and matches no digest.
+            return new Digests(parts[0], parts[1], parts[2]);
+        }
+    }
+
+    private Digests digests(String instance) {
+        return new Digests(
+                digest(instance, url.map(DatabaseLocation::locationOf)),
+                digest(instance, schema),
+                digest(instance, user));
+    }
+
+    private static String digest(String instance, Optional<String> value) {
+        var hash = Sha256.of((instance + " " + value.orElse("")).getBytes(UTF_8));
+        return HexFormat.of().formatHex(hash, 0, DIGEST_BYTES);
     }
 
     private static String locationOf(String url) {

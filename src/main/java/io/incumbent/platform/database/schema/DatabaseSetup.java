@@ -184,8 +184,8 @@ public final class DatabaseSetup implements DatabaseReadiness {
     private Optional<Problem> attemptSetup(Duration lockTimeout) throws InterruptedException {
         try (var connection = directConnections.open()) {
             trafficPoolProbe.check();
-            return steps.run(connection, lockTimeout, delay -> !isPastDeadline() && !awaitStop(delay))
-                    .map(Problem::permanent);
+            SetupSteps.PollWait keepPolling = delay -> !isPastDeadline() && !awaitStop(delay);
+            return steps.run(connection, lockTimeout, keepPolling).map(Problem::permanent);
         } catch (SetupException e) {
             return Optional.of(Problem.permanent(e.problem()));
         } catch (SQLException | RuntimeException e) {

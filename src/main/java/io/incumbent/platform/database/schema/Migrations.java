@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.MigrationInfo;
 import org.flywaydb.core.api.MigrationVersion;
 import org.flywaydb.core.api.configuration.Configuration;
 import org.flywaydb.core.api.configuration.FluentConfiguration;
@@ -32,11 +33,11 @@ final class Migrations {
     private final Configuration base;
     private final SchemaConfig config;
     private final Consumer<MigrationProgress> progress;
-    private int done;
+
+    /** Counts across calls of {@link #apply}, which may apply one migration each. */
+    private int appliedCount;
 
     /**
-     * Prepares one attempt to migrate.
-     *
      * @param base the configuration that lists the migrations, which a native image discovers at build time
      * @param progress called before each migration and after the last one
      */
@@ -61,38 +62,49 @@ final class Migrations {
             location.requireNoOtherInstallation();
         }
         location.createIfMissing(connection);
-        var flyway = createFlyway(connection, location, MigrationVersion.LATEST);
-        var info = flyway.info();
-        NameConflicts.check(connection, location, List.of(info.pending()));
-        SchemaLock.limitStalls(connection, stallLimit);
-        if (info.applied().length > 0 && FirstReleaseUpgrade.isNeeded(connection)) {
-            FirstReleaseUpgrade.upgrade(connection, progress);
-            info = flyway.info();
-        }
-        var pending = info.pending();
-        int total = done + pending.length;
-        var name = "";
-        for (var migration : pending) {
-            name = migration.getVersion() + " " + migration.getDescription();
-            progress.accept(new MigrationProgress(done, total, name));
+        var pending = prepare(connection, location, stallLimit);
+
+        int total = appliedCount + pending.size();
+        var batch = inTransaction ? pending.stream().limit(1).toList() : pending;
+        for (var migration : batch) {
+            reportProgress(migration, total);
             createFlyway(connection, location, migration.getVersion()).migrate();
-            done++;
-            if (inTransaction && done < total) {
-                return false;
-            }
+            appliedCount++;
+        }
+        if (appliedCount < total) {
+            return false;
         }
         Grants.reapply(connection, location.schema());
-        if (pending.length > 0) {
-            progress.accept(new MigrationProgress(done, total, name));
+        if (!pending.isEmpty()) {
+            reportProgress(pending.getLast(), total);
         }
         return true;
     }
 
-    /** Fails if the pending migrations would find one of their names taken. Call this in a transaction. */
+    /** Checks for name conflicts, upgrades a database of the first release, and returns the pending migrations. */
+    private List<MigrationInfo> prepare(Connection connection, SchemaLocation location, Duration stallLimit)
+            throws SQLException, SetupException {
+        var flyway = createFlyway(connection, location, MigrationVersion.LATEST);
+        var history = flyway.info();
+        NameConflicts.check(connection, location, List.of(history.pending()));
+        SchemaLock.limitStalls(connection, stallLimit);
+        boolean hasHistory = history.applied().length > 0;
+        if (hasHistory && FirstReleaseUpgrade.isNeeded(connection)) {
+            FirstReleaseUpgrade.upgrade(connection, progress);
+            history = flyway.info(); // The upgrade has rewritten the history.
+        }
+        return List.of(history.pending());
+    }
+
+    private void reportProgress(MigrationInfo migration, int total) {
+        var name = migration.getVersion() + " " + migration.getDescription();
+        progress.accept(new MigrationProgress(appliedCount, total, name));
+    }
+
+    /** Runs {@link NameConflicts#check} without migrating. Call this in a transaction. */
     void checkNames(Connection connection, SchemaLocation location) throws SQLException, SetupException {
-        var info = createFlyway(borrow(connection, true), location, MigrationVersion.LATEST)
-                .info();
-        NameConflicts.check(connection, location, List.of(info.pending()));
+        var flyway = createFlyway(borrow(connection, /* inTransaction= */ true), location, MigrationVersion.LATEST);
+        NameConflicts.check(connection, location, List.of(flyway.info().pending()));
     }
 
     private Flyway createFlyway(Connection connection, SchemaLocation location, MigrationVersion target)

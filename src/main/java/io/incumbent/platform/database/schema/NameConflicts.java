@@ -28,7 +28,7 @@ final class NameConflicts {
 
     private NameConflicts() {}
 
-    /** Fails if the pending migrations would find one of their names taken. */
+    /** Fails if an object that a pending migration would create already exists. */
     static void check(Connection connection, SchemaLocation location, List<MigrationInfo> pending)
             throws SQLException, SetupException {
         var scripts = pending.stream().map(NameConflicts::script).collect(Collectors.joining("\n"));

@@ -127,7 +127,7 @@ public final class SchemaInspection {
     public Optional<Diagnosis> findExposure(Connection connection) throws SQLException {
         var location = SchemaLocation.read(connection, config);
         if (location.installed()) {
-            return Grants.findUnrelatedAccess(connection, true);
+            return Grants.findUnrelatedAccess(connection, /* isInstance= */ true);
         }
         return Sql.queryFirst(
                 connection,

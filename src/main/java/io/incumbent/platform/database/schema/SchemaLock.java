@@ -74,7 +74,7 @@ final class SchemaLock {
     /** Sets the timeouts of the session that will hold the lock. */
     static void setTimeouts(Connection connection, SchemaConfig config, Duration lockTimeout) throws SQLException {
         Sql.execute(connection, "SET default_transaction_isolation = 'read committed'");
-        setTimeouts(connection, config, lockTimeout, false);
+        setTimeouts(connection, config, lockTimeout, /* local= */ false);
         try {
             Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, false);
         } catch (SQLException _) {
@@ -86,7 +86,7 @@ final class SchemaLock {
     static void beginTransaction(Connection connection, SchemaConfig config, Duration lockTimeout) throws SQLException {
         connection.setAutoCommit(false);
         Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
-        setTimeouts(connection, config, lockTimeout, true);
+        setTimeouts(connection, config, lockTimeout, /* local= */ true);
         var savepoint = connection.setSavepoint();
         try {
             Sql.execute(connection, ENABLE_CLIENT_CONNECTION_CHECK, true);
@@ -110,7 +110,7 @@ final class SchemaLock {
      * Tries to acquire the lock for the current transaction, or for the session in autocommit mode. Returns empty on
      * success, and otherwise a message that names the holder.
      */
-    static Optional<Diagnosis> tryLock(Connection connection, String instance) throws SQLException {
+    static Optional<Diagnosis> lockOrDescribeHolder(Connection connection, String instance) throws SQLException {
         Sql.RowMapper<Optional<Diagnosis>> holderMapper = row -> row.getBoolean("granted")
                 ? Optional.empty()
                 : Optional.of(Diagnosis.of("waiting for the schema lock held by", "")

@@ -28,6 +28,8 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
     /** Differs from Flyway's default table name, so that an application in the same schema can use Flyway too. */
     static final String HISTORY_TABLE = "incumbent_schema_history";
 
+    private static final String NOT_INSTALLED = "none";
+
     private static final String HISTORY_EXISTS =
             "SELECT to_regclass('incumbent_schema_history') IS NOT NULL WHERE current_schema() IS NOT NULL";
 
@@ -54,8 +56,6 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
     }
 
     /**
-     * Reads the schema version.
-     *
      * @param programVersion the version of this release
      * @throws SQLException if a query fails or the user cannot access any schema
      */
@@ -64,7 +64,7 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
                 .orElseThrow(() -> new SQLException(
                         "the search_path contains no schema that the user can access", SqlStates.INVALID_SCHEMA_NAME));
         if (!exists) {
-            return notInstalled();
+            return behind(NOT_INSTALLED);
         }
         if (FirstReleaseUpgrade.isNeeded(connection)) {
             return behind("0");
@@ -80,19 +80,15 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
         if (applied.size() == REQUIRED_VERSION) {
             return new SchemaVersion(Compatibility.CURRENT, Diagnosis.of("", ""));
         }
-        return behind(applied.isEmpty() ? "none" : applied.getLast());
+        return behind(applied.isEmpty() ? NOT_INSTALLED : applied.getLast());
     }
 
     /** Reads the version of the configured schema, which may not exist yet. */
     static SchemaVersion read(Connection connection, SchemaConfig config, String programVersion) throws SQLException {
         var name = config.name();
         return name.isPresent() && !SchemaLocation.exists(connection, name.get())
-                ? notInstalled()
+                ? behind(NOT_INSTALLED)
                 : read(connection, programVersion);
-    }
-
-    static SchemaVersion notInstalled() {
-        return behind("none");
     }
 
     private static SchemaVersion behind(String foundVersion) {
@@ -112,18 +108,10 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
      * @param minReleases the oldest compatible release for each applied migration, including those of this release
      */
     static SchemaVersion ofNewerSchema(String foundVersion, String programVersion, List<String> minReleases) {
-        var releases = minReleases.stream()
-                .map(SchemaVersion::parseRelease)
-                .flatMap(Optional::stream)
-                .toList();
-        var minRelease = releases.size() == minReleases.size()
-                ? releases.stream().max(Comparator.naturalOrder())
-                : Optional.<MigrationVersion>empty();
-        boolean usable = parseRelease(programVersion)
-                .filter(current -> minRelease
-                        .filter(required -> current.compareTo(required) >= 0)
-                        .isPresent())
-                .isPresent();
+        var minRelease = latestRelease(minReleases);
+        var current = parseRelease(programVersion);
+        boolean usable =
+                current.isPresent() && minRelease.isPresent() && current.get().compareTo(minRelease.get()) >= 0;
         var advice = usable
                 ? "The two are still compatible"
                 : minRelease
@@ -139,6 +127,13 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
                 usable ? Compatibility.NEWER : Compatibility.TOO_NEW,
                 Diagnosis.of("the schema is newer than this release.", advice + ".")
                         .withDetails(details));
+    }
+
+    /** Returns the latest of the releases, or empty if any of them is not a valid version. */
+    private static Optional<MigrationVersion> latestRelease(List<String> releases) {
+        var valid =
+                releases.stream().flatMap(text -> parseRelease(text).stream()).toList();
+        return valid.size() == releases.size() ? valid.stream().max(Comparator.naturalOrder()) : Optional.empty();
     }
 
     /** Parses a version for numeric comparison. A snapshot or release candidate counts as the final release. */

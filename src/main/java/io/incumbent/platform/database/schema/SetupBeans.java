@@ -77,26 +77,20 @@ class SetupBeans {
     static LockTimeouts lockTimeouts(SchemaConfig config, Duration leadershipValidity, Duration renewalTimeout) {
         var max = leadershipValidity.dividedBy(4);
         var configured = config.lockTimeout();
-        configured
-                .filter(timeout -> timeout.compareTo(max) > 0)
-                .ifPresent(timeout -> LOG.warn(LogMessage.of("the migration lock timeout is capped at "
-                                + ConfigRules.formatDuration(max)
-                                + ", a quarter of (incumbent.election.ttl - margin), because a"
-                                + " migration that waits for a table lock blocks the lease renewals of all"
-                                + " leaders.")
-                        .with("key", "incumbent.schema.lock-timeout")
-                        .with("value", ConfigRules.formatDuration(timeout))));
+        if (configured.isPresent() && configured.get().compareTo(max) > 0) {
+            LOG.warn(LogMessage.of("the migration lock timeout is capped at " + ConfigRules.formatDuration(max)
+                            + ", a quarter of (incumbent.election.ttl - margin), because a"
+                            + " migration that waits for a table lock blocks the lease renewals of all leaders.")
+                    .with("key", "incumbent.schema.lock-timeout")
+                    .with("value", ConfigRules.formatDuration(configured.get())));
+        }
         var requested = configured.orElse(renewalTimeout.dividedBy(2));
         var regular = requested.compareTo(max) < 0 ? requested : max;
-        return new LockTimeouts(
-                regular, configured.isPresent() ? regular : max, LockTimeouts.stallLimit(config, leadershipValidity));
+        var extended = configured.isPresent() ? regular : max;
+        return new LockTimeouts(regular, extended, LockTimeouts.stallLimit(config, leadershipValidity));
     }
 
-    /**
-     * Validates the schema settings.
-     *
-     * @throws io.quarkus.runtime.configuration.ConfigurationException if a setting violates a rule
-     */
+    /** Throws a {@link ConfigurationException} if a setting violates a rule. */
     static void validate(SchemaConfig config) {
         config.name().ifPresent(SetupBeans::checkSchemaName);
         checkRange("incumbent.schema.initial-backoff", config.initialBackoff());

@@ -47,13 +47,10 @@ final class SetupStatus {
 
     void markMigrating(MigrationProgress current) {
         progress = Optional.of(current);
-        markWaiting(
-                DatabaseState.MIGRATING,
-                LogMessage.of(
-                        current.done() == current.total()
-                                ? "%d migrations applied".formatted(current.total())
-                                : "migration %d of %d: %s"
-                                        .formatted(current.done() + 1, current.total(), current.migration())));
+        var text = current.done() == current.total()
+                ? "%d migrations applied".formatted(current.total())
+                : "migration %d of %d: %s".formatted(current.done() + 1, current.total(), current.migration());
+        markWaiting(DatabaseState.MIGRATING, LogMessage.of(text));
     }
 
     void markWaiting(DatabaseState state, LogMessage message) {
@@ -61,11 +58,7 @@ final class SetupStatus {
         logIfChanged(Level.INFO, message);
     }
 
-    /**
-     * Records a failed attempt.
-     *
-     * @param isTransient whether the error may resolve without intervention
-     */
+    /** @param isTransient whether the error may resolve without intervention */
     void markFailed(Diagnosis error, boolean isTransient) {
         lastError = Optional.of(error);
         transitionTo(isTransient ? DatabaseState.CONNECTING : DatabaseState.ERROR, error.text());

@@ -78,16 +78,9 @@ final class SetupSteps {
     /** Returns why the database cannot be used, or empty if it is ready. */
     Optional<Diagnosis> run(Connection connection, Duration lockTimeout, PollWait wait)
             throws SQLException, SetupException, InterruptedException {
-        connection.setNetworkTimeout(Runnable::run, Math.toIntExact(NETWORK_TIMEOUT.toMillis()));
-        // Behind a pooler, session timeouts would affect other clients.
-        boolean pooled = PoolerCheck.adaptToPooler(connection);
-        SchemaLock.disableNamedStatements(connection);
-        if (!pooled && shouldMigrate) {
-            SchemaLock.setTimeouts(connection, config, lockTimeout);
-        } else {
-            new TransactionTimeouts(NETWORK_TIMEOUT).applyTo(connection);
-        }
+        boolean pooled = configureSession(connection, lockTimeout);
         status.advanceTo(DatabaseState.CHECKING_SCHEMA, "reading the schema version");
+        // The delay never grows. It is random, so that the waiting instances do not all poll at the same time.
         var pollDelay = new Backoff(config.pollInterval(), config.pollInterval(), ThreadLocalRandom.current());
         var pending = new Migrations(migrations, config, status::markMigrating);
         var version = readVersion(connection);
@@ -95,20 +88,11 @@ final class SetupSteps {
         var nextInspection = new Deadline(ticker.nanos());
         boolean migrated = false;
         while (version.compatibility() == Compatibility.BEHIND && !migrated) {
-            SchemaLock.useSingleMessages(connection, true);
-            if (shouldMigrate && pooled) {
-                SchemaLock.beginTransaction(connection, config, lockTimeout);
-            }
-            var waitReason = shouldMigrate
-                    ? SchemaLock.tryLock(connection, identity.instance())
-                    : Optional.of(version.message());
-            // Another instance may have migrated in the meantime.
-            if (waitReason.isEmpty() && readVersion(connection).compatibility() == Compatibility.BEHIND) {
-                migrated = migrate(connection, pending);
-            }
-            // Commits the transaction, if there is one. After an exception, closing the connection rolls it back.
-            connection.setAutoCommit(true);
-            SchemaLock.useSingleMessages(connection, false);
+            var attempt = shouldMigrate
+                    ? tryToMigrate(connection, pending, pooled, lockTimeout)
+                    : new Attempt(/* migrated= */ false, Optional.of(version.message()));
+            migrated = attempt.migrated();
+            var waitReason = attempt.waitReason();
             if (waitReason.isPresent()) {
                 status.markWaiting(
                         shouldMigrate ? DatabaseState.ACQUIRING_LOCK : DatabaseState.CHECKING_SCHEMA,
@@ -126,6 +110,41 @@ final class SetupSteps {
         return version.compatibility() == Compatibility.TOO_NEW
                 ? Optional.of(version.message())
                 : validate(connection, version);
+    }
+
+    /** Sets the timeouts, and returns whether the connection may go through a pooler. */
+    private boolean configureSession(Connection connection, Duration lockTimeout) throws SQLException {
+        connection.setNetworkTimeout(Runnable::run, Math.toIntExact(NETWORK_TIMEOUT.toMillis()));
+        boolean pooled = PoolerCheck.adaptToPooler(connection);
+        SchemaLock.disableNamedStatements(connection);
+        // Behind a pooler, session timeouts would affect other clients.
+        if (!pooled && shouldMigrate) {
+            SchemaLock.setTimeouts(connection, config, lockTimeout);
+        } else {
+            new TransactionTimeouts(NETWORK_TIMEOUT).applyTo(connection);
+        }
+        return pooled;
+    }
+
+    /** @param waitReason present if another process holds the schema lock or is responsible for migrating */
+    private record Attempt(boolean migrated, Optional<Diagnosis> waitReason) {}
+
+    private Attempt tryToMigrate(Connection connection, Migrations pending, boolean pooled, Duration lockTimeout)
+            throws SQLException, SetupException {
+        SchemaLock.useSingleMessages(connection, true);
+        if (pooled) {
+            SchemaLock.beginTransaction(connection, config, lockTimeout);
+        }
+        var lockHolder = SchemaLock.lockOrDescribeHolder(connection, identity.instance());
+        boolean migrated = false;
+        // Another instance may have migrated before this one acquired the lock.
+        if (lockHolder.isEmpty() && readVersion(connection).compatibility() == Compatibility.BEHIND) {
+            migrated = migrate(connection, pending);
+        }
+        // Commits the transaction, if there is one. After an exception, closing the connection rolls it back.
+        connection.setAutoCommit(true);
+        SchemaLock.useSingleMessages(connection, false);
+        return new Attempt(migrated, lockHolder);
     }
 
     private SchemaVersion readVersion(Connection connection) throws SQLException {

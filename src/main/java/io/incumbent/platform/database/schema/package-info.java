@@ -15,6 +15,8 @@
  *       even during a statement, and ends the session. If the process is stalled or disconnected, the server ends the
  *       session after {@code incumbent.schema.lock-holder-idle-timeout}, and the next statement fails. Each migration
  *       commits together with its history row, so the next process never finds a partial migration.
+ *   <li>Instances cannot terminate a migration that runs under the owner's role, so the server's timeouts must end it.
+ *       {@code SchemaLock} explains why it sends each statement as a single message for that purpose.
  *   <li>A newer schema is used if every unknown migration is marked as compatible with this release. An instance that
  *       is already ready keeps running and checks again at its next startup.
  *   <li>A session lock does not work behind a pooler in transaction mode. Behind any pooler, each migration therefore

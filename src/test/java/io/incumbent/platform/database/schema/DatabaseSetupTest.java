@@ -367,7 +367,7 @@ class DatabaseSetupTest {
 
     private static Connection holdSchemaLock(String url) throws SQLException {
         var connection = PostgresServer.connect(url + "?ApplicationName=the%20one%20who%20hangs");
-        assertThat(SchemaLock.tryLock(connection, "x")).isEmpty();
+        assertThat(SchemaLock.lockOrDescribeHolder(connection, "x")).isEmpty();
         try (var statement = connection.createStatement()) {
             statement.execute("SET application_name = 'the one who hangs'");
         }

@@ -72,7 +72,7 @@ class NewerSchemaTest {
         migrate(url + "?currentSchema=tomorrow");
         recordMigration(url + "?currentSchema=tomorrow", NEXT_VERSION, "0.1.0");
         try (var holder = PostgresServer.connect(url)) {
-            assertThat(SchemaLock.tryLock(holder, "of tomorrow")).isEmpty();
+            assertThat(SchemaLock.lockOrDescribeHolder(holder, "of tomorrow")).isEmpty();
             try (var run = SetupRun.startWithVersion("0.1.0", SetupRun.SELF_MIGRATING, url)) {
                 await().until(() -> run.status().state() == DatabaseState.ACQUIRING_LOCK);
 

@@ -33,7 +33,8 @@ class PooledSetupTest {
         var url = server.newDatabase();
         try (var bouncer = PgBouncer.start(server, Map.of("pool_mode", mode, "server_round_robin", "1"));
                 var directInstance = PostgresServer.connect(url)) {
-            assertThat(SchemaLock.tryLock(directInstance, "direct")).isEmpty();
+            assertThat(SchemaLock.lockOrDescribeHolder(directInstance, "direct"))
+                    .isEmpty();
             var holder = "held by pid=" + SchemaSnapshot.backendPid(directInstance);
             try (var setups = ConcurrentSetups.start(pooled(bouncer, url), 4)) {
                 await().atMost(TIMEOUT).untilAsserted(() -> assertThat(setups.statuses())
@@ -63,7 +64,8 @@ class PooledSetupTest {
                 var pid = await().atMost(TIMEOUT)
                         .until(() -> SchemaSnapshot.query(url, blocked), pids -> !pids.isEmpty())
                         .getFirst();
-                assertThat(SchemaLock.tryLock(directInstance, "direct")).isPresent();
+                assertThat(SchemaLock.lockOrDescribeHolder(directInstance, "direct"))
+                        .isPresent();
 
                 PostgresServer.execute(url, "SELECT pg_cancel_backend(" + pid + ")");
 
