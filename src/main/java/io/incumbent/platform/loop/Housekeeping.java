@@ -7,6 +7,7 @@ import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,9 @@ public final class Housekeeping {
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration MAX_INTERVAL = Duration.ofMinutes(5);
+
+    /** An upper bound for one statement, including the wait for a connection. */
+    private static final Duration MAX_STATEMENT_TIME = Duration.ofMinutes(10);
 
     private final Scheduler scheduler;
     private final List<RetentionJob> retentionJobs;
@@ -59,21 +63,40 @@ public final class Housekeeping {
     }
 
     private void schedule(RetentionJob job) {
-        var runner = new JobRunner(job.name(), loops);
+        var loop = createLoop(job);
         var interval = interval(job.shortestRetention()).toString();
         scheduler
                 .newJob(job.name())
                 .setInterval(interval)
                 .setDelayed(interval)
                 .setConcurrentExecution(ConcurrentExecution.SKIP)
-                .setAsyncTask(_ -> Uni.createFrom().completionStage(execute(job, runner)))
+                .setAsyncTask(_ -> Uni.createFrom().completionStage(execute(job, loop)))
                 .schedule();
     }
 
-    CompletionStage<Void> execute(RetentionJob job, JobRunner runner) {
-        return runner.start(() -> job.run(pause -> {
-            runner.expectProgressAfter(pause);
+    Loop createLoop(RetentionJob job) {
+        return loops.create("maintenance-" + job.name(), Loop.Work.CALLS_STORES);
+    }
+
+    /**
+     * Runs a job as one iteration of its loop, which reports failures and hangs. The returned stage completes normally
+     * even if the job fails, and the job must not be run again until then.
+     *
+     * <p>Each run gets its own virtual thread. Quarkus waits for its managed threads at shutdown, so a job that ran on
+     * one of them would delay the exit while the database is unresponsive.
+     */
+    CompletionStage<Void> execute(RetentionJob job, Loop loop) {
+        return CompletableFuture.runAsync(
+                () -> run(job, loop), Thread.ofVirtual().name("maintenance")::start);
+    }
+
+    private void run(RetentionJob job, Loop loop) {
+        StopCheck stopCheck = pause -> {
+            // Extend the deadline before each pause, so that a long-running job is not reported as hung.
+            loop.expectProgressWithin(pause.plus(MAX_STATEMENT_TIME));
             return stopped.await(pause.toNanos(), TimeUnit.NANOSECONDS);
-        }));
+        };
+        loop.expectProgressWithin(MAX_STATEMENT_TIME);
+        loop.runOnce(() -> job.run(stopCheck));
     }
 }

@@ -24,18 +24,20 @@ class HousekeepingTest {
 
     @Test
     void jobsKeepRunningAfterFailure() {
-        var failing = new JobRunner("failing", loops);
-        var other = new JobRunner("other", loops);
+
         var failingRuns = new AtomicInteger();
         var otherRuns = new AtomicInteger();
-        Loop.Iteration fail = () -> {
+        var failing = new SimpleJob("failing", () -> {
             failingRuns.incrementAndGet();
             throw new IllegalStateException("expected by the test");
-        };
+        });
+        var other = new SimpleJob("other", otherRuns::incrementAndGet);
+        var failingLoop = housekeeping.createLoop(failing);
+        var otherLoop = housekeeping.createLoop(other);
 
         for (int i = 0; i < 3; i++) {
-            failing.start(fail).toCompletableFuture().join();
-            other.start(otherRuns::incrementAndGet).toCompletableFuture().join();
+            housekeeping.execute(failing, failingLoop).toCompletableFuture().join();
+            housekeeping.execute(other, otherLoop).toCompletableFuture().join();
         }
 
         assertThat(failingRuns).hasValue(3);
@@ -48,7 +50,7 @@ class HousekeepingTest {
     @Test
     void runningJobIsNotifiedOfShutdown() throws Exception {
         var job = new WaitingJob();
-        var _ = housekeeping.execute(job, new JobRunner(job.name(), loops));
+        var _ = housekeeping.execute(job, housekeeping.createLoop(job));
         assertThat(job.started.await(30, TimeUnit.SECONDS)).isTrue();
 
         housekeeping.stop();
@@ -80,6 +82,19 @@ class HousekeepingTest {
         Class<?>[] interfaces = {Scheduler.class};
         return (Scheduler) Proxy.newProxyInstance(
                 Scheduler.class.getClassLoader(), interfaces, (_, method, _) -> schedulerCalls.add(method.getName()));
+    }
+
+    private record SimpleJob(String name, Runnable work) implements RetentionJob {
+
+        @Override
+        public Duration shortestRetention() {
+            return Duration.ofDays(1);
+        }
+
+        @Override
+        public void run(StopCheck stopCheck) {
+            work.run();
+        }
     }
 
     /** A job that blocks until shutdown is requested. */
