@@ -3,7 +3,6 @@ package io.incumbent.platform.config;
 import io.quarkus.datasource.common.runtime.DataSourceUtil;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -26,7 +25,9 @@ public record DataSourceUrl(String key, String value) {
         var ownKey =
                 "quarkus.datasource." + (DataSourceUtil.isDefault(dataSource) ? "" : dataSource + ".") + "jdbc.url";
         var url = read(config, ownKey);
-        var key = (dataSource.equals("setup") ? Stream.of(MAIN_KEY, DIRECT_KEY) : Stream.of(MAIN_KEY))
+        // By default, the data source's own key refers to a shared key, so the two have the same value.
+        var sharedKeys = dataSource.equals("setup") ? List.of(MAIN_KEY, DIRECT_KEY) : List.of(MAIN_KEY);
+        var key = sharedKeys.stream()
                 .filter(shared -> read(config, shared).equals(url))
                 .findFirst()
                 .orElse(ownKey);

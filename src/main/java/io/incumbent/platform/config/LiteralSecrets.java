@@ -72,13 +72,16 @@ public final class LiteralSecrets implements ConfigSourceInterceptorFactory {
 
         var text = SecretFile.stripTrailingNewline(value.getValue());
         var source = String.valueOf(value.getConfigSourceName());
-        if (!isSecret || !LITERAL_SOURCE.matcher(source).matches()) {
-            return value.withValue(escapeUnknownExpressions(context, text));
+        if (isSecret && LITERAL_SOURCE.matcher(source).matches()) {
+            return value.withValue(escapeEverything(name, text));
         }
-        var escaped = SECRET_LIST_KEY.matcher(name).matches()
-                ? LITERAL_BACKSLASH.matcher(text).replaceAll("\\\\\\\\")
-                : text;
-        return value.withValue(escaped.replace("$", "\\$"));
+        return value.withValue(escapeUnknownExpressions(context, text));
+    }
+
+    private static String escapeEverything(String name, String text) {
+        boolean isList = SECRET_LIST_KEY.matcher(name).matches();
+        var escaped = isList ? LITERAL_BACKSLASH.matcher(text).replaceAll("$0$0") : text;
+        return escaped.replace("$", "\\$");
     }
 
     private static String escapeUnknownExpressions(ConfigSourceInterceptorContext context, String text) {
@@ -86,7 +89,7 @@ public final class LiteralSecrets implements ConfigSourceInterceptorFactory {
             var name = match.group(1);
             boolean resolvable = name != null
                     && (name.startsWith("incumbent.") // Incumbent's defaults are not in any source.
-                            || text.startsWith(":", match.end())
+                            || text.startsWith(":", match.end()) // The expression has a default value.
                             || context.proceed(name) != null);
             return Matcher.quoteReplacement(resolvable ? match.group() : "\\" + match.group());
         });

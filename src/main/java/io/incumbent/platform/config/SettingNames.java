@@ -15,10 +15,14 @@ public final class SettingNames {
 
     private static final int MAX_SUGGESTIONS = 3;
     private static final Pattern PUNCTUATION = Pattern.compile("[^A-Za-z0-9*]");
+    /** Matches the profile in {@code %prod.incumbent.x} or {@code _PROD_INCUMBENT_X}. */
     private static final Pattern PROFILE = Pattern.compile("^(%[^.]+\\.|_\\w+?_(?=(?i:incumbent|quarkus)_))");
+
     private static final Pattern LIST_INDEX = Pattern.compile("(\\[\\d+]|_\\d+_?)$");
+    /** Matches the user-defined segment, such as {@code github} in {@code incumbent.sources.github.secret}. */
     private static final Pattern NAME_IN_KEY =
             Pattern.compile("(?<=^incumbent\\.(schedules|sources)\\.)(\"[^\"]+\"|[^.]+)");
+
     private static final Pattern NAME_IN_VARIABLE = Pattern.compile("(?<=^INCUMBENT_(SCHEDULES|SOURCES)_)[A-Z0-9]+");
     private static final Pattern SECRET = Pattern.compile("(?i).*(password|secrets?|authorization|tokens?)");
     private static final Pattern FREE_TEXT = Pattern.compile("(?i).*(prefix|separator|body|signed|format|headers)");
@@ -34,6 +38,11 @@ public final class SettingNames {
     /** Returns the name of the environment variable for a key. */
     public static String toVariable(String key) {
         return PUNCTUATION.matcher(key).replaceAll("_").toUpperCase(Locale.ROOT);
+    }
+
+    /** Like {@link #toVariable}, but without the profile prefix and the list index. */
+    public static String toBaseVariable(String name) {
+        return toVariable(baseName(name));
     }
 
     /** Returns the advice for a name that is not a setting, with suggestions as variable names or as keys. */
@@ -57,10 +66,10 @@ public final class SettingNames {
                 : "";
     }
 
-    /** Returns the common Quarkus key from which the name differs by one typo. No other key is that similar to one. */
+    /** Returns the common Quarkus key from which the name differs by one typo. A valid key is never that close. */
     public static Optional<String> misspelledQuarkusKey(String name) {
         return QUARKUS_KEYS.stream()
-                .filter(key -> Spelling.distance(toVariable(baseName(name)), toVariable(key)) == 1)
+                .filter(key -> Spelling.distance(toBaseVariable(name), toVariable(key)) == 1)
                 .findFirst();
     }
 
@@ -69,15 +78,16 @@ public final class SettingNames {
      * are none, the words may also be abbreviated, as in {@code incumbent.db.pwd}.
      */
     private static List<String> keysWithSameEnding(String name) {
-        var ending = toVariable(baseName(name)).replaceFirst("^[^_]*", "");
+        var ending = toBaseVariable(name).replaceFirst("^[^_]*", ""); // INCUMBENT_DB_PWD becomes _DB_PWD.
         var keys = keysEndingIn(Pattern.quote(ending) + "(_?NAME)?");
         if (!keys.isEmpty()) {
             return keys;
         }
-        // Other letters may follow each letter. "URL" stands for any setting that holds one.
+        // Each letter may be followed by omitted letters, so _DB_PWD matches _DATABASE_PASSWORD.
         var words = ending.replaceFirst("_UR[IL]$", "").replace("*", "_");
-        return keysEndingIn(
-                words.replaceAll("[A-Z]", "$0[A-Z]*") + (ending.matches(".*_UR[IL]") ? "_(URL|HOSTS)" : ""));
+        var abbreviated = words.replaceAll("[A-Z]", "$0[A-Z]*");
+        // A final _URL or _URI stands for any setting that holds a URL.
+        return keysEndingIn(ending.matches(".*_UR[IL]") ? abbreviated + "_(URL|HOSTS)" : abbreviated);
     }
 
     private static List<String> keysEndingIn(String regex) {
@@ -107,14 +117,13 @@ public final class SettingNames {
 
     /** Returns whether the name is the environment variable for an Incumbent key. */
     public static boolean isVariable(String name) {
-        var variable = NAME_IN_VARIABLE.matcher(toVariable(baseName(name))).replaceFirst("*");
+        var variable = NAME_IN_VARIABLE.matcher(toBaseVariable(name)).replaceFirst("*");
         return name.matches("\\w+") && allKeys().map(SettingNames::toVariable).anyMatch(variable::equals);
     }
 
     /** Returns the key that differs from the name only in case, in punctuation, or by a typo. */
     public static Optional<String> similarKey(String name) {
-        var letters =
-                letters(NAME_IN_VARIABLE.matcher(toVariable(baseName(name))).replaceFirst("*"));
+        var letters = letters(NAME_IN_VARIABLE.matcher(toBaseVariable(name)).replaceFirst("*"));
         return allKeys()
                 .filter(key -> Math.abs(letters(key).length() - letters.length()) <= MAX_TYPOS)
                 .filter(key -> Spelling.distance(letters, letters(key)) <= MAX_TYPOS)

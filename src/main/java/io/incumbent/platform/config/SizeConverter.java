@@ -3,7 +3,9 @@ package io.incumbent.platform.config;
 import io.quarkus.runtime.configuration.MemorySize;
 import jakarta.annotation.Priority;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.spi.Converter;
 import org.jspecify.annotations.Nullable;
@@ -17,22 +19,29 @@ public final class SizeConverter implements Converter<MemorySize> {
 
     private static final long serialVersionUID = 1;
     private static final String UNITS = "KMGTPE";
-    private static final Pattern SIZE = Pattern.compile("(\\d+)\\h*B?|(\\d+(?:\\.\\d+)?)\\h*([" + UNITS + "])I?B?");
+    private static final Pattern SIZE =
+            Pattern.compile("(?<bytes>\\d+)\\h*B?|(?<number>\\d+(?:\\.\\d+)?)\\h*(?<unit>[" + UNITS + "])I?B?");
 
     @Override
     public @Nullable MemorySize convert(String value) {
-        var size = SIZE.matcher(TextFile.strip(value).toUpperCase(Locale.ROOT));
-        if (size.matches()) {
-            var bytes = size.group(1) != null
-                    ? new BigDecimal(size.group(1))
-                    : new BigDecimal(size.group(2))
-                            .multiply(BigDecimal.valueOf(1024).pow(UNITS.indexOf(size.group(3)) + 1));
-            if (bytes.toBigInteger().bitLength() < Long.SIZE) {
-                return new MemorySize(bytes.toBigInteger());
-            }
-        } else if (value.isBlank()) {
+        if (value.isBlank()) {
             return null;
         }
+        var size = SIZE.matcher(TextFile.strip(value).toUpperCase(Locale.ROOT));
+        if (size.matches()) {
+            var bytes = toBytes(size);
+            if (bytes.bitLength() < Long.SIZE) {
+                return new MemorySize(bytes);
+            }
+        }
         throw new IllegalArgumentException("Invalid size. Specify a number and a unit, such as 512KB or 10MB");
+    }
+
+    private static BigInteger toBytes(MatchResult size) {
+        if (size.group("bytes") != null) {
+            return new BigInteger(size.group("bytes"));
+        }
+        var unit = BigDecimal.valueOf(1024).pow(UNITS.indexOf(size.group("unit")) + 1);
+        return new BigDecimal(size.group("number")).multiply(unit).toBigInteger();
     }
 }

@@ -25,13 +25,15 @@ import java.util.Objects;
  */
 public final class TextFile {
 
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    public static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private TextFile() {}
 
     /** Returns the text of a file without its BOM. Line breaks are unchanged. Decoding never fails. */
     public static String read(Path file) throws IOException {
-        return decode(Files.readAllBytes(file));
+        var bytes = Files.readAllBytes(file);
+        var charset = detectCharset(bytes);
+        return withoutByteOrderMark(charset.equals(UTF_8) ? decodeUtf8OrLatin1(bytes) : new String(bytes, charset));
     }
 
     /** Describes why a file could not be read, such as "permission denied". */
@@ -63,14 +65,13 @@ public final class TextFile {
                 || Character.getType(character) == Character.FORMAT;
     }
 
-    static String decode(byte[] bytes) {
-        var charset = detectCharset(bytes);
-        var text = charset.equals(UTF_8) ? decodeUtf8OrLatin1(bytes) : new String(bytes, charset);
+    public static String withoutByteOrderMark(String text) {
         return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     }
 
     /** Detects the encoding from the BOM, or else from the zero bytes in the first character. */
     private static Charset detectCharset(byte[] bytes) {
+        // Each pattern matches the first four bytes in hexadecimal: either a BOM or a character below U+0100.
         var start = HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, Integer.BYTES));
         if (start.matches("fffe0000|..000000")) {
             return UTF_32LE;
@@ -87,6 +88,7 @@ public final class TextFile {
     /** Decodes each line separately, so that a Latin-1 comment does not garble a UTF-8 value on another line. */
     private static String decodeUtf8OrLatin1(byte[] bytes) {
         var text = new StringBuilder();
+        // Latin-1 maps each byte to one character. The three characters removed here are the BOM of UTF-8.
         var latin1 = new String(bytes, ISO_8859_1).replaceFirst("^\\xEF\\xBB\\xBF", "");
         for (var line : latin1.splitWithDelimiters("[\r\n]", -1)) {
             try {

@@ -15,13 +15,16 @@ import java.util.regex.Pattern;
  * @param value the value without quotes and comments, and with escapes and variables replaced
  * @param usesUnsetVariable whether a variable without a default was replaced with the empty string
  */
-public record Assignment(List<String> lines, String name, String text, String value, boolean usesUnsetVariable) {
+record Assignment(List<String> lines, String name, String text, String value, boolean usesUnsetVariable) {
 
-    private static final Pattern STATEMENT = Pattern.compile(
-            "\\h*(?:export\\h+)?(?<name>[\\w.\\[\\]-]+)\\h*[=:]\\h*+(?<text>"
-                    + "(?:'(?<single>(?:[^'\\\\]++|\\\\.)*+)'|\"(?<double>(?:[^\"\\\\]++|\\\\.)*+)\")\\h*(?:#[^\\n]*)?"
-                    + "|(?!['\"])[^\\n]*)(?=\\n|\\z)",
-            Pattern.DOTALL);
+    private static final String NAME = "\\h*(?:export\\h+)?(?<name>[\\w.\\[\\]-]+)\\h*[=:]\\h*+";
+    private static final String SINGLE_QUOTED = "'(?<single>(?:[^'\\\\]++|\\\\.)*+)'";
+    private static final String DOUBLE_QUOTED = "\"(?<double>(?:[^\"\\\\]++|\\\\.)*+)\"";
+    private static final String COMMENT = "\\h*(?:#[^\\n]*)?";
+    private static final String QUOTED = "(?:" + SINGLE_QUOTED + "|" + DOUBLE_QUOTED + ")" + COMMENT;
+    private static final String UNQUOTED = "(?!['\"])[^\\n]*";
+    private static final Pattern STATEMENT =
+            Pattern.compile(NAME + "(?<text>" + QUOTED + "|" + UNQUOTED + ")(?=\\n|\\z)", Pattern.DOTALL);
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\(0[0-3][0-7]{2}|[abfnrtv$\"\\\\])");
 
@@ -32,7 +35,7 @@ public record Assignment(List<String> lines, String name, String text, String va
      * @param variables looks up the variables that a value refers to
      * @return empty if the line is not a valid assignment, or if it requires a variable that is not set
      */
-    public static Optional<Assignment> parse(List<String> lines, Function<String, Optional<String>> variables) {
+    static Optional<Assignment> parse(List<String> lines, Function<String, Optional<String>> variables) {
         var statement = STATEMENT.matcher(String.join("\n", lines));
         if (!statement.lookingAt()) {
             return Optional.empty();
@@ -54,7 +57,8 @@ public record Assignment(List<String> lines, String name, String text, String va
         if (statement.group("double") != null) {
             return interpolation.apply(ESCAPE.matcher(statement.group("double")).replaceAll(Assignment::unescape));
         }
-        return interpolation.apply(statement.group("text").split(" #", 2)[0].replaceFirst("\\h+\\z", ""));
+        var withoutComment = statement.group("text").split(" #", 2)[0];
+        return interpolation.apply(withoutComment.replaceFirst("\\h+\\z", ""));
     }
 
     private static String unescape(MatchResult escape) {

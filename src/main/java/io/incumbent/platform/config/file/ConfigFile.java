@@ -27,12 +27,15 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
 
     private static final Pattern PREFIX = Pattern.compile("(?i)incumbent|quarkus");
+    /** Matches an odd number of backslashes at the end of a line, which continues it on the next line. */
     private static final Pattern CONTINUED = Pattern.compile("(?<!\\\\)(\\\\\\\\)*\\\\$");
+
     private static final Pattern COMMENT = Pattern.compile("[ \\t\\f]*[#!].*", Pattern.DOTALL);
 
     /** What {@link ConfigFileCheck} needs to report about an entry of a {@code .env} file, if it is a setting. */
     enum Remark {
         NONE,
+        /** The value is read as in a properties file, as earlier versions did; see {@link DotEnvFile}. */
         EARLIER_MEANING,
         UNSET_VARIABLE,
         INVALID
@@ -66,11 +69,11 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
                         "a backslash starts a malformed Unicode escape. Write each backslash as \\\\."));
             }
         }
-        return new ConfigFile(path, false, entries);
+        return new ConfigFile(path, /* dotEnv= */ false, entries);
     }
 
     static ConfigFile readDotEnv(Path path, Map<String, String> environment) {
-        return new ConfigFile(path, true, DotEnvFile.parse(readLines(path), environment));
+        return new ConfigFile(path, /* dotEnv= */ true, DotEnvFile.parse(readLines(path), environment));
     }
 
     /** Returns the last value of each key. */
@@ -95,7 +98,7 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
      */
     void requireSettingsIn(ConfigSource source) {
         var found = source.getPropertyNames().stream()
-                .map(EditorArtifacts::withoutByteOrderMark)
+                .map(TextFile::withoutByteOrderMark)
                 .collect(Collectors.toSet());
         for (var entry : entries) {
             if (PREFIX.matcher(entry.key()).find() && !found.contains(entry.key())) {
@@ -113,7 +116,7 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
 
     private static List<String> readLines(Path path) {
         try {
-            var text = EditorArtifacts.withoutByteOrderMark(new String(Files.readAllBytes(path), UTF_8));
+            var text = TextFile.withoutByteOrderMark(new String(Files.readAllBytes(path), UTF_8));
             if (text.contains("\0") && PREFIX.matcher(text.replace("\0", "")).find()) {
                 int lineNumber =
                         (int) text.substring(0, text.indexOf('\0') + 1).lines().count();
@@ -152,7 +155,7 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
                 .map(key -> new Entry(
                         lineNumber,
                         lines,
-                        EditorArtifacts.withoutByteOrderMark(key),
+                        TextFile.withoutByteOrderMark(key),
                         properties.getProperty(key),
                         Remark.NONE));
     }

@@ -35,7 +35,10 @@ final class ConfigFileCheck {
     private static final Pattern INLINE_COMMENT = Pattern.compile("\\s#");
 
     /** A problem with the setting {@code name}. A fatal problem prevents startup; any other is a warning. */
-    record Problem(String name, boolean fatal, String message) {}
+    record Problem(String name, boolean fatal, String message) {
+        /** The name in a problem that may affect every setting. */
+        static final String ANY_SETTING = "";
+    }
 
     private final ConfigFile file;
     private final Set<String> referenced;
@@ -53,8 +56,6 @@ final class ConfigFileCheck {
     }
 
     /**
-     * Checks a file.
-     *
      * @param referenced the names that are used in expressions, in environment variable form
      * @param isDefined whether a name is set in the environment or in any file
      */
@@ -99,7 +100,7 @@ final class ConfigFileCheck {
                 var cause = "the backslash at the end of the line makes the next setting part of this value."
                         + " Remove the backslash, or write a literal backslash as \\\\.";
                 var message = ConfigFile.errorMessage(file.path(), lineWithBackslash, cause);
-                problems.add(new Problem(intendedName(line), true, message));
+                problems.add(new Problem(intendedName(line), /* fatal= */ true, message));
             }
         }
     }
@@ -122,18 +123,18 @@ final class ConfigFileCheck {
             // The name is valid, so the characters around it caused the parser to read a different key.
             error(entry, name, describeSyntax(entry));
         } else if (baseName.matches("(?i)incumbent|quarkus") && !file.dotEnv()) {
-            error(entry, "", "YAML, JSON and INI sections are not supported. Write one key=value pair per line.");
+            error(
+                    entry,
+                    Problem.ANY_SETTING,
+                    "YAML, JSON and INI sections are not supported. Write one key=value pair per line.");
         } else if (similar.isPresent() || SettingNames.hasKnownPrefix(name)) {
             // Other tools also read .env, so it may contain a variable such as INCUMBENT_IMAGE.
             boolean fatal = !file.dotEnv() || similar.isPresent();
             var hint = SettingNames.hint(name, file.dotEnv()) + (fatal ? "" : SettingNames.caution(name));
             report(entry, similar.orElse(name), fatal, unknownSetting(entry, name) + hint);
         } else if (!file.dotEnv() && SettingNames.isKey("incumbent." + baseName)) {
-            warn(
-                    entry,
-                    name,
-                    "%s is ignored. Did you mean incumbent.%s?%s"
-                            .formatted(name, baseName, SettingNames.caution(name)));
+            var hint = "%s is ignored. Did you mean incumbent.%s?".formatted(name, baseName);
+            report(entry, name, /* fatal= */ false, hint + SettingNames.caution(name));
         }
     }
 
@@ -148,7 +149,7 @@ final class ConfigFileCheck {
     }
 
     private static String describeSyntax(Entry entry) {
-        var line = EditorArtifacts.withoutByteOrderMark(entry.lines().getFirst());
+        var line = TextFile.withoutByteOrderMark(entry.lines().getFirst());
         return line.split("=", 2)[0]
                 .chars()
                 .filter(character -> character > '~' && (TextFile.isInvisible(character) || character == '\uFFFD'))
@@ -173,15 +174,14 @@ final class ConfigFileCheck {
         if (entry.value().contains("\uFFFD")) {
             error(entry, key, "the value of " + key + " is not valid UTF-8. Save the file as UTF-8.");
         } else if (file.dotEnv()) {
-            describeRemark(entry.remark())
-                    .ifPresent(cause ->
-                            report(entry, key, entry.remark() == Remark.INVALID, "the value of " + key + cause));
+            boolean fatal = entry.remark() == Remark.INVALID;
+            describeRemark(entry.remark()).ifPresent(cause -> reportValue(entry, fatal, cause));
         } else if (SettingNames.isSecret(key)) {
             checkSecret(entry);
         } else if (!SettingNames.isLiteral(key)) {
             // A Quarkus setting may contain quotes or '#' on purpose, so only an Incumbent setting is rejected.
             boolean fatal = SettingNames.isKey(key) || SettingNames.isVariable(key);
-            describeDecoration(entry).ifPresent(cause -> report(entry, key, fatal, "the value of " + key + cause));
+            describeDecoration(entry).ifPresent(cause -> reportValue(entry, fatal, cause));
         }
     }
 
@@ -191,7 +191,7 @@ final class ConfigFileCheck {
                 ? Optional.of(" refers to a variable that is not set, so the reference itself is the secret, which"
                         + " anyone can guess. Set the variable.")
                 : describeDecoration(entry);
-        problem.ifPresent(cause -> warn(entry, entry.key(), "the value of " + entry.key() + cause));
+        problem.ifPresent(cause -> reportValue(entry, /* fatal= */ false, cause));
     }
 
     private boolean refersToUnsetVariable(String value) {
@@ -232,11 +232,11 @@ final class ConfigFileCheck {
     }
 
     private void error(Entry entry, String name, String cause) {
-        report(entry, name, true, cause);
+        report(entry, name, /* fatal= */ true, cause);
     }
 
-    private void warn(Entry entry, String name, String cause) {
-        report(entry, name, false, cause);
+    private void reportValue(Entry entry, boolean fatal, String cause) {
+        report(entry, entry.key(), fatal, "the value of " + entry.key() + cause);
     }
 
     private void report(Entry entry, String name, boolean fatal, String cause) {

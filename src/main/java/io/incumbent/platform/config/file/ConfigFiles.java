@@ -21,7 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -83,11 +85,11 @@ public final class ConfigFiles {
      * @throws ConfigurationException if a line that may set this key is invalid
      */
     public Optional<String> setting(String key) {
-        var names = Stream.of(key, "", LOCATIONS, "quarkus.profile")
+        var names = Stream.of(key, Problem.ANY_SETTING, LOCATIONS, "quarkus.profile")
                 .map(SettingNames::toVariable)
                 .toList();
         requireNoneFatal(problemsInLoadedFiles()
-                .filter(problem -> names.contains(SettingNames.toVariable(SettingNames.baseName(problem.name()))))
+                .filter(problem -> names.contains(SettingNames.toBaseVariable(problem.name())))
                 .toList());
         return config.getOptionalValue(key, String.class);
     }
@@ -106,7 +108,8 @@ public final class ConfigFiles {
         var problems = new ArrayList<>(problemsInLoadedFiles().toList());
         for (var location : locations()) {
             if (!Files.exists(location)) {
-                problems.add(new Problem(LOCATIONS, false, location + " in " + LOCATIONS + " does not exist."));
+                problems.add(
+                        new Problem(LOCATIONS, /* fatal= */ false, location + " in " + LOCATIONS + " does not exist."));
             }
         }
         problems.addAll(problemsInUnreadFiles(_ -> true));
@@ -117,8 +120,7 @@ public final class ConfigFiles {
     /** Throws a {@link ConfigurationException} if one of the keys is set only in a file that is not read. */
     public void requireNotIgnored(List<String> keys) {
         var variables = keys.stream().map(SettingNames::toVariable).toList();
-        requireNoneFatal(problemsInUnreadFiles(
-                name -> variables.contains(SettingNames.toVariable(SettingNames.baseName(name)))));
+        requireNoneFatal(problemsInUnreadFiles(name -> variables.contains(SettingNames.toBaseVariable(name))));
     }
 
     private List<Problem> problemsInUnreadFiles(Predicate<String> isRelevant) {
@@ -164,27 +166,27 @@ public final class ConfigFiles {
                 .filter(setting -> isRelevant.test(setting.name()))
                 .filter(setting -> !environment.containsKey(setting.name()))
                 .toList();
+        if (settings.isEmpty()) {
+            return Optional.empty();
+        }
         var missing =
-                settings.stream().filter(setting -> !isSet(setting.name())).findFirst();
-        return missing.or(() -> settings.stream().findFirst())
-                .map(setting -> new Problem(
-                        setting.name(),
-                        missing.isPresent(),
-                        ("%s, line %d: %s is ignored, because Incumbent does not read this file. Write the settings as"
-                                        + " key=value lines in config/application.properties, or in a .properties"
-                                        + " file that is specified with --config or listed in %s.")
-                                .formatted(file, setting.lineNumber(), setting.name(), LOCATIONS)));
+                settings.stream().filter(candidate -> !isSet(candidate.name())).findFirst();
+        var setting = missing.orElse(settings.getFirst());
+        var message = ("%s, line %d: %s is ignored, because Incumbent does not read this file. Write the settings as"
+                        + " key=value lines in config/application.properties, or in a .properties"
+                        + " file that is specified with --config or listed in %s.")
+                .formatted(file, setting.lineNumber(), setting.name(), LOCATIONS);
+        return Optional.of(new Problem(setting.name(), missing.isPresent(), message));
     }
 
     private boolean isSet(String name) {
-        var variable = SettingNames.toVariable(SettingNames.baseName(name));
+        var variable = SettingNames.toBaseVariable(name);
         var keys = loaded.values().stream()
                 .flatMap(file -> file.entries().stream())
                 .map(ConfigFile.Entry::key);
         return Stream.of(keys, environment.keySet().stream(), System.getProperties().stringPropertyNames().stream())
                 .flatMap(names -> names)
-                .anyMatch(key ->
-                        SettingNames.toVariable(SettingNames.baseName(key)).equals(variable));
+                .anyMatch(key -> SettingNames.toBaseVariable(key).equals(variable));
     }
 
     private boolean isLoaded(Path file) {
@@ -213,19 +215,28 @@ public final class ConfigFiles {
     }
 
     private Stream<Problem> problemsInLoadedFiles() {
-        // Only a .env file can refer to a variable without braces.
-        var fromFiles = loaded.values().stream().flatMap(file -> file.entries().stream()
-                .filter(entry -> !file.dotEnv() || SettingNames.hasKnownPrefix(entry.key()))
-                .flatMap(entry -> entry.lines().stream())
-                .flatMap(line ->
-                        (file.dotEnv() ? VARIABLE : EXPRESSION).matcher(line).results()));
-        var referenced = Stream.concat(fromFiles, environment.values().stream().flatMap(value -> EXPRESSION
-                        .matcher(value)
-                        .results()))
-                .map(match -> SettingNames.toVariable(match.group(1)))
-                .collect(Collectors.toSet());
+        var referenced = referencedVariables();
         return loaded.values().stream()
                 .flatMap(file -> ConfigFileCheck.findProblems(file, referenced, environment, this::isSet).stream());
+    }
+
+    /** Returns the names that the files and the environment use in expressions, in environment variable form. */
+    private Set<String> referencedVariables() {
+        var references = new ArrayList<MatchResult>();
+        for (var file : loaded.values()) {
+            var syntax = file.dotEnv() ? VARIABLE : EXPRESSION; // Only a .env file can omit the braces.
+            for (var entry : file.entries()) {
+                if (!file.dotEnv() || SettingNames.hasKnownPrefix(entry.key())) {
+                    entry.lines().forEach(line -> syntax.matcher(line).results().forEach(references::add));
+                }
+            }
+        }
+        environment
+                .values()
+                .forEach(value -> EXPRESSION.matcher(value).results().forEach(references::add));
+        return references.stream()
+                .map(match -> SettingNames.toVariable(match.group(1)))
+                .collect(Collectors.toSet());
     }
 
     private static void requireNoneFatal(List<Problem> problems) {

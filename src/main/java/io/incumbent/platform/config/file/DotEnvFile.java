@@ -22,7 +22,8 @@ final class DotEnvFile {
     /** A comment, so that the file stays valid for other readers, such as systemd. */
     static final String DIRECTIVE = "# syntax=compose";
 
-    private static final Pattern SETTING_LINE = Pattern.compile("\\s*(export\\s+)?([\\w.-]+)\\s*[=:]\\s*(.*)");
+    private static final Pattern SETTING_LINE =
+            Pattern.compile("\\s*(?<export>export\\s+)?(?<name>[\\w.-]+)\\s*[=:]\\s*(?<value>.*)");
     private static final Pattern QUOTED_OR_COMMENTED = Pattern.compile("([\"']).*\\1\\s*|.* #.*");
     private static final Pattern NO_VALUE = Pattern.compile("\\h*(#.*|(export\\h+)?[\\w.-]*\\h*)");
 
@@ -35,7 +36,8 @@ final class DotEnvFile {
     private DotEnvFile() {}
 
     static List<Entry> parse(List<String> lines, Map<String, String> environment) {
-        boolean forCompose = lines.stream().anyMatch(line -> requiresCompose(line, environment));
+        boolean forCompose =
+                lines.stream().anyMatch(line -> line.strip().equals(DIRECTIVE) || wasRejected(line, environment));
         var variables = new HashMap<String, String>();
         var entries = new ArrayList<Entry>();
         for (int start = 0; start < lines.size(); ) {
@@ -45,24 +47,30 @@ final class DotEnvFile {
             var entry = forCompose
                     ? composeEntry(start + 1, rest, assignment)
                     : compatibleEntry(start + 1, rest, assignment);
-            entry.ifPresent(entries::add);
-            entry.ifPresent(found -> variables.put(found.key(), found.value()));
-            start += entry.map(found -> found.lines().size()).orElse(1);
+            if (entry.isEmpty()) {
+                start++;
+                continue;
+            }
+            entries.add(entry.get());
+            variables.put(entry.get().key(), entry.get().value());
+            start += entry.get().lines().size();
         }
         return entries;
     }
 
-    /** Earlier versions did not check a line whose variable is also set in the environment. */
-    private static boolean requiresCompose(String line, Map<String, String> environment) {
+    /** Returns whether earlier versions rejected the line. They did not check a variable that the environment sets. */
+    private static boolean wasRejected(String line, Map<String, String> environment) {
         var setting = SETTING_LINE.matcher(line);
-        if (!setting.matches() || environment.containsKey(setting.group(2))) {
-            return line.strip().equals(DIRECTIVE);
+        if (!setting.matches()) {
+            return false;
         }
-        var name = setting.group(2);
-        return (SettingNames.isKey(name) || SettingNames.isVariable(name))
-                && (setting.group(1) != null
-                        || (!SettingNames.isLiteral(name)
-                                && QUOTED_OR_COMMENTED.matcher(setting.group(3)).matches()));
+        var name = setting.group("name");
+        if (environment.containsKey(name) || !(SettingNames.isKey(name) || SettingNames.isVariable(name))) {
+            return false;
+        }
+        boolean isDecorated =
+                QUOTED_OR_COMMENTED.matcher(setting.group("value")).matches();
+        return setting.group("export") != null || (isDecorated && !SettingNames.isLiteral(name));
     }
 
     private static Optional<Entry> composeEntry(int lineNumber, List<String> rest, Optional<Assignment> assignment) {
@@ -81,10 +89,9 @@ final class DotEnvFile {
     private static Optional<Entry> compatibleEntry(int lineNumber, List<String> rest, Optional<Assignment> assignment) {
         try {
             var property = ConfigFile.parseProperty(lineNumber, rest);
-            if (property.isEmpty()
-                    || assignment
-                            .filter(found -> supersedes(found, property.get()))
-                            .isEmpty()) {
+            boolean useCompose =
+                    property.isPresent() && assignment.isPresent() && supersedes(assignment.get(), property.get());
+            if (!useCompose) {
                 return property.map(entry -> entry.withRemark(Remark.EARLIER_MEANING));
             }
         } catch (IllegalArgumentException _) {
@@ -98,10 +105,8 @@ final class DotEnvFile {
         if (!assignment.name().equals(property.key()) || assignment.value().equals(property.value())) {
             return true;
         }
-        var text = assignment.text();
+        var onlyReferences = SettingNames.isLiteral(assignment.name()) ? BRACED_REFERENCES : REFERENCES;
         return !assignment.usesUnsetVariable()
-                && (SettingNames.isLiteral(assignment.name())
-                        ? BRACED_REFERENCES.matcher(text).matches()
-                        : REFERENCES.matcher(text).matches());
+                && onlyReferences.matcher(assignment.text()).matches();
     }
 }

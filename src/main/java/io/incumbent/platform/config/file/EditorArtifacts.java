@@ -21,8 +21,6 @@ public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
     /** Runs directly on the sources, so that profiles, aliases and expressions all see the corrected keys. */
     private static final int PRIORITY = 100;
 
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
     @Override
     public ConfigSourceInterceptor getInterceptor(ConfigSourceInterceptorContext context) {
         return new Interceptor();
@@ -33,16 +31,12 @@ public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
         return OptionalInt.of(PRIORITY);
     }
 
-    static String withoutByteOrderMark(String key) {
-        return key.startsWith(BYTE_ORDER_MARK) ? key.substring(1) : key;
-    }
-
     private static final class Interceptor implements ConfigSourceInterceptor {
 
         @Override
         public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
             var value = context.proceed(name);
-            var marked = context.proceed(BYTE_ORDER_MARK + name);
+            var marked = context.proceed(TextFile.BYTE_ORDER_MARK + name);
             if (marked != null
                     && isFromFile(marked)
                     && (value == null || marked.getSourceOrdinal() > value.getSourceOrdinal())) {
@@ -52,14 +46,18 @@ public final class EditorArtifacts implements ConfigSourceInterceptorFactory {
                 return value;
             }
             var text = value.getValue();
-            var stripped = isFromFile(value) ? TextFile.strip(text) : text.endsWith("\r") ? text.stripTrailing() : text;
+            var stripped = isFromFile(value) ? TextFile.strip(text) : stripWindowsLineEnd(text);
             return stripped.equals(text) || SettingNames.isLiteral(name) ? value : value.withValue(stripped);
+        }
+
+        private static String stripWindowsLineEnd(String text) {
+            return text.endsWith("\r") ? text.stripTrailing() : text;
         }
 
         @Override
         public Iterator<String> iterateNames(ConfigSourceInterceptorContext context) {
             var names = new LinkedHashSet<String>();
-            context.iterateNames().forEachRemaining(name -> names.add(withoutByteOrderMark(name)));
+            context.iterateNames().forEachRemaining(name -> names.add(TextFile.withoutByteOrderMark(name)));
             names.remove("");
             return names.iterator();
         }
