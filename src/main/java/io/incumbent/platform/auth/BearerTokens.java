@@ -79,13 +79,12 @@ public record BearerTokens(List<byte[]> hashes) {
     }
 
     private static byte[] validateAndEncode(String name, String token) {
-        if (!VALID_TOKEN.matcher(token).matches()) {
-            throw new ConfigurationException(name + ": "
-                    + (VALID_TOKEN.matcher(token.strip()).matches()
-                            ? "remove the leading or trailing whitespace"
-                            : tokenRequirements()));
+        if (VALID_TOKEN.matcher(token).matches()) {
+            return token.getBytes(UTF_8);
         }
-        return token.getBytes(UTF_8);
+        boolean isPadded = VALID_TOKEN.matcher(token.strip()).matches();
+        var advice = isPadded ? "remove the leading or trailing whitespace" : tokenRequirements();
+        throw new ConfigurationException(name + ": " + advice);
     }
 
     public static String tokenRequirements() {

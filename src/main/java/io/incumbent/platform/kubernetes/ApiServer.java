@@ -11,6 +11,7 @@ import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.network.ServerAddress;
 import io.incumbent.platform.network.UnderscoreHostTls;
+import io.incumbent.platform.time.Backoff;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -176,7 +177,7 @@ public final class ApiServer {
             return result;
         } catch (TimeoutException e) {
             var waited = timeout;
-            timeout = timeout.multipliedBy(2).compareTo(MAX_TIMEOUT) < 0 ? timeout.multipliedBy(2) : MAX_TIMEOUT;
+            timeout = Backoff.doubled(timeout, 1, MAX_TIMEOUT);
             throw handleNoResponse(verb, resource, "timed out after " + DurationText.of(waited), e);
         } catch (ExecutionException e) {
             throw handleNoResponse(verb, resource, "", e);

@@ -29,8 +29,8 @@ public final class DurationText {
             return duration.toMillis() + " ms";
         }
         int tenths = duration.toMillisPart() / 100;
-        return duration.toSeconds() + (tenths > 0 && duration.compareTo(FRACTION_THRESHOLD) < 0 ? "." + tenths : "")
-                + " s";
+        boolean showsTenths = tenths > 0 && duration.compareTo(FRACTION_THRESHOLD) < 0;
+        return duration.toSeconds() + (showsTenths ? "." + tenths : "") + " s";
     }
 
     /** Keeps one decimal below a minute, so that a failover time such as 10.5 s is not rounded down. */

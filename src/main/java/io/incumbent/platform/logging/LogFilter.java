@@ -94,11 +94,7 @@ public final class LogFilter implements Filter {
     private final Map<String, Occurrence> occurrences = new ConcurrentHashMap<>();
     private final boolean jsonEnabled;
 
-    /**
-     * Creates the filter.
-     *
-     * @param jsonEnabled whether the console writes JSON, which is the only format that shows fields separately
-     */
+    /** @param jsonEnabled whether the console writes JSON, which is the only format that shows fields separately */
     public LogFilter(@ConfigProperty(name = "quarkus.log.console.json.enabled") boolean jsonEnabled) {
         this.jsonEnabled = jsonEnabled;
     }
@@ -135,10 +131,13 @@ public final class LogFilter implements Filter {
                 && DISCARDED_CONNECTION.matcher(text(record)).matches()) {
             return false;
         }
-        return DROPPED_CATEGORIES.stream().noneMatch(category::startsWith)
-                && (DEDUPLICATED_CATEGORIES.stream().noneMatch(category::startsWith) || deduplicate(record));
+        if (DROPPED_CATEGORIES.stream().anyMatch(category::startsWith)) {
+            return false;
+        }
+        return DEDUPLICATED_CATEGORIES.stream().noneMatch(category::startsWith) || deduplicate(record);
     }
 
+    /** Returns whether this is the first record with its text. Its stack trace is replaced with a summary. */
     private boolean deduplicate(LogRecord record) {
         var thrown = Optional.ofNullable(record.getThrown());
         var text = text(record) + thrown.map(error -> ": " + error).orElse("");

@@ -24,11 +24,7 @@ public final class LogRateLimiter {
      */
     private record Window(long startedAt, int previouslySuppressed, int suppressed) {}
 
-    /**
-     * Creates a limit.
-     *
-     * @param clock a monotonic clock, in nanoseconds
-     */
+    /** @param clock a monotonic clock, in nanoseconds */
     public LogRateLimiter(Duration interval, LongSupplier clock) {
         this.intervalNanos = interval.toNanos();
         this.clock = clock;
@@ -43,7 +39,7 @@ public final class LogRateLimiter {
      * Like {@link #shouldLog}, but returns the number of messages suppressed since the last allowed one, or empty if
      * this message is suppressed too.
      */
-    OptionalInt tryAcquire(String kind) {
+    public OptionalInt tryAcquire(String kind) {
         long now = clock.getAsLong();
         var window = windows.compute(kind, (_, current) -> {
             if (current == null) {

@@ -59,11 +59,7 @@ final class LogRecordSanitizer {
 
         private final String text;
 
-        /**
-         * Copies a throwable.
-         *
-         * @param maxDepth how many levels of causes to copy, since the chain may be circular
-         */
+        /** @param maxDepth how many levels of causes to copy, since the chain may be circular */
         SanitizedThrowable(Throwable error, int maxDepth) {
             super(
                     sanitize(Causes.message(error)),

@@ -152,18 +152,21 @@ public final class OutageLog {
         if (log.isDebugEnabled()) {
             log.debug("consecutive failures: " + consecutiveFailures, cause);
         }
-        if (now.isBefore(failingSince.plus(minOutageDuration))) {
-            return consecutiveFailures;
+        if (!now.isBefore(failingSince.plus(minOutageDuration))) {
+            reportOutage(kind, cause, now);
         }
+        return consecutiveFailures;
+    }
+
+    private void reportOutage(FailureKind kind, Throwable cause, Instant now) {
         var code = (rejectionKind == null ? kind : rejectionKind).code();
         status = new Status(false, failingSince, Optional.of(code), Optional.of(new LastError(code, now)));
-        boolean isNewKind = !loggedKinds.contains(kind)
+        boolean addsInformation = !loggedKinds.contains(kind)
                 && (kind.hasSpecificCause() || loggedKinds.stream().noneMatch(FailureKind::hasSpecificCause));
-        if (isNewKind && tryAcquireLogPermit(kind, now)) {
+        if (addsInformation && tryAcquireLogPermit(kind, now)) {
             loggedKinds.add(kind);
             log.warn(failureMessage.apply(cause));
         }
-        return consecutiveFailures;
     }
 
     private boolean tryAcquireLogPermit(Object key, Instant now) {
@@ -175,12 +178,10 @@ public final class OutageLog {
         return allowed;
     }
 
-    /** Records a success. */
     public void recordSuccess() {
         recordSuccess(ANY_OPERATION);
     }
 
-    /** Records that an operation succeeded. */
     public void recordSuccess(String operation) {
         if (!healthy) {
             endOutageIfRecovered(operation);

@@ -20,7 +20,7 @@ final class OutputQueue {
 
     private static final int CAPACITY = 2048;
 
-    /** Short waits are counted instead of measuring the time, so that a pause of the process does not use it up. */
+    /** The time limit is counted in waits of this length. A pause of the process then costs only one of them. */
     private static final Duration WAIT_STEP = Duration.ofMillis(50);
 
     private static final AtomicLong DROPPED_COUNT = new AtomicLong();

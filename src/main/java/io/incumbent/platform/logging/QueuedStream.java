@@ -55,7 +55,10 @@ final class QueuedStream extends PrintStream {
         flush();
     }
 
-    /** The print methods hold this stream's monitor, so blocking in one of them would also block other threads. */
+    /**
+     * Returns whether the caller may write directly, which only the log's writer thread may do. Even that thread must
+     * not block inside a print method, which holds this stream's monitor and would therefore block other threads.
+     */
     private boolean mayBlock() {
         return logQueue.isWriterThread() && !Thread.holdsLock(this);
     }

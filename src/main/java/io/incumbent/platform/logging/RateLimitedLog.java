@@ -16,11 +16,7 @@ public final class RateLimitedLog {
     private final Log log;
     private final LogRateLimiter limit;
 
-    /**
-     * Creates a rate-limited log.
-     *
-     * @param clock a monotonic clock, in nanoseconds
-     */
+    /** @param clock a monotonic clock, in nanoseconds */
     public RateLimitedLog(Log log, LongSupplier clock) {
         this.log = log;
         this.limit = new LogRateLimiter(INTERVAL, clock);

@@ -31,7 +31,11 @@ public final class UrlCredentials {
 
     /** Matches a well-formed URL up to a common parameter. Any later {@code @} belongs to a parameter. */
     private static final Pattern UP_TO_PARAMETER = Pattern.compile(
-            "(?s)(?:.*?@)??(?:(?:[\\w.~-]++|\\[[^]]*+])(?::\\d++)?,?)*+(?:/[^@?]*+)?\\?(?:[^@]*?&)??" + PARAMETER);
+            "(?s)(?:.*?@)??" // User information
+                    + "(?:(?:[\\w.~-]++|\\[[^]]*+])(?::\\d++)?,?)*+" // Hosts and ports
+                    + "(?:/[^@?]*+)?" // Path
+                    + "\\?(?:[^@]*?&)??" // Other parameters
+                    + PARAMETER);
 
     private static final Pattern PASSWORD_VALUE =
             Pattern.compile("(?s)(?<=(?i:password)=).*?(?=&" + PARAMETER + "|\\z)");
@@ -63,7 +67,7 @@ public final class UrlCredentials {
         return redacted.toString();
     }
 
-    /** Returns the passwords, and what remains of them if a parser takes a special character for syntax. */
+    /** Returns each password, and the variants that a parser sees if it takes a special character for syntax. */
     static Stream<String> passwords(String urls) {
         var inUserInfo = find(urls).stream()
                 .flatMap(range -> Stream.of(range, withRestOfQuery(urls, range)))
@@ -83,7 +87,7 @@ public final class UrlCredentials {
         return mayEndInQuery ? new Range(range.start(), urls.length()) : range;
     }
 
-    /** Returns disjoint ranges, in order. */
+    /** Returns the ranges that contain credentials. They are disjoint and in order. */
     private static List<Range> find(String urls) {
         var ranges = new ArrayList<Range>();
         var separator = LIST_SEPARATOR.matcher(urls);
@@ -107,6 +111,7 @@ public final class UrlCredentials {
             if (password.start() > at) {
                 ranges.add(new Range(password.start(), password.end()));
             } else if (password.end() > at) {
+                // The @ is inside this password, so extend the range of the user information over the password.
                 ranges.set(ranges.size() - 1, new Range(start, password.end()));
             }
         }

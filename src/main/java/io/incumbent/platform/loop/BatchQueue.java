@@ -36,8 +36,6 @@ public final class BatchQueue<T> {
     private final Executor executor;
 
     /**
-     * Creates an empty queue.
-     *
      * @param name the name of the worker loops
      * @param workerCount the maximum number of batches in progress
      * @param handler processes one batch, and is responsible for its items if processing fails
@@ -68,7 +66,8 @@ public final class BatchQueue<T> {
 
     private void startWorkerIfNeeded() {
         boolean allIdle = idleWorkers.size() == workerCount;
-        boolean shouldStart = allIdle ? !queue.isEmpty() : !idleWorkers.isEmpty() && queue.size() >= maxBatchSize;
+        boolean hasFullBatch = queue.size() >= maxBatchSize;
+        boolean shouldStart = allIdle ? !queue.isEmpty() : hasFullBatch && !idleWorkers.isEmpty();
         if (shouldStart) {
             var worker = idleWorkers.element();
             // Starting the worker throws if no thread can be created, in which case the worker must remain idle.

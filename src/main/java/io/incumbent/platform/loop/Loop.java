@@ -51,11 +51,7 @@ public final class Loop {
     private Optional<Deadline> progressDeadline = Optional.empty();
     private int consecutiveFailures;
 
-    /**
-     * Creates an idle loop.
-     *
-     * @param exitProcess terminates the process with the given reason
-     */
+    /** @param exitProcess terminates the process with the given reason */
     Loop(String name, Work work, Ticker ticker, Counter failures, Backoff backoff, Consumer<String> exitProcess) {
         this.name = name;
         this.work = work;
@@ -93,8 +89,8 @@ public final class Loop {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            // Also catches errors thrown by onFailure, such as running out of memory while logging.
         } catch (Throwable e) {
+            // The condition failed, or onFailure did, for example by running out of memory while logging.
             exitProcess.accept("the " + name + " loop was terminated by " + e);
         }
         markIdle();
@@ -136,7 +132,8 @@ public final class Loop {
         if (logLimit.shouldLog(name)) {
             LOG.error(LogMessage.of("loop iteration failed; continuing").with("loop", name), error);
         }
-        if (consecutiveFailures >= MAX_CONSECUTIVE_FAILURES && (work == Work.NO_IO || error instanceof Error)) {
+        boolean restartMayHelp = work == Work.NO_IO || error instanceof Error;
+        if (consecutiveFailures >= MAX_CONSECUTIVE_FAILURES && restartMayHelp) {
             exitProcess.accept("every iteration of the " + name + " loop is failing, most recently with " + error);
         }
         Thread.sleep(backoff.delayAfter(consecutiveFailures));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Reads the memory limit of this process's container or systemd unit. */
@@ -22,12 +23,16 @@ public final class CgroupMemory {
         return lines(membership)
                 .filter(line -> line.startsWith(UNIFIED_PREFIX))
                 .map(line -> root.resolve(line.substring(UNIFIED_PREFIX.length())))
-                .flatMap(own -> Stream.iterate(own, group -> group.startsWith(root), group -> group.resolve("..")
-                        .normalize()))
+                .flatMap(own -> withAncestors(own, root))
                 .flatMap(group -> lines(group.resolve("memory.max")))
                 .filter(line -> line.matches("\\d{1,18}"))
                 .mapToLong(Long::parseLong)
                 .min();
+    }
+
+    private static Stream<Path> withAncestors(Path own, Path root) {
+        UnaryOperator<Path> parent = group -> group.resolve("..").normalize();
+        return Stream.iterate(own, group -> group.startsWith(root), parent);
     }
 
     private static Stream<String> lines(Path file) {

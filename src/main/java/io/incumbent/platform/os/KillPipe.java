@@ -14,10 +14,10 @@ public final class KillPipe {
     private static final int F_SETPIPE_SZ = 1031;
     private static final int O_ASYNC = 0x2000;
 
-    private final int[] ends;
+    private final Pipe pipe;
 
-    private KillPipe(int[] ends) {
-        this.ends = ends;
+    private KillPipe(Pipe pipe) {
+        this.pipe = pipe;
     }
 
     /**
@@ -26,31 +26,28 @@ public final class KillPipe {
      * @throws SystemCallException if the pipe cannot be set up, for example because the group no longer exists
      */
     public static KillPipe open(int group) {
-        var ends = Pipe.open();
-        var pipe = new KillPipe(new int[] {ends.readEnd(), ends.writeEnd()});
+        var pipe = Pipe.open();
+        var killPipe = new KillPipe(pipe);
         // Pipe buffers count against a per-user quota, so request the smallest one. The pipe works with any size.
-        var _ = Libc.FCNTL.call(pipe.ends[0], F_SETPIPE_SZ, 1);
+        var _ = Libc.FCNTL.call(pipe.readEnd(), F_SETPIPE_SZ, 1);
         try {
-            for (int end : pipe.ends) { // Either end may be closed first.
+            for (int end : new int[] {pipe.readEnd(), pipe.writeEnd()}) { // Either end may be closed first.
                 Libc.FCNTL.require("set the owner of a pipe", end, F_SETOWN, -group);
                 Libc.FCNTL.require("set the signal of a pipe", end, F_SETSIG, Kernel.SIGKILL);
                 Libc.FCNTL.require("enable signals on a pipe", end, F_SETFL, O_ASYNC);
             }
-            return pipe;
+            return killPipe;
         } catch (SystemCallException e) {
-            pipe.close();
+            killPipe.close();
             throw e;
         }
     }
 
     /** Disarms the pipe and closes it. */
     public void close() {
-        // Neither call can fail on an open descriptor of a pipe.
-        for (int end : ends) {
-            var _ = Libc.FCNTL.call(end, F_SETFL, 0);
-        }
-        for (int end : ends) {
-            var _ = Libc.CLOSE.call(end);
-        }
+        // These calls cannot fail on the open descriptors of a pipe.
+        var _ = Libc.FCNTL.call(pipe.readEnd(), F_SETFL, 0);
+        var _ = Libc.FCNTL.call(pipe.writeEnd(), F_SETFL, 0);
+        pipe.close();
     }
 }

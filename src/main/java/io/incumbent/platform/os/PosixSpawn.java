@@ -2,6 +2,7 @@ package io.incumbent.platform.os;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
@@ -48,15 +49,17 @@ public record PosixSpawn(
             long actions = fileActions(arena);
             long attributes = attributes(arena);
             long path = Libc.cString(arena, file);
-            long argv = cStringArray(arena, List.of(), arguments);
-            long envp = cStringArray(arena, List.of(), environment);
+            long argv = cStringArray(arena, arguments);
+            long envp = cStringArray(arena, environment);
             if (!allowed.getAsBoolean()) {
                 return OptionalInt.empty();
             }
             int error = Libc.POSIX_SPAWN.call(pid.address(), path, actions, attributes, argv, envp);
             if (error == ENOEXEC) {
                 path = Libc.cString(arena, "/bin/sh");
-                argv = cStringArray(arena, List.of("sh", file), arguments.subList(1, arguments.size()));
+                var shellArguments = new ArrayList<>(List.of("sh", file));
+                shellArguments.addAll(arguments.subList(1, arguments.size()));
+                argv = cStringArray(arena, shellArguments);
                 if (!allowed.getAsBoolean()) {
                     return OptionalInt.empty();
                 }
@@ -95,14 +98,11 @@ public record PosixSpawn(
         return set.address();
     }
 
-    private static long cStringArray(Arena arena, List<String> prefix, List<String> strings) {
+    private static long cStringArray(Arena arena, List<String> strings) {
         // The extra element is the NULL terminator.
-        var addresses = arena.allocate(ValueLayout.JAVA_LONG, prefix.size() + strings.size() + 1L);
-        int index = 0;
-        for (var list : List.of(prefix, strings)) {
-            for (var string : list) {
-                addresses.setAtIndex(ValueLayout.JAVA_LONG, index++, Libc.cString(arena, string));
-            }
+        var addresses = arena.allocate(ValueLayout.JAVA_LONG, strings.size() + 1L);
+        for (int i = 0; i < strings.size(); i++) {
+            addresses.setAtIndex(ValueLayout.JAVA_LONG, i, Libc.cString(arena, strings.get(i)));
         }
         return addresses.address();
     }

@@ -26,7 +26,10 @@ public final class ProcessTitle {
         try (var memory = new RandomAccessFile("/proc/self/mem", "rw")) {
             var stat = Files.readString(Path.of("/proc/self/stat"), StandardCharsets.ISO_8859_1);
             var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-            long start = (fields.length > ARG_END ? Long.parseLong(fields[ARG_END]) : 0) - expected.length;
+            if (fields.length <= ARG_END) {
+                return;
+            }
+            long start = Long.parseLong(fields[ARG_END]) - expected.length;
             var actual = new byte[expected.length];
             memory.seek(start);
             memory.readFully(actual);

@@ -15,8 +15,6 @@ public final class HealthUrlProbe implements Probe {
     private final URI url;
 
     /**
-     * Creates a probe for the given URL.
-     *
      * @param timeout the time limit for the entire check
      * @throws ConfigurationException if the URL is not a valid HTTP or HTTPS URL
      */

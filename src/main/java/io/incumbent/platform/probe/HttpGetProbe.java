@@ -68,8 +68,8 @@ final class HttpGetProbe implements Probe {
         }
         // URI.resolve would drop the last segment of the path before a lone query.
         var reference = location.startsWith("?") ? from.getRawPath() + location : location;
-        return parseUrl(reference).map(from::resolve).filter(next -> hostOf(next)
-                .equals(hostOf(from)));
+        var next = parseUrl(reference).map(from::resolve);
+        return next.filter(url -> hostOf(url).equals(hostOf(from)));
     }
 
     private static Optional<String> hostOf(URI url) {
@@ -77,9 +77,10 @@ final class HttpGetProbe implements Probe {
     }
 
     static Optional<URI> parseUrl(String text) {
+        var escaped = UNESCAPED.matcher(text).replaceAll(match -> "%%%02X"
+                .formatted((int) match.group().charAt(0)));
         try {
-            return Optional.of(new URI(UNESCAPED.matcher(text).replaceAll(match -> "%%%02X"
-                    .formatted((int) match.group().charAt(0)))));
+            return Optional.of(new URI(escaped));
         } catch (URISyntaxException _) {
             return Optional.empty();
         }

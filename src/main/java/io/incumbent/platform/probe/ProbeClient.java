@@ -146,7 +146,7 @@ final class ProbeClient {
     }
 
     private <T> Future<T> onAnyAddress(ServerAddress server, Function<SocketAddress, Future<T>> attempt) {
-        return vertx.executeBlocking(() -> List.of(resolver.resolve(server.host())), false)
+        return vertx.executeBlocking(() -> List.of(resolver.resolve(server.host())), /* ordered= */ false)
                 .compose(addresses -> tryInTurn(addresses, server.port(), attempt));
     }
 

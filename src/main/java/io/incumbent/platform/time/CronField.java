@@ -48,14 +48,12 @@ record CronField(String name, int min, int max, List<String> names) {
         return new CronField("step", 1, max, List.of()).parseValue(text, 1);
     }
 
-    private static int parseNumber(String text) {
-        return text.matches("\\d{1,2}") ? Integer.parseInt(text) : INVALID;
-    }
-
+    /** Parses a number or a name whose value is from {@code from} to the maximum of the field. */
     private int parseValue(String text, int from) {
         var allowed = names.stream().skip(from - min).toList();
         int nameIndex = allowed.indexOf(text.toUpperCase(Locale.ROOT));
-        int value = nameIndex >= 0 ? from + nameIndex : parseNumber(text);
+        int number = text.matches("\\d{1,2}") ? Integer.parseInt(text) : INVALID;
+        int value = nameIndex >= 0 ? from + nameIndex : number;
         if (value < from || value > max) {
             var namesHint = allowed.isEmpty() ? "" : " or one of " + String.join(", ", allowed);
             throw new IllegalArgumentException(

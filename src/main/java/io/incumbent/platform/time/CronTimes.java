@@ -111,10 +111,9 @@ public record CronTimes(
         boolean dayOfMonthMatches = daysOfMonth.get(day.getDayOfMonth());
         // Sunday can be written as either 7 or 0.
         boolean dayOfWeekMatches = daysOfWeek.get(weekday) || daysOfWeek.get(weekday % 7);
-        return months.get(day.getMonthValue())
-                && (requiresBothDayFields
-                        ? dayOfMonthMatches && dayOfWeekMatches
-                        : dayOfMonthMatches || dayOfWeekMatches);
+        boolean dayMatches =
+                requiresBothDayFields ? dayOfMonthMatches && dayOfWeekMatches : dayOfMonthMatches || dayOfWeekMatches;
+        return months.get(day.getMonthValue()) && dayMatches;
     }
 
     private Stream<Instant> occurrencesOn(LocalDate day) {

@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
@@ -22,6 +23,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class KeyStores {
 
     private static final char[] NO_PASSWORD = new char[0];
+    private static final Map<String, String> SIGNATURE_ALGORITHMS =
+            Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
 
     private KeyStores() {}
 
@@ -65,15 +68,11 @@ final class KeyStores {
 
     /** Returns whether the certificate verifies a signature made with the key. */
     static boolean isPair(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
-        if (!List.of("RSA", "EC", "EdDSA").contains(key.getAlgorithm())) {
+        var algorithm = SIGNATURE_ALGORITHMS.get(key.getAlgorithm());
+        if (algorithm == null) {
             return true; // Only a key store can contain such a key. The handshake reveals a mismatch.
         }
-        var signature = Signature.getInstance(
-                switch (key.getAlgorithm()) {
-                    case "RSA" -> "SHA256withRSA";
-                    case "EC" -> "SHA256withECDSA";
-                    default -> "EdDSA";
-                });
+        var signature = Signature.getInstance(algorithm);
         signature.initSign(key);
         signature.update((byte) 0);
         var signed = signature.sign();

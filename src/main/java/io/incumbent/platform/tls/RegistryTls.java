@@ -42,11 +42,12 @@ public final class RegistryTls {
         var initial = cache.get();
         options.setTrustOptions(
                 TrustOptions.wrap(new CurrentTrust(() -> cache.get().trust())));
-        initial.key()
-                .map(first ->
-                        new ForwardingKeyManager(first, () -> cache.get().key().orElse(first)))
-                .map(KeyCertOptions::wrap)
-                .ifPresent(options::setKeyCertOptions);
+        if (initial.key().isPresent()) {
+            var first = initial.key().get();
+            var current =
+                    new ForwardingKeyManager(first, () -> cache.get().key().orElse(first));
+            options.setKeyCertOptions(KeyCertOptions.wrap(current));
+        }
     }
 
     private static List<Path> files(TlsBucketConfig config) {

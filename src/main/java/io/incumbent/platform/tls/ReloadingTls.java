@@ -1,6 +1,7 @@
 package io.incumbent.platform.tls;
 
 import java.io.IOException;
+import javax.net.ssl.X509ExtendedKeyManager;
 
 /** Follows the rotation of TLS files. If changed files are invalid, the previous certificates stay in use. */
 public final class ReloadingTls {
@@ -26,11 +27,11 @@ public final class ReloadingTls {
      * @throws IOException if the files have never been loaded successfully
      */
     public TlsMaterial live() throws IOException {
-        return new TlsMaterial(
-                new ForwardingTrustManager(() -> current().trustManager()),
-                current()
-                        .keyManager()
-                        .map(initial -> new ForwardingKeyManager(
-                                initial, () -> current().keyManager().orElse(initial))));
+        var trust = new ForwardingTrustManager(() -> current().trustManager());
+        return new TlsMaterial(trust, current().keyManager().map(this::liveKeyManager));
+    }
+
+    private X509ExtendedKeyManager liveKeyManager(X509ExtendedKeyManager initial) {
+        return new ForwardingKeyManager(initial, () -> current().keyManager().orElse(initial));
     }
 }

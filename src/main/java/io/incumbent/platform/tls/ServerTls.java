@@ -73,14 +73,13 @@ public class ServerTls {
         boolean inRegistry =
                 configuration.map(TlsConfiguration::getKeyStoreOptions).isPresent();
         var prefix = server + ".ssl.certificate";
-        if (!inRegistry && (name.isPresent() || !loadFiles(prefix, certificate))) {
-            return false;
+        boolean hasCertificate = inRegistry || (name.isEmpty() && loadFiles(prefix, certificate));
+        var reloadPeriod = certificate.reloadPeriod();
+        if (hasCertificate && reloadPeriod.isPresent()) {
+            ConfigRules.requireAtLeast(
+                    prefix + ".reload-period", reloadPeriod.get(), MIN_RELOAD_PERIOD, Duration.ofMinutes(1));
         }
-        certificate
-                .reloadPeriod()
-                .ifPresent(period -> ConfigRules.requireAtLeast(
-                        prefix + ".reload-period", period, MIN_RELOAD_PERIOD, Duration.ofMinutes(1)));
-        return true;
+        return hasCertificate;
     }
 
     @SuppressWarnings("deprecation") // Quarkus still reads key-store-key-password.

@@ -41,25 +41,20 @@ public record TlsFiles(TlsSettingNames names, Optional<Path> ca, Optional<Path> 
                         .formatted(plaintextUrl, String.join(" and ", unused)));
     }
 
-    /**
-     * Loads the files.
-     *
-     * @throws IOException if a file cannot be used. The message names the setting, the path, and the problem.
-     */
+    /** @throws IOException if a file cannot be used. The message names the setting, the path, and the problem. */
     public TlsMaterial load() throws IOException {
         if (certificate.isPresent() != key.isPresent()) {
             throw new IOException(
                     names.certificate() + " and " + names.key() + " must be set together. Set both or neither.");
         }
         try {
-            return new TlsMaterial(
-                    ca.isPresent()
-                            ? KeyStores.trustManager(
-                                    PemFile.read(names.ca(), ca.get()).certificates())
-                            : SystemCas.trustManager(),
-                    key.isPresent()
-                            ? Optional.of(loadKeyManager(certificate.orElseThrow(), key.get()))
-                            : Optional.empty());
+            var trust = ca.isPresent()
+                    ? KeyStores.trustManager(PemFile.read(names.ca(), ca.get()).certificates())
+                    : SystemCas.trustManager();
+            if (key.isEmpty()) {
+                return new TlsMaterial(trust, Optional.empty());
+            }
+            return new TlsMaterial(trust, Optional.of(loadKeyManager(certificate.orElseThrow(), key.get())));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot initialize TLS from " + paths() + ": " + e, e);
         }

@@ -138,10 +138,6 @@ public class ChannelListener {
         return subscription;
     }
 
-    boolean isConnected() {
-        return current != null;
-    }
-
     /**
      * Runs short work on the listener's connection, after waiting up to two seconds for it. Notifications are
      * delayed until the work has finished. A transaction that the work leaves open is rolled back.

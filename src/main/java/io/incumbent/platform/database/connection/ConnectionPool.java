@@ -63,11 +63,7 @@ public class ConnectionPool {
     private volatile boolean expectsTraffic = true;
     private final LogRateLimiter validationLimit = new LogRateLimiter(MIN_VALIDATION_INTERVAL, System::nanoTime);
 
-    /**
-     * Creates the pool.
-     *
-     * @throws ConfigurationException if the initial size exceeds the maximum size
-     */
+    /** @throws ConfigurationException if the initial size exceeds the maximum size */
     public ConnectionPool(AgroalDataSource pool, PoolConfig config, MeterRegistry registry) {
         this.pool = pool;
         var sizes = pool.getConfiguration().connectionPoolConfiguration();
@@ -130,17 +126,17 @@ public class ConnectionPool {
         var connection = borrow(maxWait.compareTo(acquisitionTimeout) < 0 ? maxWait : acquisitionTimeout);
         long startNanos = System.nanoTime();
         boolean broken = false;
-        boolean roleSuspect = false;
+        boolean roleMayBeDropped = false;
         try {
             return work.run(connection);
         } catch (SQLException | RuntimeException e) {
             var cause = e instanceof SQLException ? e : e.getCause();
             broken = cause instanceof SQLException failure && SqlStates.isConnectionLost(failure);
-            roleSuspect = cause instanceof SQLException failure && SqlStates.mayBeDroppedRole(failure);
+            roleMayBeDropped = cause instanceof SQLException failure && SqlStates.mayBeDroppedRole(failure);
             throw e;
         } finally {
             release(connection, broken, System.nanoTime() - startNanos);
-            if (broken || roleSuspect) {
+            if (broken || roleMayBeDropped) {
                 validateIdleConnections();
             }
         }
@@ -168,7 +164,7 @@ public class ConnectionPool {
      * connection.
      */
     private void validateIdleConnections() {
-        if (validationLimit.shouldLog("idle")) {
+        if (validationLimit.tryAcquire("idle").isPresent()) {
             pool.flush(FlushMode.INVALID);
         }
     }
@@ -184,7 +180,7 @@ public class ConnectionPool {
 
     private void acquirePermit(Duration maxWait, long startNanos) throws SQLException {
         try {
-            // Unlike the timed variant, tryAcquire() would barge ahead of waiting callers.
+            // Pass a timeout of zero, because tryAcquire() without a timeout would overtake waiting callers.
             if (permits.tryAcquire(0, TimeUnit.NANOSECONDS)) {
                 meters.recordImmediateAcquisition();
                 return;
@@ -223,7 +219,8 @@ public class ConnectionPool {
         try {
             rollBack(connection);
             var session = connection.unwrap(PGConnection.class);
-            if (session.getPrepareThreshold() != 0
+            boolean cachesPlans = session.getPrepareThreshold() != 0;
+            if (cachesPlans
                     && busyNanos.merge(session, elapsedNanos, Long::sum) > PLAN_CACHE_RESET_THRESHOLD.toNanos()) {
                 busyNanos.remove(session);
                 Sql.execute(connection, "DISCARD PLANS");

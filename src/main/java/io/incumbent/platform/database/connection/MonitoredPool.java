@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -81,7 +82,7 @@ public final class MonitoredPool {
         } catch (SQLException e) {
             // Agroal reports the same timeout for a slow server, so also check that all connections are in use.
             if (PostgresFailure.of(e) == PostgresFailure.NO_CONNECTION_IN_TIME && isFull()) {
-                exhaustedSince = Optional.ofNullable(exhaustedSince).orElseGet(Instant::now);
+                exhaustedSince = Objects.requireNonNullElseGet(exhaustedSince, Instant::now);
             }
             throw e;
         }

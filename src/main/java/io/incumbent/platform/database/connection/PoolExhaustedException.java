@@ -9,11 +9,7 @@ import java.time.Duration;
  */
 public final class PoolExhaustedException extends RuntimeException {
 
-    /**
-     * Creates the exception.
-     *
-     * @param waiting the number of other callers that are still waiting
-     */
+    /** @param waiting the number of other callers that are still waiting */
     public PoolExhaustedException(int size, Duration waited, int waiting) {
         super(("pool exhausted because all %d connections for this type of request were in"
                         + " use for %s (other callers waiting: %d)")

@@ -45,7 +45,10 @@ public class PoolSession implements AgroalPoolInterceptor {
                FOR KEY SHARE
             """);
 
-    /** A cheap test that includes other applications' commits. {@link ReplicationWaits} makes the exact one. */
+    /**
+     * Checks whether any commit on the server is overdue for a synchronous standby. This test is cheap, but it also
+     * finds the commits of other applications. If it finds one, {@link ReplicationWaits} makes an exact test.
+     */
     private static final SqlStatement INSPECT = SqlStatement.of("""
             SELECT pg_backend_pid() = :backend_pid AS direct,
                    EXISTS (SELECT FROM pg_stat_get_activity(NULL)

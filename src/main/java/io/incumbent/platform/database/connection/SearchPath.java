@@ -18,7 +18,7 @@ import org.postgresql.PGConnection;
  */
 public record SearchPath(Optional<String> schema) {
 
-    /** Detects a pooler in the same way as {@link PoolerCheck}. Its clients might share a named statement. */
+    /** Detects a pooler as {@link PoolerCheck} does. It is uncached, because named statements are unsafe there. */
     private static final SqlStatement SET_UNLESS_POOLED = SqlStatement.of("""
             SELECT CASE WHEN pg_backend_pid() = :backend_pid
                         THEN set_config('search_path', '"' || :schema || '"', false)

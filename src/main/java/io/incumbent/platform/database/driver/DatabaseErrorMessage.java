@@ -97,10 +97,10 @@ public final class DatabaseErrorMessage implements FailureMessage {
 
     /** Returns the URL of a failed login. Other errors, such as timeouts, do not show which URL was used. */
     private List<DataSourceUrl> urlsOf(Throwable error) {
-        return LoginDriver.failedUrl(error)
-                .flatMap(failed -> Stream.concat(urlsInService.stream(), Stream.of(setupUrl))
-                        .filter(url -> url.value().equals(failed))
-                        .findFirst())
+        var failedUrl = LoginDriver.failedUrl(error).orElse(null);
+        return Stream.concat(urlsInService.stream(), Stream.of(setupUrl))
+                .filter(url -> url.value().equals(failedUrl))
+                .findFirst()
                 .map(List::of)
                 .orElse(urlsInService);
     }
@@ -140,7 +140,7 @@ public final class DatabaseErrorMessage implements FailureMessage {
                         .collect(joining(",")));
     }
 
-    /** A URL that overrides the one of a single data source is not validated at startup. */
+    /** The URL may be invalid, because the override for a single data source is not validated at startup. */
     private static String jdbcUrl(DataSourceUrl url) {
         try {
             var jdbcUrl = PostgresUri.toJdbcUrl(url.value());

@@ -20,30 +20,35 @@ import org.postgresql.util.HostSpec;
  *
  * <p>Hosts are not tried concurrently, because a former primary that still accepts writes could respond first.
  */
-public final class HostOrder {
+final class HostOrder {
+
+    /** A host that has worked before and still responds is probably the primary, so it is tried first. */
+    private static final long FIRST = -1;
+
+    private static final long UNRANKED = 0;
 
     private final Set<HostSpec> everConnected = new HashSet<>();
 
-    /** Contains the hosts whose last login failed. Lower ranks come first, and all other hosts have rank 0. */
+    /** The hosts whose last login failed. Lower ranks come first, and the latest timeout has the highest rank. */
     private final Map<HostSpec, Long> ranks = new HashMap<>();
 
     private long timeouts;
 
-    public synchronized List<CandidateHost> sort(Iterable<CandidateHost> candidates) {
+    synchronized List<CandidateHost> sort(Iterable<CandidateHost> candidates) {
         var sorted = new ArrayList<CandidateHost>();
         candidates.forEach(sorted::add);
         // With targetServerType=preferPrimary, the candidates that accept any server must remain last.
         sorted.sort(Comparator.comparing((CandidateHost host) -> host.targetServerType == HostRequirement.any)
-                .thenComparingLong(host -> ranks.getOrDefault(host.hostSpec, 0L)));
+                .thenComparingLong(host -> ranks.getOrDefault(host.hostSpec, UNRANKED)));
         return sorted;
     }
 
-    public synchronized void onSuccess(HostSpec host) {
+    synchronized void onSuccess(HostSpec host) {
         everConnected.add(host);
         ranks.remove(host);
     }
 
-    public synchronized void onFailure(HostSpec host, SQLException error) {
+    synchronized void onFailure(HostSpec host, SQLException error) {
         boolean abandoned = Thread.currentThread().isInterrupted();
         if (abandoned && everConnected.contains(host) && !ranks.containsKey(host)) {
             return; // A caller that gives up is no reason to leave a working host.
@@ -52,7 +57,7 @@ public final class HostOrder {
             timeouts++;
             ranks.put(host, timeouts);
         } else {
-            ranks.put(host, everConnected.contains(host) ? -1L : 0L);
+            ranks.put(host, everConnected.contains(host) ? FIRST : UNRANKED);
         }
     }
 

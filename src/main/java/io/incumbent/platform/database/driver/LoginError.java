@@ -95,14 +95,13 @@ record LoginError(Pattern message, PostgresFailure kind, String advice) {
 
     /** Returns the known login failure that an error describes, if any. */
     static Optional<LoginError> find(Throwable error) {
-        return PostgresFailure.innermostSqlError(error)
-                // Other errors come from statements, and their messages can quote arbitrary data.
-                .filter(sqlError ->
-                        LOGIN_STATES.matcher(SqlStates.state(sqlError)).matches())
-                .map(Causes::message)
-                .flatMap(text -> ALL.stream()
-                        .filter(known -> known.message.matcher(text).find())
-                        .findFirst());
+        var sqlError = PostgresFailure.innermostSqlError(error).orElse(null);
+        // Other errors come from statements, and their messages can quote arbitrary data.
+        if (sqlError == null || !LOGIN_STATES.matcher(SqlStates.state(sqlError)).matches()) {
+            return Optional.empty();
+        }
+        var text = Causes.message(sqlError);
+        return ALL.stream().filter(known -> known.message.matcher(text).find()).findFirst();
     }
 
     private static LoginError of(String message, PostgresFailure kind) {

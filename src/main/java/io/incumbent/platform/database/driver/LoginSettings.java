@@ -86,6 +86,7 @@ final class LoginSettings {
         return jdbcUrl.replaceAll("(?<=[?&])(" + names + ")=[^&]*&?", "");
     }
 
+    /** Returns the strictest of the modes that the URL, the driver properties and a configured CA call for. */
     private SslMode raise(SslMode requested, boolean usesDefaultCa) throws SQLException {
         if (requested == SslMode.DISABLE || requested.verifyCertificate() || hasCustomFactory()) {
             return requested;
@@ -95,10 +96,8 @@ final class LoginSettings {
             modes.add(SslMode.of(defaults));
         }
         if (isSet(SSL_ROOT_CERT) || usesDefaultCa) {
-            modes.add(
-                    value(SSL_ROOT_CERT).equals(PostgresSslFactory.SYSTEM_CAS)
-                            ? SslMode.VERIFY_FULL
-                            : SslMode.VERIFY_CA);
+            boolean usesSystemCas = value(SSL_ROOT_CERT).equals(PostgresSslFactory.SYSTEM_CAS);
+            modes.add(usesSystemCas ? SslMode.VERIFY_FULL : SslMode.VERIFY_CA);
         }
         return Collections.max(modes);
     }
@@ -116,31 +115,28 @@ final class LoginSettings {
     /**
      * Returns the URL for the driver. It has no credentials, because libraries may log it. It has the TLS settings that
      * are in effect, because the driver prefers the URL to the properties, and reports only the URL in its metadata.
-     * Named prepared statements are off until {@code PoolerCheck} has found that the connection is direct. A threshold
-     * of -1 counts as 1, because it would split round trips.
      */
     String address() throws SQLException {
         var parts = jdbcUrl.split("\\?", 2);
-        var kept = Stream.of(parts.length > 1 ? parts[1].split("&") : new String[0])
-                .filter(parameter -> isReadByDriver(parameter.split("=", 2)[0]))
-                .filter(parameter ->
-                        !parameter.matches("(user|password|sslpassword|sslmode|sslfactory|prepareThreshold)=.*"));
+        var location = parts[0];
+        var parameters = parts.length > 1 ? parts[1].split("&") : new String[0];
+        var kept = Stream.of(parameters).filter(LoginSettings::isPassedToDriver);
         var tls = Stream.of(SSL_MODE, SSL_FACTORY)
                 .filter(this::isSet)
                 .map(property -> property.getName() + "=" + URLEncoder.encode(value(property), UTF_8));
         var query = String.join("&", Stream.concat(kept, tls).toList());
+        // Named prepared statements are off until PoolerCheck has found that the connection is direct, and has applied
+        // this threshold. A threshold of -1 counts as 1, because it would split round trips.
+        int directThreshold = Math.abs(PREPARE_THRESHOLD.getInt(properties));
         return "%s?%s&%s&prepareThreshold=0&%s=%d"
-                .formatted(
-                        parts[0],
-                        query,
-                        SINGLE_ROUND_TRIPS,
-                        LoginDriver.DIRECT_THRESHOLD,
-                        Math.abs(PREPARE_THRESHOLD.getInt(properties)));
+                .formatted(location, query, SINGLE_ROUND_TRIPS, LoginDriver.DIRECT_THRESHOLD, directThreshold);
     }
 
-    /** Any other name may be the rest of a password that contains an ampersand. */
-    private static boolean isReadByDriver(String name) {
-        return PGProperty.forName(name) != null || name.matches("(?i)host|port|dbname");
+    /** An unknown parameter is dropped too, because it may be the rest of a password that contains an ampersand. */
+    private static boolean isPassedToDriver(String parameter) {
+        var name = parameter.split("=", 2)[0];
+        boolean isKnown = PGProperty.forName(name) != null || name.matches("(?i)host|port|dbname");
+        return isKnown && !parameter.matches("(user|password|sslpassword|sslmode|sslfactory|prepareThreshold)=.*");
     }
 
     /**

@@ -73,9 +73,11 @@ public final class PostgresSslFactory extends WrappedFactory {
             return canReadKey;
         }
         boolean hasKey = PGProperty.SSL_KEY.isPresent(properties) || Files.exists(keyFile(properties));
-        return caFile(properties)
-                .map(ca -> contains(ca, "BEGIN CERTIFICATE") && (!hasKey || canReadKey))
-                .orElse(true);
+        var ca = caFile(properties);
+        if (ca.isEmpty()) {
+            return true; // Only this factory can use the system's CAs.
+        }
+        return contains(ca.get(), "BEGIN CERTIFICATE") && (!hasKey || canReadKey);
     }
 
     private static TrustManager trustManager(Properties properties) throws SQLException, IOException {

@@ -73,7 +73,7 @@ public final class PostgresUri {
         return isUri(url) ? parse(url).jdbcUrl() : withDriverNames(url.strip());
     }
 
-    /** The driver would ignore these names. If the URL also has the driver's name, that one takes precedence. */
+    /** Renames libpq's security parameters, which the driver ignores, unless the URL has the driver's name too. */
     private static String withDriverNames(String jdbcUrl) {
         return LIBPQ_SECURITY_PARAMETER.matcher(jdbcUrl).replaceAll(match -> {
             var name = LibpqParameters.driverName(match.group());
@@ -128,9 +128,9 @@ public final class PostgresUri {
         var nameAndValue = parameter.split("=", 2);
         var name = decode(nameAndValue[0]);
         // An unknown parameter with an @ is probably the end of a password, so its name must not reach a message.
-        if (nameAndValue.length < 2
-                || !name.matches("[\\w.-]+")
-                || (parameter.contains("@") && !name.equals("dbname") && !LibpqParameters.isDriverProperty(name))) {
+        boolean mayEndPassword =
+                parameter.contains("@") && !name.equals("dbname") && !LibpqParameters.isDriverProperty(name);
+        if (nameAndValue.length < 2 || !name.matches("[\\w.-]+") || mayEndPassword) {
             throw new IllegalArgumentException("each parameter must have the form name=value. " + ENCODING_ADVICE);
         }
         put(values, name, nameAndValue[1]);
@@ -194,26 +194,34 @@ public final class PostgresUri {
 
     /** Lists the servers. A {@code host} or {@code port} parameter replaces only its part of the authority. */
     private static String addresses(String authority, String hostParameter, String portParameter) {
-        var inAuthority = parseAddresses(authority, false);
-        var hosts = hostParameter.isEmpty() ? inAuthority : parseAddresses(hostParameter, true);
-        boolean authorityFits = inAuthority.size() == 1 || inAuthority.size() == hosts.size();
-        var ports = portParameter.isEmpty() && authorityFits
-                ? inAuthority.stream().map(Address::port).toList()
-                : List.of(portParameter.split(",", -1));
-        if (ports.size() != 1 && ports.size() != hosts.size()) {
-            throw new IllegalArgumentException("the port parameter must have one port, or one port for each host");
-        }
+        var inAuthority = parseAddresses(authority, /* allowBareIpv6= */ false);
+        var hosts = hostParameter.isEmpty() ? inAuthority : parseAddresses(hostParameter, /* allowBareIpv6= */ true);
+        var ports = ports(inAuthority, portParameter, hosts.size());
         var addresses = new ArrayList<String>();
         for (int i = 0; i < hosts.size(); i++) {
             var address = hosts.get(i);
             if (address.host().isEmpty()) {
                 throw socketsNotSupported();
             }
-            var port = ports.get(ports.size() == 1 ? 0 : i);
+            var listedPort = ports.size() == 1 ? ports.getFirst() : ports.get(i);
             boolean hasOwnPort = portParameter.isEmpty() && !address.port().isEmpty();
-            addresses.add(address.host() + portSuffix(hasOwnPort || port.isEmpty() ? address.port() : port));
+            var port = hasOwnPort || listedPort.isEmpty() ? address.port() : listedPort;
+            addresses.add(address.host() + portSuffix(port));
         }
         return String.join(",", addresses);
+    }
+
+    /** Returns one port for all hosts, or one for each host. A port is empty if it is not specified. */
+    private static List<String> ports(List<Address> inAuthority, String portParameter, int hostCount) {
+        boolean authorityFits = inAuthority.size() == 1 || inAuthority.size() == hostCount;
+        if (portParameter.isEmpty() && authorityFits) {
+            return inAuthority.stream().map(Address::port).toList();
+        }
+        var ports = List.of(portParameter.split(",", -1));
+        if (ports.size() != 1 && ports.size() != hostCount) {
+            throw new IllegalArgumentException("the port parameter must have one port, or one port for each host");
+        }
+        return ports;
     }
 
     private static List<Address> parseAddresses(String list, boolean allowBareIpv6) {

@@ -19,7 +19,7 @@ public final class BodyTransfer {
     /** A link that carries {@link #LARGE_BYTES} within the default fence limit carries about 30 MB in this time. */
     private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(2);
 
-    /** Whatever could be stored must be readable, and a response in hexadecimal is twice as large. */
+    /** The limit for a download. It is longer, because hexadecimal encoding doubles the size of a response. */
     static final Duration LIMIT = Duration.ofMinutes(5);
 
     /** For smaller batches, additional round trips would cost more than the transfer. */
@@ -47,7 +47,7 @@ public final class BodyTransfer {
                FOR KEY SHARE
             """);
 
-    /** A transaction cannot release a lock, so it takes the same one in shared mode as well. */
+    /** A transaction cannot release its marker lock. To cancel the mark, it takes that lock in shared mode too. */
     private static final SqlStatement FINISH = SqlStatement.of("""
             SELECT pg_advisory_xact_lock_shared('leadership'::regclass::oid::bigint << 32 | pg_backend_pid())
                FOR KEY SHARE

@@ -24,7 +24,7 @@ public record LockHolder(
         String role,
         String application) {
 
-    /** What the locks reveal about a transaction. Names and roles identify nothing. */
+    /** The kind of transaction, which is derived only from its locks, never from its role or application name. */
     public sealed interface Kind {}
 
     /** Incumbent's own fenced transaction or claim, or any other holder of the group's fence lock. */
@@ -66,8 +66,8 @@ public record LockHolder(
     }
 
     /**
-     * Names a blocking backend, and says how to end it. The statement spares a commit that waits for a replica, and
-     * therefore also a backend whose activity is hidden from the role that runs it.
+     * Names a blocking backend, and says how to end it. The suggested statement never terminates a commit that waits
+     * for a replica. It also skips a backend whose activity the user cannot see, because it could be such a commit.
      */
     public static Diagnosis diagnosis(int pid) {
         if (pid == 0) {

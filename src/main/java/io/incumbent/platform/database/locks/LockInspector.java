@@ -22,7 +22,7 @@ public final class LockInspector {
     /** How long a holder must outlast its limit before it is reported, which leaves time to terminate it first. */
     private static final Duration REPORT_DELAY = Duration.ofSeconds(2);
 
-    /** PostgreSQL logs every denied statement. */
+    /** How long to pause after a permission error, because PostgreSQL logs every denied statement. */
     private static final Duration DENIED_INTERVAL = Duration.ofMinutes(1);
 
     private final String group;
@@ -51,22 +51,26 @@ public final class LockInspector {
     public Result inspect(Connection connection) throws SQLException {
         var holders = readHolders(connection);
         long now = ticker.nanos();
-        boolean terminated = false;
+        boolean terminatedAny = false;
         for (var holder : tracker.observe(holders, now)) {
             if (mayTerminate(connection) && LockHolders.terminate(connection, holder)) {
-                terminated = true;
+                terminatedAny = true;
                 LOG.warn(LogMessage.of("terminated a PostgreSQL session that held a lock while its client was silent")
                         .append(holder.details()));
             }
         }
-        Optional<LockHolder> blocker = terminated ? Optional.empty() : tracker.blocker(REPORT_DELAY, now);
+        Optional<LockHolder> blocker = terminatedAny ? Optional.empty() : tracker.blocker(REPORT_DELAY, now);
         blocker.ifPresent(this::reportOnce);
+        return new Result(blocker, nextInspection(now));
+    }
+
+    private Optional<Deadline> nextInspection(long now) {
+        var nextStall = tracker.nextDeadline();
+        if (!tracker.hasLastingHolder(now)) {
+            return nextStall;
+        }
         var soon = Deadline.after(SHORT_INTERVAL, now);
-        return new Result(
-                blocker,
-                tracker.hasLastingHolder(now)
-                        ? Optional.of(tracker.nextDeadline().orElse(soon).earlier(soon))
-                        : tracker.nextDeadline());
+        return Optional.of(nextStall.orElse(soon).earlier(soon));
     }
 
     private boolean mayTerminate(Connection connection) throws SQLException {
@@ -87,7 +91,7 @@ public final class LockInspector {
     }
 
     private List<LockHolder> readHolders(Connection connection) throws SQLException {
-        if (deniedUntil.filter(until -> !until.hasPassed(ticker.nanos())).isPresent()) {
+        if (deniedUntil.isPresent() && !deniedUntil.get().hasPassed(ticker.nanos())) {
             return List.of();
         }
         try {

@@ -12,12 +12,12 @@ import io.incumbent.stores.PgBouncer;
 import io.incumbent.stores.PostgresServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,11 +34,12 @@ class ChannelListenerTest {
 
     @Test
     void channelsShareOneConnectionThatIsOpenOnlyWhileNeeded() {
-        var logins = new AtomicInteger();
+        var logins = new CopyOnWriteArrayList<Connection>();
         var listener = new ChannelListener(
                 () -> {
-                    logins.incrementAndGet();
-                    return PostgresServer.connect(url);
+                    var connection = PostgresServer.connect(url);
+                    logins.add(connection);
+                    return connection;
                 },
                 loops);
         var second = new Recorder();
@@ -49,11 +50,11 @@ class ChannelListenerTest {
 
             first.awaitEvents("listening", "a");
             second.awaitEvents("listening", "b");
-            assertThat(logins).hasValue(1);
+            assertThat(logins).hasSize(1);
 
             first.active = false;
             second.active = false;
-            await().until(() -> !listener.isConnected());
+            await().until(() -> logins.getLast().isClosed());
         }
     }
 
