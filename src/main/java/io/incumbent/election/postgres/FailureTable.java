@@ -21,25 +21,26 @@ record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
     private static final SqlStatement SAVE_CRASHES = SqlStatement.load(FILE, "save_crashes");
     private static final SqlStatement DELETE_OLD = SqlStatement.load(FILE, "delete_old");
 
+    /** The value that the statements store as NULL. */
+    private static final int ABSENT = -1;
+
     /** Saves the new failures of this instance. A claim never includes this write, so it cannot prevent an election. */
     void save(Connection connection) throws SQLException {
         for (var unsaved : backoff.unsaved()) {
+            var run = unsaved.run();
+            var failure = run.failure();
+            long readyMillis = run.storedReadyFor().map(Duration::toMillis).orElse((long) ABSENT);
             SAVE.with("instance", identity.instance())
-                    .with("number", unsaved.run().number())
+                    .with("number", run.number())
                     .with("group_name", identity.group())
                     .with("name", identity.name())
                     .with("hostname", identity.hostname())
-                    .with("term", unsaved.run().failure().term().number())
+                    .with("term", failure.term().number())
                     .with("age_ms", unsaved.age())
-                    .with("cause", unsaved.run().failure().cause().key())
-                    .with("exit_code", unsaved.run().failure().exitCode().orElse(-1))
-                    .with(
-                            "ready_ms",
-                            unsaved.run()
-                                    .storedReadyFor()
-                                    .map(Duration::toMillis)
-                                    .orElse(-1L))
-                    .with("quick", unsaved.run().quick())
+                    .with("cause", failure.cause().key())
+                    .with("exit_code", failure.exitCode().orElse(ABSENT))
+                    .with("ready_ms", readyMillis)
+                    .with("quick", run.quick())
                     .then(deleteOld())
                     .execute(connection);
         }
@@ -81,7 +82,7 @@ record FailureTable(InstanceIdentity identity, FailureBackoff backoff) {
                 failures.put(instances[i], earlier.plus(Duration.ofMillis(ages[i]), quick[i]));
             }
         }
-        failures.replaceAll((_, all) -> all.after(Duration.ZERO));
+        failures.replaceAll((_, all) -> all.after(Duration.ZERO)); // Forgets failures that are too old by now.
         return failures;
     }
 }

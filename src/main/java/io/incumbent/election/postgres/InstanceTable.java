@@ -54,12 +54,12 @@ public record InstanceTable(
     }
 
     SqlStatement heartbeat() {
-        return upsert(true, 0);
+        return upsert(/* isHeartbeat= */ true, /* releasedBid= */ 0);
     }
 
     /** Returns a statement that marks the bid and all earlier ones as released. */
     SqlStatement markReleased(Bid bid) {
-        return upsert(false, bid.number());
+        return upsert(/* isHeartbeat= */ false, bid.number());
     }
 
     private SqlStatement upsert(boolean isHeartbeat, long releasedBid) {
@@ -69,14 +69,8 @@ public record InstanceTable(
         return withRow(UPSERT)
                 .with("work", work.state().map(WorkState::key).orElse(""))
                 .with("work_is_stable", work.current().isStable())
-                .with(
-                        "work_starting_ms",
-                        start.map(WorkStart::elapsed).map(Duration::toMillis).orElse(-1L))
-                .with(
-                        "work_start_timeout_ms",
-                        start.flatMap(WorkStart::timeout)
-                                .map(Duration::toMillis)
-                                .orElse(-1L))
+                .with("work_starting_ms", millisOrAbsent(start.map(WorkStart::elapsed)))
+                .with("work_start_timeout_ms", millisOrAbsent(start.flatMap(WorkStart::timeout)))
                 .with(
                         "ride_through_state",
                         rideThrough.state().map(RideThroughReport.State::code).orElse(""))
@@ -85,6 +79,11 @@ public record InstanceTable(
                 .with("is_heartbeat", isHeartbeat)
                 .with("released_bid", releasedBid)
                 .with("handover_message", advertisement.handoverMessage().orElse(""));
+    }
+
+    /** Returns -1 for an empty duration, which the statement stores as NULL. */
+    private static long millisOrAbsent(Optional<Duration> duration) {
+        return duration.map(Duration::toMillis).orElse(-1L);
     }
 
     /** Records that this instance is about to step down, and lists its possible successors. */

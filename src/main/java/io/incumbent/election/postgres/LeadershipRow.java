@@ -36,7 +36,6 @@ record LeadershipRow(boolean granted, LeaderRecord record, boolean released, Dur
                 Duration.ofMillis(row.getLong("left_millis"))));
     }
 
-    /** Returns whether the term is currently held. */
     boolean isHeld() {
         return !released && remaining.isPositive();
     }

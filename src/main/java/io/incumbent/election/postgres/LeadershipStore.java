@@ -97,10 +97,13 @@ public final class LeadershipStore implements TermStore {
 
     @Override
     public boolean prepareClaim() {
-        // The login does not hold the pooled connection, which the bid may need at any moment.
+        // These are two calls, so that the login does not occupy the pooled connection, which a bid may need.
         return connections.run(leadershipTable::warmUp)
-                && connections.call(() -> readBackConnection.openInAdvance(
-                        connection -> !(leadershipTable.readBack(connection) instanceof VerifyResponse.Failed)));
+                && connections.call(() -> readBackConnection.openInAdvance(this::reachesPrimary));
+    }
+
+    private boolean reachesPrimary(Connection connection) throws SQLException {
+        return !(leadershipTable.readBack(connection) instanceof VerifyResponse.Failed);
     }
 
     @Override
@@ -109,7 +112,7 @@ public final class LeadershipStore implements TermStore {
         try {
             readBackConnection.test(callTimeout, leadershipTable::readBack);
         } catch (SQLException e) {
-            // Unlike other failures, this one leaves the pool alone, whose connections could not be replaced.
+            // Bypass connections.call(), which would evict pooled connections while no new one can be opened.
             throw new ElectionConnections.LeadershipStoreException(e);
         }
     }
@@ -246,8 +249,9 @@ public final class LeadershipStore implements TermStore {
     }
 
     /**
-     * A crash is certain once the next leader has been elected and the crashed instance has been restarted. Each of
-     * them then publishes a change, so a routine heartbeat does not need to look for crashes.
+     * Saves the failures, the crashes and the progress of the work. A crash is certain only once the next leader has
+     * been elected and the crashed instance has been restarted. Each of these events changes an instance's eligibility
+     * version, so a heartbeat looks for crashes only if that version has changed.
      */
     private void saveFailures(Connection connection) throws SQLException {
         var eligibility = instanceTable.advertisement().eligibility();

@@ -94,7 +94,10 @@ record LeadershipTable(
                 .with("witness", continuity.witness().orElse(""));
     }
 
-    /** Without Redis, a failover must keep all commits anyway, so a wait after each one would gain nothing. */
+    /**
+     * Returns whether the statements detect a promotion of PostgreSQL by its timeline. A group without Redis requires
+     * PostgreSQL to keep all commits in a failover, so it gains nothing by waiting after a promotion.
+     */
     private boolean readsTimeline() {
         return leaseStore == LeaseStoreType.REDIS;
     }
@@ -104,24 +107,28 @@ record LeadershipTable(
             return new TermResponse.Cordoned();
         }
         var row = LeadershipRow.of(result);
-        if (row.isPresent() && !row.get().granted() && !row.get().isHeld()) {
-            // The term has no holder, so a reservation or maintenance mode may have blocked the claim.
-            var successor = result.getString("successor");
-            if (successor != null && !successor.equals(identity.instance())) {
-                return new TermResponse.Reserved(Duration.ofMillis(result.getLong("reserved_millis")));
-            }
-            boolean continues =
-                    isInherited(result) && row.get().record().instance().equals(identity.instance());
-            if (successor == null && result.getBoolean("paused") && !row.get().released() && !continues) {
-                return new TermResponse.Reserved(PAUSED_RETRY_DELAY);
-            }
-            if (isInherited(result)) {
-                return toInherited(result, Duration.ofMillis(result.getLong("wait_millis")));
-            }
+        if (row.isEmpty() || row.get().granted() || row.get().isHeld()) {
+            return toResponse(row);
         }
-        return toResponse(row);
+
+        // The term has no holder, so a reservation, maintenance mode or a promotion may have blocked the claim.
+        var successor = result.getString("successor");
+        if (successor != null && !successor.equals(identity.instance())) {
+            return new TermResponse.Reserved(Duration.ofMillis(result.getLong("reserved_millis")));
+        }
+        boolean isFailoverPaused =
+                successor == null && result.getBoolean("paused") && !row.get().released();
+        boolean ledBeforePromotion =
+                isInherited(result) && row.get().record().instance().equals(identity.instance());
+        if (isFailoverPaused && !ledBeforePromotion) {
+            return new TermResponse.Reserved(PAUSED_RETRY_DELAY);
+        }
+        return isInherited(result)
+                ? toInherited(result, Duration.ofMillis(result.getLong("wait_millis")))
+                : toResponse(row);
     }
 
+    /** Returns whether the row was written before a promotion of PostgreSQL that the caller has not confirmed. */
     private static boolean isInherited(ResultSet result) throws SQLException {
         return result.getObject("unconfirmed_timeline") != null;
     }
@@ -206,12 +213,17 @@ record LeadershipTable(
     }
 
     VerifyResponse readBack(Connection connection) throws SQLException {
-        Sql.RowMapper<VerifyResponse> toVerification = row -> row.getBoolean("granted")
-                ? LeadershipRow.of(row)
-                        .map(LeadershipRow::toVerification)
-                        .orElse(new VerifyResponse.Observed(Optional.empty()))
-                : new VerifyResponse.Failed();
-        return READ_BACK.with("group_name", identity.group()).queryOne(connection, toVerification);
+        return READ_BACK.with("group_name", identity.group()).queryOne(connection, LeadershipTable::toVerification);
+    }
+
+    private static VerifyResponse toVerification(ResultSet row) throws SQLException {
+        boolean isPrimary = row.getBoolean("granted");
+        if (!isPrimary) {
+            return new VerifyResponse.Failed();
+        }
+        return LeadershipRow.of(row)
+                .map(LeadershipRow::toVerification)
+                .orElse(new VerifyResponse.Observed(Optional.empty()));
     }
 
     private static TermResponse toResponse(Optional<LeadershipRow> row) {

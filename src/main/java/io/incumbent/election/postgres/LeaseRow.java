@@ -10,6 +10,8 @@ import io.incumbent.platform.database.sql.Sql;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -45,15 +47,12 @@ record LeaseRow(
     }
 
     static LeaseRow of(ResultSet row) throws SQLException {
+        var leaseOrigin = row.getBoolean("has_valid_ttl") ? Origin.GROUP : Origin.FOREIGN;
         return new LeaseRow(
                 Optional.ofNullable(row.getObject("granted_term", Long.class)).map(Term::new),
                 new Term(row.getLong("term")),
-                readGrant(
-                        row,
-                        "",
-                        row.getBoolean("has_record"),
-                        row.getBoolean("has_valid_ttl") ? Origin.GROUP : Origin.FOREIGN),
-                readGrant(row, "leader_", true, Origin.GROUP),
+                readGrant(row, /* prefix= */ "", row.getBoolean("has_record"), leaseOrigin),
+                readGrant(row, "leader_", /* hasRecord= */ true, Origin.GROUP),
                 row.getString("released_bid"),
                 Sql.optionalString(row, "successor"),
                 Duration.ofMillis(row.getLong("reserved_millis")));
@@ -84,15 +83,15 @@ record LeaseRow(
         if (grantedTerm.isPresent()) {
             return new LeaseResponse.Granted(grantedTerm.get());
         }
+        // Another holder's term does not block a renewal. A rejection names another holder in preference to this bid.
+        var otherLease = lease.filter(grant -> !grant.isHeldBy(bid));
         var otherTerm = term.filter(grant -> !hasTerm && !grant.isHeldBy(bid));
-        var blocking =
-                lease.filter(grant -> !grant.isHeldBy(bid)).or(() -> otherTerm).or(() -> lease);
+        var blocking = otherLease.or(() -> otherTerm).or(() -> lease);
         if (blocking.isPresent()) {
             return rejection(blocking.get(), otherTerm);
         }
-        if (!hasTerm
-                && !isReleased(bid)
-                && successor.filter(id -> !id.equals(bid.instance())).isPresent()) {
+        boolean isReservedForOther = successor.isPresent() && !successor.get().equals(bid.instance());
+        if (isReservedForOther && !hasTerm && !isReleased(bid)) {
             return new LeaseResponse.Reserved(reservedFor);
         }
         // The bid was released, a higher term is stored, or the lease became free while the statement was running.
@@ -110,10 +109,8 @@ record LeaseRow(
      */
     private LeaseResponse rejection(Grant grant, Optional<Grant> blockingTerm) {
         var holder = grant.holder();
-        var remaining = blockingTerm
-                .map(Grant::remaining)
-                .filter(termRemaining -> termRemaining.compareTo(grant.remaining()) > 0)
-                .orElse(grant.remaining());
+        var termRemaining = blockingTerm.map(Grant::remaining).orElse(grant.remaining());
+        var remaining = Collections.max(List.of(grant.remaining(), termRemaining));
         var highestTerm = holder.term().isGreaterThan(storedTerm) ? holder.term() : storedTerm;
         return new LeaseResponse.Rejected(holder, highestTerm, remaining, holder.bid() + " " + grant.expiry());
     }

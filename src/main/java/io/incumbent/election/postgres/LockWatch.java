@@ -66,16 +66,17 @@ public final class LockWatch {
 
     /** Returns the renew interval, or less if the fence limit would otherwise end after the term. */
     static Duration interval(Timing timing, Duration fenceLimit) {
-        var spare = available(timing).minus(fenceLimit);
+        var spare = timeBudget(timing).minus(fenceLimit);
         return max(Collections.min(List.of(spare, timing.renewInterval())), LockInspector.SHORT_INTERVAL);
     }
 
     /** Returns the limit for unfenced writes, which is as long as the failover time allows. */
     static Duration writeLimit(Timing timing, Duration fenceLimit) {
-        return max(available(timing).minus(interval(timing, fenceLimit)), fenceLimit);
+        return max(timeBudget(timing).minus(interval(timing, fenceLimit)), fenceLimit);
     }
 
-    private static Duration available(Timing timing) {
+    /** Returns the time within which a lost host's transaction must end, so that it does not delay the failover. */
+    private static Duration timeBudget(Timing timing) {
         return timing.ttl().minus(timing.renewInterval()).minus(Timing.TAKEOVER_ALLOWANCE);
     }
 
@@ -102,11 +103,12 @@ public final class LockWatch {
         if (stopped || !database.isReady()) {
             return;
         }
-        var regular = Deadline.after(interval, ticker.nanos());
+        var nextRegularRun = Deadline.after(interval, ticker.nanos());
         try {
             var result = connections.runWithoutQueueing(inspector::inspect);
             blocker = result.blocker();
-            delay = result.dueAt().orElse(regular).earlier(regular).remaining(ticker.nanos());
+            var nextRun = result.dueAt().orElse(nextRegularRun).earlier(nextRegularRun);
+            delay = nextRun.remaining(ticker.nanos());
         } catch (LeadershipStoreException e) {
             // The election logs outages.
             LOG.debug("failed to inspect the locks in PostgreSQL", e);

@@ -28,7 +28,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Reads the operator commands and the state of the other instances, and records rejected commands. */
+/**
+ * Reads the operator commands and the state of the other instances, and records rejected commands.
+ *
+ * @param listsMembers whether the leader also reads the instances whose consent it needs for a ride-through
+ * @param storeError supplies the result of this instance's store check, which each poll publishes
+ */
 record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optional<StoreError>> storeError) {
 
     private static final String FILE = "election/poll.sql";
@@ -36,25 +41,27 @@ record PollQuery(InstanceIdentity identity, boolean listsMembers, Supplier<Optio
     private static final SqlStatement REJECT_COMMAND = SqlStatement.load(FILE, "reject_command");
 
     Poll poll(Connection connection, Set<Long> rejectedCommands, Optional<String> nominee) throws SQLException {
+        // There is one row per pending step-down command, and all other columns are the same in every row. The mapper
+        // accumulates the commands, so the result for the last row is complete.
         var stepDowns = new ArrayList<StepDown>();
         Sql.RowMapper<Poll> mapper = row -> {
             if (row.getLong("id") > 0) {
                 stepDowns.add(readStepDown(row));
             }
             var failures = FailureTable.read(row);
+            boolean hasMembers = listsMembers && row.getBoolean("holds_term");
             return new Poll(
                     readCommands(row, stepDowns),
                     readPeers(row, failures),
                     failures.getOrDefault(identity.instance(), RecentFailures.NONE),
                     row.getLong("last_saved_failure"),
-                    listsMembers && row.getBoolean("holds_term") ? Optional.of(readMembership(row)) : Optional.empty());
+                    hasMembers ? Optional.of(readMembership(row)) : Optional.empty());
         };
         var error = storeError.get();
+        var rejectedIds = rejectedCommands.stream().map(String::valueOf).collect(Collectors.joining(","));
         return POLL.with("group_name", identity.group())
                 .with("instance", identity.instance())
-                .with(
-                        "rejected_commands",
-                        rejectedCommands.stream().map(String::valueOf).collect(Collectors.joining(",")))
+                .with("rejected_commands", rejectedIds)
                 .with("nominee", nominee.orElse(""))
                 .with("lists_members", listsMembers)
                 .with("failing_store", error.map(StoreError::store).orElse(""))

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.postgres.LeaseTable.RecentNotifications;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.election.store.LeaseStore;
 import io.incumbent.election.store.Notification;
@@ -28,8 +29,6 @@ public final class PostgresLease implements LeaseStore {
     private final LeaseTable table;
 
     /**
-     * Creates the lease store.
-     *
      * @param ttl how long the lease lasts without a renewal
      * @param reservation how long a released lease is reserved for the successor
      */
@@ -61,14 +60,14 @@ public final class PostgresLease implements LeaseStore {
         return connections.run(table::read).responseToProbe().orElse(new LeaseResponse.Reserved(table.reservation()));
     }
 
-    /** A probe needs the same privileges as a bid. The term store tests a new connection. */
+    /** A probe needs the same privileges as a bid. {@link LeadershipStore#checkAccess} tests a new connection. */
     @Override
     public void checkAccess(Duration timeout) {
         var _ = probe(timeout);
     }
 
     /** Reads the most recent notifications, for an instance that cannot listen on the {@link #channel}. */
-    public RecentNotifications readNotifications() {
+    RecentNotifications readNotifications() {
         return connections.run(table::readNotifications);
     }
 

@@ -2,6 +2,7 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.loop.NotificationDispatcher;
 import io.incumbent.election.loop.NotificationSubscription;
+import io.incumbent.election.postgres.LeaseTable.RecentNotifications;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.StoreCalls.CallKind;
@@ -70,11 +71,15 @@ public final class PostgresSubscription implements NotificationSubscription {
 
     private void onPolled(Optional<RecentNotifications> result) {
         try {
-            result.ifPresent(recent -> {
-                var messages = lastPoll.flatMap(recent::since);
+            if (result.isPresent()) {
+                var newMessages = lastPoll.flatMap(result.get()::since);
                 lastPoll = result;
-                messages.ifPresentOrElse(texts -> texts.forEach(dispatcher::onMessage), dispatcher::onMessagesMissed);
-            });
+                if (newMessages.isPresent()) {
+                    newMessages.get().forEach(dispatcher::onMessage);
+                } else {
+                    dispatcher.onMessagesMissed();
+                }
+            }
         } finally {
             lastPollFailed = result.isEmpty();
             pollInProgress.set(false);

@@ -36,7 +36,16 @@ final class ReadBackConnection {
 
     /** An open connection, whose bid is null if it was opened in advance and is still unassigned. */
     private record Opened(
-            Connection connection, long openedAt, @Nullable Bid bid) {}
+            Connection connection, long openedAt, @Nullable Bid bid) {
+
+        boolean isUnassigned() {
+            return bid == null;
+        }
+
+        boolean belongsToBidBefore(Bid later) {
+            return bid != null && bid.number() < later.number();
+        }
+    }
 
     ReadBackConnection(FreshConnections freshConnections, Ticker ticker) {
         this.freshConnections = freshConnections;
@@ -68,7 +77,9 @@ final class ReadBackConnection {
             kept = passed && storeIfVacant(opened);
             return passed;
         } finally {
-            closeQuietly(kept ? null : opened);
+            if (!kept) {
+                closeQuietly(opened);
+            }
         }
     }
 
@@ -95,7 +106,9 @@ final class ReadBackConnection {
             if (isVacant()) {
                 var opened = connect(null);
                 startInBackground(warmUp, opened.connection());
-                closeQuietly(storeIfVacant(opened) ? null : opened);
+                if (!storeIfVacant(opened)) {
+                    closeQuietly(opened);
+                }
             }
         } finally {
             loginLock.unlock();
@@ -123,12 +136,12 @@ final class ReadBackConnection {
             opened = removeUnassigned(LIFETIME);
         }
         if (opened == null) {
-            closeQuietly(remove(
-                    candidate -> candidate.bid() != null && candidate.bid().number() < bid.number()));
+            closeQuietly(remove(candidate -> candidate.belongsToBidBefore(bid)));
             opened = connect(bid);
             startInBackground(warmUp, opened.connection());
         }
-        closeQuietly(replace(new Opened(opened.connection(), opened.openedAt(), bid), bid));
+        var leftOver = replace(new Opened(opened.connection(), opened.openedAt(), bid), bid);
+        closeQuietly(leftOver);
     }
 
     /** The driver runs the statements of a connection one at a time, so an early read-back waits for this one. */
@@ -157,7 +170,7 @@ final class ReadBackConnection {
     }
 
     void closeUnassigned() {
-        closeQuietly(remove(candidate -> candidate.bid() == null));
+        closeQuietly(remove(Opened::isUnassigned));
     }
 
     private Opened connect(@Nullable Bid bid) throws SQLException {
@@ -166,7 +179,7 @@ final class ReadBackConnection {
 
     /** Removes the unassigned connection, if any, and returns it unless it is too old, in which case it is closed. */
     private @Nullable Opened removeUnassigned(Duration maxAge) {
-        var opened = remove(candidate -> candidate.bid() == null);
+        var opened = remove(Opened::isUnassigned);
         if (opened != null && Deadline.after(maxAge, opened.openedAt()).hasPassed(ticker.nanos())) {
             closeQuietly(opened);
             return null;
@@ -175,11 +188,12 @@ final class ReadBackConnection {
     }
 
     private synchronized @Nullable Opened remove(Predicate<Opened> condition) {
-        var removed = stored != null && condition.test(stored) ? stored : null;
-        if (removed != null) {
-            stored = null;
+        var current = stored;
+        if (current == null || !condition.test(current)) {
+            return null;
         }
-        return removed;
+        stored = null;
+        return current;
     }
 
     private synchronized boolean isVacant() {

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -27,11 +28,12 @@ public record Replication(String standbyNames, List<Client> clients) {
     /** Calls what {@code incumbent_timeline()} calls, because the schema may not exist yet. */
     private static final String SELECT_WAL_FILE = "SELECT pg_walfile_name(pg_current_wal_lsn()) FOR KEY SHARE";
 
-    /** The long form of {@code synchronous_standby_names}. A plain list requires one standby. */
+    /** The long form of {@code synchronous_standby_names}, as in {@code ANY 2 (a, b)}. */
     private static final Pattern COUNT_AND_LIST =
-            Pattern.compile("(?is)\\s*(?:ANY|FIRST)?\\s*(\\d+)\\s*\\((.*)\\)\\s*");
+            Pattern.compile("(?is)\\s*(?:ANY|FIRST)?\\s*(?<count>\\d+)\\s*\\((?<list>.*)\\)\\s*");
 
-    private static final Pattern STANDBY_NAME = Pattern.compile("\"((?:[^\"]|\"\")*)\"|[^\\s,\"]+");
+    /** A name in double quotes, in which a quote is doubled, or a bare name. */
+    private static final Pattern STANDBY_NAME = Pattern.compile("\"(?<quoted>(?:[^\"]|\"\")*)\"|[^\\s,\"]+");
 
     /** A replication client, which can also be a backup or a logical subscriber. */
     public record Client(String name, Optional<String> state, boolean isStandby) {}
@@ -64,20 +66,24 @@ public record Replication(String standbyNames, List<Client> clients) {
         return !standbyNames.isBlank();
     }
 
-    /** Returns how many of the listed clients a synchronous commit waits for. */
+    /** Returns how many of the listed clients a synchronous commit waits for. A plain list requires one. */
     public int requiredStandbys() {
         var longForm = COUNT_AND_LIST.matcher(standbyNames);
-        return longForm.matches() ? Integer.parseInt(longForm.group(1)) : 1;
+        return longForm.matches() ? Integer.parseInt(longForm.group("count")) : 1;
     }
 
     public boolean isListed(Client client) {
         var longForm = COUNT_AND_LIST.matcher(standbyNames);
         return STANDBY_NAME
-                .matcher(longForm.matches() ? longForm.group(2) : standbyNames)
+                .matcher(longForm.matches() ? longForm.group("list") : standbyNames)
                 .results()
-                .map(name ->
-                        name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
+                .map(Replication::unquote)
                 .anyMatch(name -> name.equals("*") || name.equalsIgnoreCase(client.name()));
+    }
+
+    private static String unquote(MatchResult name) {
+        var quoted = name.group("quoted");
+        return quoted == null ? name.group() : quoted.replace("\"\"", "\"");
     }
 
     /** Returns whether a standby is connected for which no commit ever waits. */

@@ -1,8 +1,8 @@
 /**
- * Stores terms and instances in PostgreSQL. Start with {@link io.incumbent.election.postgres.LeadershipStore}, and see
- * {@code LeadershipTable} for the statements that claim, renew, and release a term. {@code PollQuery} reads operator
- * commands and the state of the other instances in one statement. In a group without Redis,
- * {@link io.incumbent.election.postgres.PostgresLease} also stores the lease.
+ * Stores terms and instances in PostgreSQL. Start with {@code LeadershipStore}, and see {@code LeadershipTable} for the
+ * statements that claim, renew, and release a term. In a group without Redis, {@code PostgresLease} also stores the
+ * lease. Once per renew interval, {@code GroupPoller} runs {@code PollQuery}, whose single statement reads the operator
+ * commands and the state of the other instances, including the failures that each heartbeat saves.
  *
  * <p>Each call is a single round trip in autocommit mode, so a process that is paused at any point cannot leave a lock
  * behind. The leader is stored only in the {@code leadership} table, and a view derives each instance's role from it,

@@ -74,7 +74,9 @@ public final class LeaseInspection {
         var lists = redis.eval(arguments).await().atMost(timeout).getDelegate().stream()
                 .map(list -> list.stream().map(String::valueOf).toList())
                 .toList();
-        return lists.isEmpty() ? Optional.empty() : Optional.of(new UnavailableCommands(lists.get(0), lists.get(1)));
+        return lists.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new UnavailableCommands(/* denied= */ lists.get(0), /* unknown= */ lists.get(1)));
     }
 
     /** Fails if the server rejects writes. The command changes only an existing key, and this key never exists. */

@@ -4,7 +4,6 @@ import io.incumbent.election.Term;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The reply of {@link LeaseScripts#ACQUIRE} and {@link LeaseScripts#READ}, which describes the lease and the term. */
 record LeaseReply(List<String> fields) {
@@ -90,9 +89,9 @@ record LeaseReply(List<String> fields) {
         return fields.get(REPLICATION);
     }
 
-    /** Returns a value that has stayed the same for as long as the cached term has been complete, if there is one. */
-    Optional<String> epoch() {
-        return Optional.of(fields.get(EPOCH)).filter(epoch -> !epoch.isEmpty());
+    /** Returns a value that changes whenever Redis loses the cached term, or an empty string if there is none. */
+    String epoch() {
+        return fields.get(EPOCH);
     }
 
     /** Returns how often replicas have connected, or an empty string if that was not requested or is unknown. */

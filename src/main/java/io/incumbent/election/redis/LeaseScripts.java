@@ -66,8 +66,9 @@ final class LeaseScripts {
      * checksum matches, and it belongs to the caller's database. Otherwise, it is treated as absent. Terms are compared
      * as strings, because Lua numbers are exact only up to 2^53.
      *
-     * <p>The epoch is part of the witness. It changes whenever the cached term has been lost. A leader that may act
-     * without its lease clears the epoch, because the lease then says nothing about that leader.
+     * <p>The epoch changes whenever the cached term has been lost, and is a part of the witness (see {@code
+     * RedisReplicas}). A leader that may act without its lease clears the epoch, because the expiry of the lease then
+     * does not prove that the leader has stopped.
      */
     private static final String TERM_FUNCTIONS = """
             local function checksum(term, bid, hostname, since, database)

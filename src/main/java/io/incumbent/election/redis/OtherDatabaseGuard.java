@@ -74,9 +74,9 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
 
     @Override
     public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
-        if (record.isEmpty() && deferUntil.isPresent()) {
-            var response = probe(timeout);
-            if (deferUntil.isPresent()) {
+        if (record.isEmpty() && isDeferring()) {
+            var response = probe(timeout); // The probe ends the deferral if the lease has been free for long enough.
+            if (isDeferring()) {
                 return response;
             }
         }
@@ -123,30 +123,42 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
         if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)) {
-            if (rejected.holder().origin() == Origin.OTHER_DATABASE) {
-                deferUntil = deferUntil.or(() -> deferralDeadline(now)); // RedisRecordLog reports this case.
-            }
-            var holder = rejected.holder().bid();
-            var expiresAt = Deadline.after(
-                    rejected.remaining().plus(timing.callTimeout().multipliedBy(2)), now);
-            // A lease without a leader record belongs to a candidate in an ongoing election, so it is not suspicious.
-            suspect = rejected.holder().record().map(_ -> suspect.filter(
-                            known -> known.bid().equals(holder))
-                    .map(known -> known.withLeaseValue(rejected.rawValue()))
-                    .orElse(new SuspectedHolder(holder, expiresAt, rejected.rawValue(), 0)));
+            onLeaseRejected(rejected, now);
         } else if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _)) {
             suspect = Optional.empty();
         } else if (event instanceof Event.RequestRead(var mailbox)
                 && mailbox.flatMap(ConsentMailbox::request).isPresent()) {
             suspect = Optional.empty(); // A leader that is riding through renews its lease without its term.
         } else if (event instanceof Event.TermRead(var _, ReadResponse response)) {
-            if (response == ReadResponse.HELD) {
-                deferUntil = Optional.empty();
-            }
-            if (response != ReadResponse.FREE) {
-                suspect = Optional.empty();
-            }
-            suspect.filter(known -> known.keepsRenewing(now)).ifPresent(known -> deferToDatabaseCopy(known.bid(), now));
+            onTermRead(response, now);
+        }
+    }
+
+    private void onLeaseRejected(LeaseResponse.Rejected rejected, long now) {
+        var holder = rejected.holder();
+        if (holder.origin() == Origin.OTHER_DATABASE) {
+            deferUntil = deferUntil.or(() -> deferralDeadline(now)); // RedisRecordLog reports this case.
+        }
+        if (holder.record().isEmpty()) {
+            // A lease without a leader record belongs to a candidate in an ongoing election, so it is not suspicious.
+            suspect = Optional.empty();
+        } else if (suspect.isPresent() && suspect.get().bid().equals(holder.bid())) {
+            suspect = Optional.of(suspect.get().withLeaseValue(rejected.rawValue()));
+        } else {
+            var maxRemaining = rejected.remaining().plus(timing.callTimeout().multipliedBy(2));
+            var expiresAt = Deadline.after(maxRemaining, now);
+            suspect = Optional.of(new SuspectedHolder(holder.bid(), expiresAt, rejected.rawValue(), 0));
+        }
+    }
+
+    private void onTermRead(ReadResponse response, long now) {
+        if (response == ReadResponse.HELD) {
+            deferUntil = Optional.empty();
+        }
+        if (response != ReadResponse.FREE) {
+            suspect = Optional.empty();
+        } else if (suspect.isPresent() && suspect.get().keepsRenewing(now)) {
+            deferToDatabaseCopy(suspect.get().bid(), now);
         }
     }
 

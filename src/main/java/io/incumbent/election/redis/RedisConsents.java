@@ -21,6 +21,12 @@ import java.util.regex.Pattern;
 /** Exchanges the messages about consent through Redis. A message that cannot be parsed is ignored. */
 public final class RedisConsents implements ConsentStore {
 
+    // The positions in the mailbox that both scripts return.
+    private static final int REQUEST_INDEX = 0;
+    private static final int REPLIES_INDEX = 1;
+    private static final int RELEASED_BID_INDEX = 2;
+
+    // These patterns parse the output of the two format methods.
     private static final Pattern REQUEST = Pattern.compile("(?<bid>\\S+) (?<term>\\d{1,18}) (?<number>\\d{1,18})"
             + " (?<first>\\d{1,18}) (?<ttl>\\d{1,7}) (?<interval>\\d{1,7}) (?<trusted>\\d{1,7})");
     private static final Pattern REPLY = Pattern.compile(
@@ -73,15 +79,14 @@ public final class RedisConsents implements ConsentStore {
     }
 
     private static ConsentMailbox toMailbox(List<String> fields) {
-        return new ConsentMailbox(
-                parseRequest(fields.get(0)),
-                fields.get(1)
-                        .lines()
-                        .map(REPLY::matcher)
-                        .filter(Matcher::matches)
-                        .map(RedisConsents::toReply)
-                        .toList(),
-                Optional.of(fields.get(2)).filter(text -> !text.isEmpty()).map(Bid::parse));
+        var replies = fields.get(REPLIES_INDEX)
+                .lines()
+                .map(REPLY::matcher)
+                .filter(Matcher::matches)
+                .map(RedisConsents::toReply)
+                .toList();
+        var releasedBid = Optional.of(fields.get(RELEASED_BID_INDEX)).filter(text -> !text.isEmpty());
+        return new ConsentMailbox(parseRequest(fields.get(REQUEST_INDEX)), replies, releasedBid.map(Bid::parse));
     }
 
     private static String format(ConsentRequest request) {

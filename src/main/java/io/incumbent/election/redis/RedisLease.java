@@ -56,8 +56,6 @@ public final class RedisLease implements LeaseStore {
     private final Optional<ReplicaCounter> replicaCounter;
 
     /**
-     * Creates the lease store.
-     *
      * @param ttl how long the lease lasts without a renewal
      * @param reservation how long a released lease is reserved for the successor
      * @param databaseId supplies the ID of this group's database, which is known before the first bid
@@ -89,74 +87,62 @@ public final class RedisLease implements LeaseStore {
     @Override
     public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
         var counter = replicaCounter.filter(ReplicaCounter::wantsReport);
-        var fields = syncMeters.measure(
-                Store.REDIS,
-                record.isPresent() ? Operation.RENEWAL : Operation.CLAIM,
-                () -> eval(
-                        redis,
-                        ACQUIRE,
-                        timeout,
-                        bid.toString(),
-                        Long.toString(ttl.toMillis()),
-                        HexFormat.of().toHexDigits(random.nextLong()),
-                        record.map(LeaderRecord::term).orElse(Term.NONE).toString(),
-                        record.map(LeaderRecord::hostname).orElse(""),
-                        record.map(leader -> leader.since().toString()).orElse(""),
-                        keys.channel(),
-                        Boolean.toString(counter.isPresent()),
-                        Boolean.toString(replicaCounter
-                                .filter(ReplicaCounter::leaderNeedsLease)
-                                .isPresent())));
-        var reply = new LeaseReply(fields);
+        var operation = record.isPresent() ? Operation.RENEWAL : Operation.CLAIM;
+        var reply =
+                syncMeters.measure(Store.REDIS, operation, () -> runAcquire(bid, record, counter.isPresent(), timeout));
         if (counter.isPresent()) {
             var _ = counter.get().onReport(reply.replication());
         }
-        var state = toLeaseState(reply);
+        var holder = readHolderAndLog(reply);
         if (reply.isGranted()) {
-            var witness = reply.epoch()
-                    .flatMap(epoch ->
-                            counter.flatMap(it -> it.witness(reply.replication(), reply.synchronizations(), epoch)));
-            return new LeaseResponse.Granted(state.highestTerm(), witness);
+            return new LeaseResponse.Granted(reply.term(), counter.flatMap(replicas -> replicas.witness(reply)));
         }
         if (reply.reservation().isPositive()) {
             return new LeaseResponse.Reserved(reply.reservation());
         }
-
         // If there is no holder, the request was rejected because of a higher term or because this bid was released.
-        var holder = state.holder().orElse(new LeaseHolder(bid, Optional.empty()));
-        return new LeaseResponse.Rejected(holder, state.highestTerm(), state.remaining(), reply.rawValue());
+        return rejection(holder.orElse(new LeaseHolder(bid, Optional.empty())), reply);
+    }
+
+    private LeaseReply runAcquire(Bid bid, Optional<LeaderRecord> record, boolean reportsReplicas, Duration timeout) {
+        var stamp = HexFormat.of().toHexDigits(random.nextLong());
+        boolean needsLease = replicaCounter.isPresent() && replicaCounter.get().leaderNeedsLease();
+        return new LeaseReply(eval(
+                redis,
+                ACQUIRE,
+                timeout,
+                bid.toString(),
+                Long.toString(ttl.toMillis()),
+                stamp,
+                record.map(LeaderRecord::term).orElse(Term.NONE).toString(),
+                record.map(LeaderRecord::hostname).orElse(""),
+                record.map(leader -> leader.since().toString()).orElse(""),
+                keys.channel(),
+                Boolean.toString(reportsReplicas),
+                Boolean.toString(needsLease)));
     }
 
     @Override
     public boolean release(Bid bid, Optional<String> successor, Duration timeout) {
-        var fields = syncMeters.measure(
-                Store.REDIS,
-                Operation.RELEASE,
-                () -> eval(
-                        redis,
-                        RELEASE,
-                        timeout,
-                        bid.toString(),
-                        keys.channel(),
-                        successor.orElse(""),
-                        Long.toString(reservation.toMillis())));
+        String[] arguments = {
+            bid.toString(), keys.channel(), successor.orElse(""), Long.toString(reservation.toMillis())
+        };
+        var fields = syncMeters.measure(Store.REDIS, Operation.RELEASE, () -> eval(redis, RELEASE, timeout, arguments));
         return fields.getFirst().equals(RELEASED);
     }
 
     @Override
     public void publish(Notification notification, Duration timeout) {
-        log.logPublishError(eval(redis, NOTIFY, timeout, notification.text(), keys.channel())
-                .getFirst());
+        var error = eval(redis, NOTIFY, timeout, notification.text(), keys.channel())
+                .getFirst();
+        log.logPublishError(error);
     }
 
     @Override
     public LeaseResponse probe(Duration timeout) {
         var reply = new LeaseReply(eval(redis, READ, timeout, Long.toString(ttl.toMillis())));
-        var state = toLeaseState(reply);
-        return state.holder()
-                .<LeaseResponse>map(holder ->
-                        new LeaseResponse.Rejected(holder, state.highestTerm(), state.remaining(), reply.rawValue()))
-                .orElse(new LeaseResponse.Reserved(reservation));
+        var holder = readHolderAndLog(reply);
+        return holder.isPresent() ? rejection(holder.get(), reply) : new LeaseResponse.Reserved(reservation);
     }
 
     /** A pooled connection outlives a rotated password or an expired certificate, so this uses a new one. */
@@ -165,32 +151,27 @@ public final class RedisLease implements LeaseStore {
         client.withNewConnection(fresh -> eval(fresh, CHECK_ACCESS, timeout, Long.toString(ttl.toMillis())));
     }
 
-    /**
-     * The state of the lease after a script has run.
-     *
-     * @param highestTerm the term that is cached in Redis, or {@link Term#NONE} if it is missing or invalid
-     * @param remaining the time until the lease expires
-     */
-    private record LeaseState(Optional<LeaseHolder> holder, Term highestTerm, Duration remaining) {}
+    private static LeaseResponse rejection(LeaseHolder holder, LeaseReply reply) {
+        return new LeaseResponse.Rejected(holder, reply.term(), reply.remaining(), reply.rawValue());
+    }
 
-    /** Interprets a reply and logs anything unexpected in it. */
-    private LeaseState toLeaseState(LeaseReply reply) {
+    /** Returns the holder of the lease, if any, and logs anything unexpected in the reply. */
+    private Optional<LeaseHolder> readHolderAndLog(LeaseReply reply) {
         var value = reply.value();
-        var highestTerm = reply.term();
-        var holder = value.holder(databaseId.get()).map(found -> withRecord(found, highestTerm, reply));
+        var holder = value.holder(databaseId.get()).map(found -> withRecord(found, reply));
         log.logAnomalies(value, holder, reply.cachedTermProblem());
         log.logPublishError(reply.publishError());
-        return new LeaseState(holder, highestTerm, reply.remaining());
+        return holder;
     }
 
     /** Adds the leader record that is cached in Redis, if it belongs to the lease holder. */
-    private static LeaseHolder withRecord(LeaseHolder holder, Term term, LeaseReply reply) {
+    private static LeaseHolder withRecord(LeaseHolder holder, LeaseReply reply) {
         var bid = holder.bid();
         if (!bid.toString().equals(reply.termBid())) {
             return holder;
         }
         var record = parseInstant(reply.termStartTime())
-                .map(since -> new LeaderRecord(bid, term, reply.termHostname(), since));
+                .map(since -> new LeaderRecord(bid, reply.term(), reply.termHostname(), since));
         return new LeaseHolder(bid, record, holder.origin());
     }
 
@@ -210,15 +191,15 @@ public final class RedisLease implements LeaseStore {
      * during that time.
      */
     private List<String> eval(RedisAPI api, String script, Duration timeout, String... arguments) {
-        return eval(api, script, List.of(keys.lease(), keys.term(), keys.reserved()), arguments)
+        return evalOnKeys(api, script, List.of(keys.lease(), keys.term(), keys.reserved()), arguments)
                 .onFailure(error -> String.valueOf(error.getMessage()).contains("TRYAGAIN"))
-                .recoverWithUni(() -> eval(api, script, List.of(keys.lease()), arguments)
+                .recoverWithUni(() -> evalOnKeys(api, script, List.of(keys.lease()), arguments)
                         .chain(leaseFields -> evalOnTermKey(api, leaseFields, script, arguments)))
                 .await()
                 .atMost(timeout);
     }
 
-    private Uni<List<String>> eval(RedisAPI api, String script, List<String> scriptKeys, String... arguments) {
+    private Uni<List<String>> evalOnKeys(RedisAPI api, String script, List<String> scriptKeys, String... arguments) {
         var command = new ArrayList<>(List.of(script, Integer.toString(scriptKeys.size())));
         command.addAll(scriptKeys);
         command.add(databaseId.get());
@@ -233,13 +214,13 @@ public final class RedisLease implements LeaseStore {
             RedisAPI api, List<String> leaseFields, String script, String... arguments) {
         var termKey = List.of(keys.term());
         if (!LeaseReply.isLeaseReply(leaseFields)) {
-            return eval(api, script, termKey, arguments).map(_ -> leaseFields);
+            return evalOnKeys(api, script, termKey, arguments).map(_ -> leaseFields);
         }
 
         // If the lease was denied, only read the term key, so that the bid does not store its term. The request is
         // granted only if the script succeeds on both keys.
         var leaseReply = new LeaseReply(leaseFields);
-        return eval(api, leaseReply.isGranted() ? script : READ, termKey, arguments)
+        return evalOnKeys(api, leaseReply.isGranted() ? script : READ, termKey, arguments)
                 .map(termFields ->
                         new LeaseReply(termFields).withLeaseFrom(leaseReply).fields());
     }

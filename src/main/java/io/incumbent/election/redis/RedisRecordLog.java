@@ -24,11 +24,7 @@ public final class RedisRecordLog {
     private final Supplier<String> databaseId;
     private final LogRateLimiter repeatLimit;
 
-    /**
-     * Creates the log.
-     *
-     * @param repeatLimit rate-limits each kind of message
-     */
+    /** @param repeatLimit rate-limits each kind of message */
     public RedisRecordLog(
             InstanceIdentity identity, RedisKeys keys, Supplier<String> databaseId, LogRateLimiter repeatLimit) {
         this.identity = identity;
@@ -66,7 +62,7 @@ public final class RedisRecordLog {
         }
     }
 
-    public void logSubscribeError(Throwable error) {
+    void logSubscribeError(Throwable error) {
         if (repeatLimit.shouldLog("subscription")) {
             LOG.warn(LogMessage.of("the Redis user is not allowed to subscribe to lease release notifications,"
                             + " so this instance may notice a released lease up to one renew interval late. Grant"
@@ -81,18 +77,16 @@ public final class RedisRecordLog {
             case GROUP -> {}
             case OTHER_DATABASE -> {
                 if (repeatLimit.shouldLog("database")) {
+                    var otherInstance = holder.bid().instance();
+                    var otherDatabase = value.database().orElse("");
                     LOG.error(otherDatabaseMessage()
                             .toLogMessage()
                             .with("key", "incumbent.election.group")
                             .with("value", identity.group())
                             .with("instance", identity.instance())
                             .with("database", databaseId.get())
-                            .with(
-                                    "otherInstance",
-                                    LogText.sanitizeValue(holder.bid().instance()))
-                            .with(
-                                    "otherDatabase",
-                                    LogText.sanitizeValue(value.database().orElse(""))));
+                            .with("otherInstance", LogText.sanitizeValue(otherInstance))
+                            .with("otherDatabase", LogText.sanitizeValue(otherDatabase)));
                 }
             }
             case FOREIGN -> {

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ReplicaCounter {
 
-    /** The first count delays the status and {@code incumbent check}. Later ones leave more time for a slow replica. */
     private static final Duration FIRST_WAIT = Duration.ofMillis(500);
 
     /** Ends the count on a server that merely echoes the requested number. */
@@ -41,8 +40,11 @@ public final class ReplicaCounter {
         this.retryAt = new Deadline(ticker.nanos());
     }
 
-    /** An instance that does not ride through counts for those that will, unless Redis would log a denial each time. */
-    public boolean wantsReport() {
+    /**
+     * Returns whether the lease scripts should run INFO. An instance that does not ride through still counts the
+     * replicas for the other instances, but stops if INFO is denied, because Redis would log every denial.
+     */
+    boolean wantsReport() {
         return !lacksInfo || timing.ridesThroughDatabaseOutage();
     }
 
@@ -56,19 +58,11 @@ public final class ReplicaCounter {
         lacksInfo = report.isEmpty();
         var info = ReplicationInfo.parse(report);
         info.ifPresent(it -> replicas.onCount(it.replicas().size(), it.respondingReplicas()));
-        boolean offsetsSuffice =
-                info.filter(ReplicationInfo::hasPosition).isPresent() && timing.allowsPeriodicAcknowledgments();
-        if (info.isPresent()
-                && (offsetsSuffice || waitWorks || replicas.expected().orElse(0) == 0)) {
+        if (info.isPresent() && canGetAcknowledgments(info.get())) {
             replicas.setLacksWait(false);
-        } else if (timing.ridesThroughDatabaseOutage()
-                && !replicas.isConfiguredAsNone()
-                && waiting.isDone()
-                && retryAt.hasPassed(ticker.nanos())) {
-            var call = info.isPresent()
-                    ? redis.wait("0", "1").replaceWithVoid()
-                    : countWithWait(
-                            waitWorks ? timing.renewInterval().multipliedBy(3).dividedBy(4) : FIRST_WAIT);
+        } else if (isWaitDue()) {
+            // If INFO has provided the count, it only remains to test whether WAIT is allowed.
+            var call = info.isPresent() ? redis.wait("0", "1").replaceWithVoid() : countWithWait(waitTimeout());
             waiting = call.onItemOrFailure()
                     .invoke((_, error) -> onWaitResult(error == null))
                     .onFailure()
@@ -78,16 +72,39 @@ public final class ReplicaCounter {
         return waiting;
     }
 
+    /** Returns whether the offsets or WAIT are known to provide acknowledgments, or none are needed. */
+    private boolean canGetAcknowledgments(ReplicationInfo info) {
+        boolean offsetsSuffice = info.hasPosition() && timing.allowsPeriodicAcknowledgments();
+        return offsetsSuffice || waitWorks || replicas.expected().orElse(0) == 0;
+    }
+
+    private boolean isWaitDue() {
+        boolean mayNeedReplicas = timing.ridesThroughDatabaseOutage() && !replicas.isConfiguredAsNone();
+        return mayNeedReplicas && waiting.isDone() && retryAt.hasPassed(ticker.nanos());
+    }
+
+    /** The first count delays the status and {@code incumbent check}. Later ones leave more time for a slow replica. */
+    private Duration waitTimeout() {
+        return waitWorks ? timing.renewInterval().multipliedBy(3).dividedBy(4) : FIRST_WAIT;
+    }
+
     /** Returns whether this instance stops acting as the leader when its lease expires. */
-    public boolean leaderNeedsLease() {
+    boolean leaderNeedsLease() {
         return timing.redisOutage() == Timing.RedisOutage.STEP_DOWN;
     }
 
-    /** Returns the witness for a grant of the lease, after {@link #onReport} has evaluated the same report. */
-    public Optional<String> witness(String report, String synchronizations, String epoch) {
-        return ReplicationInfo.parse(report)
-                .filter(info -> info.identifiesServer() && !synchronizations.isEmpty())
-                .flatMap(info -> replicas.witness(info.id(), epoch, synchronizations, info.respondingReplicas()));
+    /**
+     * Returns the {@linkplain RedisReplicas#witness witness} for a grant of the lease. Call {@link #onReport} with the
+     * same reply first.
+     */
+    Optional<String> witness(LeaseReply grant) {
+        if (grant.epoch().isEmpty() || grant.synchronizations().isEmpty()) {
+            return Optional.empty();
+        }
+        return ReplicationInfo.parse(grant.replication())
+                .filter(ReplicationInfo::identifiesServer)
+                .flatMap(info -> replicas.witness(
+                        info.id(), grant.epoch(), grant.synchronizations(), info.respondingReplicas()));
     }
 
     /** Waits for one more replica than is known. WAIT returns as soon as there is one, or else at its timeout. */

@@ -16,7 +16,7 @@ import java.util.Optional;
  * Runs the script that requests consent, and finds out how many replicas have the grant that the script has seen.
  * Replication preserves the order of writes, so a replica that has the script's write also has that grant.
  */
-public final class ReplicatedRequest {
+final class ReplicatedRequest {
 
     // The positions in the script's reply, after those of the mailbox.
     private static final int LEASE_VALUE = 3;
@@ -29,7 +29,7 @@ public final class ReplicatedRequest {
     private final Redis redis;
     private final RedisReplicas replicas;
 
-    /** The offset that the replicas must reach. Unlike a wait, it lasts across requests, which suits slow links. */
+    /** The offset that the replicas must reach. It is kept across requests, so a slow replica can catch up with it. */
     private Optional<Target> target = Optional.empty();
 
     /** The request that relies on the offset alone, because WAIT has failed. */
@@ -37,21 +37,22 @@ public final class ReplicatedRequest {
 
     private record Target(String leaseValue, ReplicationInfo position) {}
 
-    public record Reply(List<String> fields, Acknowledgment acknowledgment) {}
+    record Reply(List<String> fields, Acknowledgment acknowledgment) {}
 
-    public ReplicatedRequest(Redis redis, RedisReplicas replicas) {
+    ReplicatedRequest(Redis redis, RedisReplicas replicas) {
         this.redis = redis;
         this.replicas = replicas;
     }
 
-    public Reply send(ConsentRequest request, Request script, Duration timeout) {
+    Reply send(ConsentRequest request, Request script, Duration timeout) {
         int expected = replicas.expected().orElse(0);
         if (expected == 0 || skipsWait(request)) {
             return sendWithoutWait(script).await().atMost(timeout);
         }
-        // WAIT covers only the writes of its own connection, and a batch never spans two connections. It fails if WAIT
-        // is denied, and also after a redirect, which only a single request follows.
-        var wait = Request.cmd(Command.WAIT).arg(expected).arg(Math.clamp(timeout.toMillis() / 2, 1, MAX_WAIT_MILLIS));
+        // WAIT covers only the writes of its own connection, so it is sent in a batch with the script. The batch fails
+        // if WAIT is denied, and also if Redis Cluster redirects it, because only single requests follow redirects.
+        long waitMillis = Math.clamp(timeout.toMillis() / 2, 1, MAX_WAIT_MILLIS);
+        var wait = Request.cmd(Command.WAIT).arg(expected).arg(waitMillis);
         return redis.batch(List.of(script, wait))
                 .map(replies ->
                         toReply(fields(replies.getFirst()), replies.getLast().toInteger()))
@@ -64,17 +65,19 @@ public final class ReplicatedRequest {
                 .atMost(timeout);
     }
 
+    /** Returns whether WAIT has already failed for this request, and the offsets can replace it. */
     private synchronized boolean skipsWait(ConsentRequest request) {
         return target.isPresent()
                 && waitFailedFor
-                        .filter(it -> it.bid().equals(request.bid()) && it.number() == request.number())
+                        .filter(failed -> failed.bid().equals(request.bid()) && failed.number() == request.number())
                         .isPresent();
     }
 
     private Uni<Reply> sendWithoutWait(Request script) {
-        return redis.send(script).map(reply -> toReply(fields(reply), 0));
+        return redis.send(script).map(reply -> toReply(fields(reply), /* countedByWait= */ 0));
     }
 
+    /** Returns how many replicas have reached the target. A new grant or replication stream sets a new target. */
     private synchronized int countByOffset(List<String> fields) {
         var info = ReplicationInfo.parse(fields.get(REPLICATION)).filter(ReplicationInfo::hasPosition);
         if (info.isEmpty()) {
@@ -96,7 +99,7 @@ public final class ReplicatedRequest {
         return new Reply(fields, new Acknowledgment(replicas.expected(), received, remaining));
     }
 
-    public static List<String> fields(Response reply) {
+    static List<String> fields(Response reply) {
         return reply.getDelegate().stream().map(String::valueOf).toList();
     }
 }

@@ -22,6 +22,7 @@ record ReplicationInfo(String id, long offset, List<Replica> replicas) {
 
     private static final Pattern REPLICA_LINE = Pattern.compile("slave\\d+:.*");
 
+    /** A replication ID, which has 40 hexadecimal digits that are not all zero. */
     private static final Pattern SERVER_ID = Pattern.compile("(?!0+$)[0-9a-f]{40}");
 
     record Replica(long offset, long lagSeconds) {}
@@ -68,6 +69,7 @@ record ReplicationInfo(String id, long offset, List<Replica> replicas) {
         return Math.toIntExact(replicas.stream().filter(condition).count());
     }
 
+    /** Parses a line such as {@code slave0:state=online,offset=42,lag=0} by converting it to the format of INFO. */
     private static Replica parseReplica(String line) {
         var fields = line.replace(',', '\n').replace('=', ':');
         return new Replica(number(fields, "offset"), number(fields, "lag"));

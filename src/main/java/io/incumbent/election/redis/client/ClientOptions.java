@@ -14,7 +14,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Captures the client options that Quarkus builds from {@code quarkus.redis.*}, which it exposes only to customizers.
+ * Captures the client options that Quarkus builds from {@code quarkus.redis.*}, which it exposes only to customizers,
+ * and creates the client that they describe.
  */
 @Singleton
 @Unremovable
@@ -42,7 +43,6 @@ class ClientOptions implements RedisOptionsCustomizer {
         return options;
     }
 
-    /** Creates a client for the given options. */
     static Redis createClient(Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
         var servers = singleServer(vertx, options, credentials);
         return switch (options.getType()) {
@@ -72,10 +72,9 @@ class ClientOptions implements RedisOptionsCustomizer {
     private static Function<SentinelAddress, Redis> sentinelWithRedisCredentials(
             Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
         var tcp = singleServer(vertx, options, credentials);
-        var unix = singleServer(
-                vertx,
-                options,
-                () -> RedisCredentials.ofPassword(credentials.get().password()));
+        Supplier<RedisCredentials> passwordOnly =
+                () -> RedisCredentials.ofPassword(credentials.get().password());
+        var unix = singleServer(vertx, options, passwordOnly);
         return address -> address.isUnixSocket()
                 ? unix.apply(address.withoutCredentials())
                 : tcp.apply(address.withCredentials());

@@ -28,10 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterClient implements PooledClient {
 
-    /**
-     * The redirect limit. It tolerates a node with an outdated slot map just after a failover, but stops a redirect
-     * loop.
-     */
+    /** Tolerates a node with an outdated slot map just after a failover, but stops a redirect loop. */
     private static final int MAX_REDIRECTS = 3;
 
     private static final Pattern REDIRECT = Pattern.compile("(?:MOVED|ASK) \\d+ (?<host>\\S*):(?<port>\\d+)");
@@ -76,9 +73,8 @@ final class ClusterClient implements PooledClient {
         var attempted = currentNode;
         return client(attempted).connect().recover(_ -> {
             onUnreachable(attempted);
-            return connectToSeed(seedAddresses.stream()
-                    .sorted(Comparator.comparing(attempted::equals))
-                    .toList());
+            var failedNodeLast = Comparator.<String, Boolean>comparing(attempted::equals);
+            return connectToSeed(seedAddresses.stream().sorted(failedNodeLast).toList());
         });
     }
 
@@ -106,7 +102,9 @@ final class ClusterClient implements PooledClient {
     }
 
     private synchronized void onUnreachable(String address) {
-        searching |= address.equals(currentNode);
+        if (address.equals(currentNode)) {
+            searching = true;
+        }
     }
 
     /** Keeps a node that another request has found in the meantime. */

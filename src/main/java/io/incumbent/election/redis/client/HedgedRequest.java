@@ -60,6 +60,7 @@ final class HedgedRequest<S, T> {
         });
     }
 
+    /** Returns false if no server is left, or if the timer or the previous failure has already started this attempt. */
     private synchronized boolean markStarted(int index) {
         if (index != started || index == servers.size()) {
             return false;
@@ -68,9 +69,10 @@ final class HedgedRequest<S, T> {
         return true;
     }
 
-    /** Returns the number of failed attempts. */
+    /** Records a failure, with error replies first, and returns the number of failed attempts. */
     private synchronized int addFailure(Throwable error) {
-        failures.add(error instanceof Response ? 0 : failures.size(), error);
+        boolean isErrorReply = error instanceof Response;
+        failures.add(isErrorReply ? 0 : failures.size(), error);
         return failures.size();
     }
 }

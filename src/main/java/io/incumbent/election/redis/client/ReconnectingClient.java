@@ -35,11 +35,7 @@ final class ReconnectingClient implements PooledClient {
 
     private record Client(Redis redis, RedisCredentials credentials) {}
 
-    /**
-     * Creates the client.
-     *
-     * @param credentials supplies the current username and password
-     */
+    /** @param credentials supplies the current username and password */
     ReconnectingClient(Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
         this.vertx = vertx;
         this.options = options;

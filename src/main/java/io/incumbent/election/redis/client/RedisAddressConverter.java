@@ -10,6 +10,7 @@ public final class RedisAddressConverter implements Converter<String> {
 
     private static final Set<String> SCHEMES = Set.of("redis", "rediss", "unix");
     private static final int MAX_PORT = 65_535;
+    private static final String ENCODED_AMPERSAND_IN_QUERY = ".*\\?.*%26.*";
     private static final Pattern UNDERSCORE_IN_HOST =
             Pattern.compile("rediss?://([^/?#]*@)?[\\w.-]*_[\\w.-]*(:\\d*)?([/?].*)?");
 
@@ -18,7 +19,9 @@ public final class RedisAddressConverter implements Converter<String> {
      * client would take a part of the password for the host, and would look it up in DNS and name it in errors.
      */
     private static final Pattern UNENCODED_PASSWORD = Pattern.compile("(?s)rediss?://"
+            // Not user:password@host with a single @.
             + "(?![^/?#@]*+@[^@]*+\\z)"
+            // Not host?user=... or host?password=..., whose value may contain an @.
             + "(?!(?:[^/?#@]*+@)?[^/?#@]*+(?:/\\d*)?\\?(?:[^#@]*&)?(?:user|password)=[^#]*\\z)"
             + ".*@.*");
 
@@ -27,7 +30,7 @@ public final class RedisAddressConverter implements Converter<String> {
 
     @Override
     public String convert(String value) {
-        if (value.matches(".*\\?.*%26.*")) { // The client decodes the query before it splits it.
+        if (value.matches(ENCODED_AMPERSAND_IN_QUERY)) { // The client decodes the query before it splits it.
             throw new IllegalArgumentException(
                     "a query parameter that contains a URL-encoded & would be truncated. If it is a"
                             + " password, set quarkus.redis.password instead");
@@ -39,17 +42,21 @@ public final class RedisAddressConverter implements Converter<String> {
             throw new IllegalArgumentException("the Redis client does not support underscores in host names. Use"
                     + " another name for the server, such as a network alias in Docker Compose, or its IP address");
         }
-        try {
-            var uri = URI.create(value.strip());
-            if (uri.getScheme() != null
-                    && SCHEMES.contains(uri.getScheme())
-                    && uri.getSchemeSpecificPart().length() > 2
-                    && uri.getPort() <= MAX_PORT) {
-                return value.strip();
-            }
-        } catch (IllegalArgumentException _) {
-            // Fall through to the error below.
+        if (!isRedisUrl(value.strip())) {
+            throw new IllegalArgumentException("expected a Redis URL such as redis://host:6379. " + ENCODING_ADVICE);
         }
-        throw new IllegalArgumentException("expected a Redis URL such as redis://host:6379. " + ENCODING_ADVICE);
+        return value.strip();
+    }
+
+    private static boolean isRedisUrl(String text) {
+        try {
+            var uri = URI.create(text);
+            return uri.getScheme() != null
+                    && SCHEMES.contains(uri.getScheme())
+                    && uri.getSchemeSpecificPart().length() > "//".length()
+                    && uri.getPort() <= MAX_PORT;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
     }
 }

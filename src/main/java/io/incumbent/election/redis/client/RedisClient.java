@@ -28,7 +28,6 @@ public interface RedisClient {
         work.accept(commands());
     }
 
-    /** Returns the API for sending commands. */
     default RedisAPI commands() {
         return RedisAPI.api(connections());
     }

@@ -11,6 +11,14 @@ import java.util.function.Supplier;
 /** The username and password for new connections. An empty string means that there is none. */
 record RedisCredentials(String username, String password) {
 
+    /** Matches {@code redis://user:password@host} and {@code redis://host?user=name}. */
+    private static final String HAS_USERNAME = "\\w+://[^:/?#@]+:[^/?#]*@.*|.*[?&]user=.*";
+
+    private static final String HAS_PASSWORD_PARAMETER = ".*[?&]password=.*";
+
+    /** Matches {@code redis://:password@host}. */
+    private static final String HAS_ONLY_PASSWORD = "\\w+://:[^/?#]*@.*";
+
     static RedisCredentials ofPassword(String password) {
         return new RedisCredentials("", password);
     }
@@ -56,13 +64,13 @@ record RedisCredentials(String username, String password) {
 
     /** The Vert.x client accepts a username only as part of an address. */
     private String withUsername(String address) {
-        if (address.matches("\\w+://[^:/?#@]+:[^/?#]*@.*|.*[?&]user=.*")) {
+        if (address.matches(HAS_USERNAME)) {
             return address;
         }
-        if (address.startsWith("unix:") || address.matches(".*[?&]password=.*")) {
+        if (address.startsWith("unix:") || address.matches(HAS_PASSWORD_PARAMETER)) {
             return address + (address.contains("?") ? "&" : "?") + "user=" + encode(username);
         }
-        return address.matches("\\w+://:[^/?#]*@.*")
+        return address.matches(HAS_ONLY_PASSWORD)
                 ? address.replaceFirst("://", "://" + encode(username))
                 : address.replaceFirst("://([^/?#]*@)?", "://" + encode(username) + ":" + encode(password) + "@");
     }

@@ -56,8 +56,8 @@ public class RedisErrorMessage implements FailureMessage {
                 .findFirst()
                 .orElseGet(() -> errors.getFirst().getClass().getSimpleName());
         // Redis repeats the first 128 bytes of an unknown command, which can be a part of a password.
-        var text =
-                LogText.detail(LogText.withoutCredentials(error.replaceFirst("(?s), with args beginning with:.*", "")));
+        var withoutArguments = error.replaceFirst("(?s), with args beginning with:.*", "");
+        var text = LogText.detail(LogText.withoutCredentials(withoutArguments));
         return diagnose(cause)
                 .with("key", "incumbent.redis.hosts")
                 .with("value", hosts)

@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The kinds of Redis failures. Each kind has troubleshooting advice, and each kind of error reply has a pattern that
- * identifies it.
+ * The kinds of Redis failures, each with troubleshooting advice. Each kind of error reply has a pattern that identifies
+ * it. {@link RedisErrorMessage} replaces {@code PASSWORD_KEY} with the name of the setting that is in use.
  */
 public enum RedisFailure implements FailureKind {
     TIMEOUT(Diagnosis.ofRetried(
             "Redis is busy or cannot be reached.",
-            "Check the host and port, and run `INFO clients` to check that maxclients has not" + " been reached.")),
+            "Check the host and port, and run `INFO clients` to check that maxclients has not been reached.")),
     /** The server closed the connection. A TLS port also does this when it receives plaintext. */
     CONNECTION_CLOSED(Diagnosis.ofRetried(
             "The server accepts connections and then closes them.",

@@ -37,9 +37,10 @@ final class RedisTls {
             RedisOptions client, RedisConfig config, TlsConfig legacy, Optional<TlsConfiguration> named, Vertx vertx) {
         var options = client.getNetClientOptions();
         var files = new TlsFiles(SETTINGS, config.ca(), config.certificate(), config.key());
-        boolean hasOwnCa = options.getTrustOptions() != null;
+        boolean hasQuarkusCa = options.getTrustOptions() != null;
         var warnings = new RedisTlsWarnings(client.getEndpoints(), config, legacy, named.isPresent());
         warnings.checkLegacyFiles(options);
+        // In order of precedence: Incumbent's files, a named configuration, a CA from Quarkus, and the defaults.
         try {
             if (!files.paths().isEmpty()) {
                 requireNoConflict(client, named);
@@ -48,7 +49,7 @@ final class RedisTls {
             } else if (named.orElse(null) instanceof VertxCertificateHolder holder) {
                 requireKeyStoreIfConfigured(holder, System.getenv().keySet());
                 new RegistryTls(holder, vertx).applyTo(options);
-            } else if (hasOwnCa) {
+            } else if (hasQuarkusCa) {
                 options.setTrustAll(false); // Vert.x would otherwise ignore the CA.
             } else if (options.isSsl() && !options.isTrustAll()) {
                 files.load().applyTo(options);
@@ -61,8 +62,8 @@ final class RedisTls {
             options.setHostnameVerificationAlgorithm("HTTPS"); // Vert.x would otherwise reject every connection.
         }
         warnings.checkAddresses();
-        warnings.checkVerification(options, hasOwnCa);
-        if (config.ca().isEmpty() && !hasOwnCa) {
+        warnings.checkVerification(options, hasQuarkusCa);
+        if (config.ca().isEmpty() && !hasQuarkusCa) {
             warnings.checkUnusedCas(ConfigProvider.getConfig().getPropertyNames());
         }
     }

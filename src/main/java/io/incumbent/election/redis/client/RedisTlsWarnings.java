@@ -29,7 +29,7 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
     private static final Pattern TRUST_STORE =
             Pattern.compile("(quarkus\\.tls\\.(?:.+\\.)?)trust[.-]store\\.(?:pem\\.cert|(?:p12|jks)\\.path)");
 
-    /** Takes the options as Quarkus has built them. */
+    /** Warns about ignored {@code quarkus.redis.tls.*} files. Call this before changing the options from Quarkus. */
     void checkLegacyFiles(NetClientOptions options) {
         if (hasNamed && (hasLegacyCa() || hasLegacyKey())) {
             LOG.warn(NAMED_KEY + " overrides the certificates in " + LEGACY_KEYS + ". Move them into the named"
@@ -56,20 +56,20 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
         if (config.verifyHostname().orElse(false)) {
             unused.add("incumbent.redis.verify-hostname");
         }
-        boolean isOverridden = config.hosts().stream().allMatch(host -> host.startsWith("rediss:"));
-        if (isOverridden) {
+        // If these all use TLS, a redis:// address can only come from quarkus.redis.hosts, which overrides them.
+        boolean allHostsUseTls = config.hosts().stream().allMatch(host -> host.startsWith("rediss:"));
+        if (allHostsUseTls) {
             unused.add("rediss:// in incumbent.redis.hosts");
         }
         if (!unused.isEmpty() && addresses.stream().anyMatch(address -> address.startsWith("redis:"))) {
+            var source = allHostsUseTls ? "quarkus.redis.hosts" : "incumbent.redis.hosts";
             LOG.warn("a redis:// address in %s does not use TLS, despite %s. Change it to rediss://."
-                    .formatted(
-                            isOverridden ? "quarkus.redis.hosts" : "incumbent.redis.hosts",
-                            String.join(" and ", unused)));
+                    .formatted(source, String.join(" and ", unused)));
         }
     }
 
-    /** Takes the final options, and whether the Quarkus settings provide a CA. */
-    void checkVerification(NetClientOptions options, boolean hasOwnCa) {
+    /** Warns if the final options accept any certificate, or one for any host from a public CA. */
+    void checkVerification(NetClientOptions options, boolean hasQuarkusCa) {
         if (!usesTls()) {
             return;
         }
@@ -80,28 +80,27 @@ record RedisTlsWarnings(List<String> addresses, RedisConfig config, TlsConfig le
                             ? ", despite incumbent.redis.verify-hostname or hostname-verification-algorithm"
                             : "")
                     + ". Remove it, and set a CA if the server has a private one.");
-        } else if (!verifiesHost && !hasOwnCa && config.verifyHostname().isEmpty()) {
+        } else if (!verifiesHost && !hasQuarkusCa && config.verifyHostname().isEmpty()) {
             LOG.warn("incumbent.redis.hosts uses rediss://, but a certificate that a public CA issued for any host is"
                     + " accepted. Set incumbent.redis.verify-hostname=true.");
         }
     }
 
-    /** Takes the names of all settings. Call this if Redis has no CA, because the client ignores other trust stores. */
-    void checkUnusedCas(Iterable<String> settings) {
+    /** Warns about Quarkus trust stores that the Redis client ignores. Call this if no CA is set for Redis. */
+    void checkUnusedCas(Iterable<String> settingNames) {
         var stores = new TreeSet<String>();
-        for (var setting : settings) {
+        for (var setting : settingNames) {
             var store = TRUST_STORE.matcher(setting);
             if (store.lookingAt()) {
                 stores.add(store.group(1) + "trust-store");
             }
         }
         if (usesTls() && !stores.isEmpty()) {
+            var fix = hasNamed
+                    ? "move it into the configuration that " + NAMED_KEY + " selects"
+                    : "set incumbent.redis.ca to it";
             LOG.warn("the Redis client does not use the CA in %s. If that CA is meant for Redis, %s."
-                    .formatted(
-                            String.join(" or ", stores),
-                            hasNamed
-                                    ? "move it into the configuration that " + NAMED_KEY + " selects"
-                                    : "set incumbent.redis.ca to it"));
+                    .formatted(String.join(" or ", stores), fix));
         }
     }
 

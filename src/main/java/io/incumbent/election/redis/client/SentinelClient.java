@@ -106,7 +106,10 @@ final class SentinelClient implements PooledClient {
                         Future.failedFuture(new IOException(LOOKUP_FAILED + ": " + error.getMessage(), error)));
     }
 
-    /** An address with other credentials or another database remains a fallback, so that all instances agree. */
+    /**
+     * Makes the next lookup start with the given Sentinel, unless its address has other credentials or another database
+     * than the first one. Such an address remains a fallback, so that all instances use the same settings.
+     */
     private void prefer(int index) {
         preferred = addresses.get(index).hasSameSettingsAs(addresses.getFirst()) ? index : 0;
     }
@@ -126,9 +129,9 @@ final class SentinelClient implements PooledClient {
             return Future.failedFuture(
                     "Sentinel does not monitor '" + options.getMasterName() + "'; check quarkus.redis.master-name");
         }
-        var address = addresses
-                .get(index)
-                .primary(reply.get(0).toString(), Integer.parseInt(reply.get(1).toString()));
+        var host = reply.get(0).toString();
+        int port = Integer.parseInt(reply.get(1).toString());
+        var address = addresses.get(index).primary(host, port);
         return Future.succeededFuture(new Report(index, address));
     }
 
