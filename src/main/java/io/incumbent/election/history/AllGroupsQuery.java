@@ -3,6 +3,7 @@ package io.incumbent.election.history;
 import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.incumbent.election.history.LeadershipQueries.Filter;
+import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.sql.EachGroup;
 import io.incumbent.platform.database.sql.EachGroup.Column;
@@ -43,10 +44,9 @@ public final class AllGroupsQuery {
         names.addAll(jobs.keySet());
         var snapshots = readSnapshots(runner, EachGroup.named(names));
         // The other statements run later, so they must ignore terms that the snapshots do not include.
-        var groups = new EachGroup(names.stream()
-                .collect(Collectors.toMap(
-                        name -> name,
-                        name -> snapshots.apply(name).term().map(TermRow::term).orElse(0L))));
+        Function<String, Long> latestTerm =
+                name -> snapshots.apply(name).term().map(TermRow::term).orElse(0L);
+        var groups = new EachGroup(names.stream().collect(Collectors.toMap(name -> name, latestTerm)));
         var history = runner.queryEach(
                 groups,
                 PostgresLeadershipQueries.historyStatement(Column.NAME, Filter.NONE, Column.NEXT_TERM, 1),
@@ -79,8 +79,7 @@ public final class AllGroupsQuery {
         var row = GroupSnapshotQuery.readRow(result);
         if (!row.primary()) {
             throw new SQLException(
-                    "connected to a PostgreSQL standby, which may be out of date",
-                    PostgresLeadershipQueries.READ_ONLY_TRANSACTION);
+                    "connected to a PostgreSQL standby, which may be out of date", SqlStates.READ_ONLY_SQL_TRANSACTION);
         }
         return row;
     }

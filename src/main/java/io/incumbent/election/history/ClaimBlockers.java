@@ -20,12 +20,15 @@ final class ClaimBlockers {
 
     /** Returns a process ID for each blocked group. It sends no query if all the given groups have a leader. */
     static Map<String, Integer> read(QueryRunner runner, Collection<GroupSnapshot> snapshots) {
-        if (snapshots.stream().allMatch(ClaimBlockers::isTermHeld)
-                || !runner.query(MAY_READ_LOCKS, row -> row.getBoolean(1)).getFirst()) {
+        if (snapshots.stream().allMatch(ClaimBlockers::isTermHeld) || !mayReadLocks(runner)) {
             return Map.of();
         }
         return runner.query(SELECT_BLOCKERS, row -> Map.entry(row.getString("group_name"), row.getInt("pid"))).stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Math::min));
+    }
+
+    private static boolean mayReadLocks(QueryRunner runner) {
+        return runner.query(MAY_READ_LOCKS, row -> row.getBoolean(1)).getFirst();
     }
 
     private static boolean isTermHeld(GroupSnapshot snapshot) {

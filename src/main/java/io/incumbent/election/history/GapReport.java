@@ -36,11 +36,7 @@ public final class GapReport implements BlockingTask.Action {
 
     private record OpenGap(long startedAt, Optional<Reason> reason) {}
 
-    /**
-     * Creates an empty report.
-     *
-     * @param causeWriter writes one cause, and throws a runtime exception if the write may have failed
-     */
+    /** @param causeWriter writes one cause, and throws a runtime exception if the write may have failed */
     public GapReport(Consumer<GapCause> causeWriter, Ticker ticker) {
         this.causeWriter = causeWriter;
         this.ticker = ticker;
@@ -63,15 +59,18 @@ public final class GapReport implements BlockingTask.Action {
      */
     public void recordLeader(long term, boolean isSelf, long now) {
         long previousTerm = lastKnownTerm;
-        openGap.ifPresent(gap -> gap.reason()
-                .ifPresent(reason -> enqueue(writtenAt -> new GapCause(
-                        reason.code(),
-                        reason.detail(),
-                        previousTerm,
-                        term,
-                        isSelf,
-                        Duration.ofNanos(writtenAt - gap.startedAt()),
-                        Duration.ofNanos(writtenAt - now)))));
+        var reason = openGap.flatMap(OpenGap::reason);
+        if (reason.isPresent()) {
+            long startedAt = openGap.orElseThrow().startedAt();
+            enqueue(writtenAt -> new GapCause(
+                    reason.get().code(),
+                    reason.get().detail(),
+                    previousTerm,
+                    term,
+                    isSelf,
+                    Duration.ofNanos(writtenAt - startedAt),
+                    Duration.ofNanos(writtenAt - now)));
+        }
         openGap = Optional.empty();
         lastKnownTerm = term;
     }

@@ -21,7 +21,6 @@ public final class GroupSnapshotQuery {
 
     private static final SqlStatement SELECT_SNAPSHOT = SqlStatement.load("election/history.sql", "select_snapshot");
 
-    /** One row of the result. */
     record Row(Instant now, boolean primary, Optional<TermRow> term, Optional<InstanceRow> instance) {}
 
     /** Which instances to read. */
@@ -102,6 +101,7 @@ public final class GroupSnapshotQuery {
 
     private static Optional<RideThroughRow> readRideThrough(ResultSet row) throws SQLException {
         var obstacle = Sql.optionalString(row, "ride_through_obstacle");
+        // The column is NULL if the instance reports nothing, and an empty string if there is no obstacle.
         if (obstacle.isEmpty()) {
             return Optional.empty();
         }
@@ -116,7 +116,7 @@ public final class GroupSnapshotQuery {
         return Sql.optionalString(row, "store_error").flatMap(code -> store.map(name -> new StoreError(name, code)));
     }
 
-    private static Instant instant(ResultSet row, String column) throws SQLException {
+    static Instant instant(ResultSet row, String column) throws SQLException {
         return Sql.optionalInstant(row, column).orElseThrow();
     }
 

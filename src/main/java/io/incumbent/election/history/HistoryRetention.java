@@ -28,11 +28,7 @@ public final class HistoryRetention {
     private final InstanceIdentity identity;
     private final HistoryConfig config;
 
-    /**
-     * Validates the retention settings.
-     *
-     * @throws ConfigurationException if a retention period is out of range
-     */
+    /** @throws ConfigurationException if a retention period is out of range */
     public HistoryRetention(InstanceIdentity identity, HistoryConfig config, InstanceHeartbeatConfig heartbeats) {
         this.identity = identity;
         this.config = config;
@@ -62,7 +58,6 @@ public final class HistoryRetention {
         }
     }
 
-    /** Returns the shorter of the two retention periods. */
     public Duration shortestRetention() {
         return Collections.min(List.of(config.retention(), config.instanceRetention()));
     }

@@ -50,11 +50,9 @@ public record JobRecord(
     /** Returns the job of one group, or all jobs, by group name. There are none before migration 16. */
     static Map<String, JobRecord> read(QueryRunner runner, Optional<String> group) {
         try {
-            return runner
-                    .query(
-                            SELECT_JOBS.with("group_name", group),
-                            row -> Map.entry(row.getString("group_name"), fromRow(row)))
-                    .stream()
+            Sql.RowMapper<Map.Entry<String, JobRecord>> mapper =
+                    row -> Map.entry(row.getString("group_name"), fromRow(row));
+            return runner.query(SELECT_JOBS.with("group_name", group), mapper).stream()
                     .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         } catch (DatabaseUnavailableException e) {
             if (e.isMissingTable()) {

@@ -59,16 +59,15 @@ public record JobRun(
         var outcome = Sql.optionalString(row, "run_outcome").orElse(row.getBoolean("is_live") ? RUNNING : UNKNOWN);
         var endedAt = Sql.optionalInstant(row, "run_ended_at");
         var measuredUntil = outcome.equals(RUNNING) ? Sql.optionalInstant(row, "now") : endedAt;
+        var millis = measuredUntil.map(
+                end -> Math.max(0, Duration.between(startedAt.get(), end).toMillis()));
         return Optional.of(new JobRun(
                 row.getLong("term"),
                 row.getString("instance"),
                 row.getString("hostname"),
                 startedAt.get(),
                 endedAt.orElse(null),
-                measuredUntil
-                        .map(end -> Math.max(
-                                0, Duration.between(startedAt.get(), end).toMillis()))
-                        .orElse(null),
+                millis.orElse(null),
                 outcome,
                 row.getObject("run_exit_code", Integer.class),
                 row.getBoolean("run_leftovers_killed"),

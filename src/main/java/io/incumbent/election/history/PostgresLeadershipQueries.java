@@ -1,5 +1,6 @@
 package io.incumbent.election.history;
 
+import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
 import io.incumbent.platform.database.sql.Sql;
@@ -15,9 +16,6 @@ import java.util.logging.Filter;
 /** Implements the leadership queries on PostgreSQL. */
 @Singleton
 public class PostgresLeadershipQueries implements LeadershipQueries {
-
-    /** The SQLSTATE {@code read_only_sql_transaction}. */
-    static final String READ_ONLY_TRANSACTION = "25006";
 
     /** How many terms are searched for a run. Each invocation that is elected and skips the job uses up one term. */
     private static final int SEARCHED_TERMS = 10_000;
@@ -39,6 +37,7 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
         return runner.query(query, PostgresLeadershipQueries::readEntry);
     }
 
+    /** The group and the term are either values or columns of {@code EachGroup}. */
     static SqlStatement historyStatement(Object group, Filter filter, Object afterTerm, int limit) {
         return SELECT_HISTORY
                 .with("group_name", group)
@@ -115,7 +114,8 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
     private static Optional<LatestTerm> readLatestTerm(ResultSet row) throws SQLException {
         if (row.getBoolean("standby")) {
             throw new SQLException(
-                    "connected to a PostgreSQL standby, which may not have the latest term", READ_ONLY_TRANSACTION);
+                    "connected to a PostgreSQL standby, which may not have the latest term",
+                    SqlStates.READ_ONLY_SQL_TRANSACTION);
         }
         long term = row.getLong("term");
         return row.wasNull()

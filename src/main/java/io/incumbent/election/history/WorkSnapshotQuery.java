@@ -1,5 +1,8 @@
 package io.incumbent.election.history;
 
+import static io.incumbent.election.history.GroupSnapshotQuery.duration;
+import static io.incumbent.election.history.GroupSnapshotQuery.instant;
+
 import io.incumbent.election.history.WorkSnapshot.Failure;
 import io.incumbent.election.history.WorkSnapshot.Holder;
 import io.incumbent.election.work.FailureBackoff;
@@ -22,7 +25,6 @@ public final class WorkSnapshotQuery {
 
     private static final SqlStatement SELECT_WORK = SqlStatement.load("election/history.sql", "select_work");
 
-    /** One row of the result. */
     record Row(Instant now, Optional<Holder> holder, Optional<Instant> stableAt, Optional<Failure> failure) {}
 
     private WorkSnapshotQuery() {}
@@ -50,12 +52,12 @@ public final class WorkSnapshotQuery {
     }
 
     private static Holder readHolder(ResultSet row) throws SQLException {
-        var startTimeout = GroupSnapshotQuery.duration(row, "start_timeout_ms");
+        var startTimeout = duration(row, "start_timeout_ms");
         return new Holder(
                 row.getLong("latest_term"),
                 Duration.between(instant(row, "elected_at"), instant(row, "renewed_at")),
                 Sql.optionalString(row, "work"),
-                GroupSnapshotQuery.duration(row, "starting_ms").map(elapsed -> new WorkStart(elapsed, startTimeout)));
+                duration(row, "starting_ms").map(elapsed -> new WorkStart(elapsed, startTimeout)));
     }
 
     private static Failure readFailure(ResultSet row) throws SQLException {
@@ -69,9 +71,5 @@ public final class WorkSnapshotQuery {
                 row.getBoolean("quick"),
                 Optional.ofNullable(row.getObject("ready_ms", Long.class)).map(Duration::ofMillis),
                 Duration.ofMillis(row.getLong("ready_afterward_ms")));
-    }
-
-    private static Instant instant(ResultSet row, String column) throws SQLException {
-        return Sql.optionalInstant(row, column).orElseThrow();
     }
 }

@@ -35,11 +35,7 @@ public final class LeaderChangeLog implements TransitionListener {
     private final Threads threads;
     private Optional<LeaderRecord> lastLeader = Optional.empty();
 
-    /**
-     * Creates the log.
-     *
-     * @param termBefore reads the history entry of the latest term before the given one
-     */
+    /** @param termBefore reads the history entry of the latest term before the given one */
     public LeaderChangeLog(Function<Term, Optional<Entry>> termBefore, Threads threads) {
         this.termBefore = termBefore;
         this.threads = threads;

@@ -49,28 +49,34 @@ public final class LeaderlessMonitor implements TransitionListener {
         var role = step.role();
         var ownRecord = role.verifiedRecord(now);
         var leader = ownRecord.or(() -> role.knownLeader(now));
-        leader.ifPresentOrElse(
-                record -> gapReport.recordLeader(record.term().number(), ownRecord.isPresent(), now),
-                () -> gapReport.recordLeaderless(() -> gapReason(role, now), now));
-        if (leader.isPresent() || role instanceof Role.Stopped) {
-            if (warned && leader.isPresent()) {
+        if (leader.isPresent()) {
+            gapReport.recordLeader(leader.get().term().number(), ownRecord.isPresent(), now);
+            if (warned) {
                 LOG.info("leader available again");
             }
+        } else {
+            gapReport.recordLeaderless(() -> gapReason(role, now), now);
+        }
+
+        if (leader.isPresent() || role instanceof Role.Stopped) {
             warned = false;
             warnAt = Optional.empty();
-            return;
+        } else {
+            warnIfOverdue(role, now);
         }
-        var deadline = warnAt.orElseGet(() -> Deadline.after(timing.ttl().multipliedBy(2), now));
+    }
+
+    private void warnIfOverdue(Role role, long now) {
+        var limit = timing.ttl().multipliedBy(2);
+        var deadline = warnAt.orElseGet(() -> Deadline.after(limit, now));
         warnAt = Optional.of(deadline);
         if (!warned && deadline.hasPassed(now)) {
             warned = true;
             var wait = diagnosis.waitingFor(role, now);
-            LOG.warn(LogMessage.of("no leader observed for "
-                            + DurationText.of(timing.ttl().multipliedBy(2)) + ": "
-                            + wait.map(Wait::detail).orElse("this instance is trying to acquire leadership"))
-                    .with(
-                            "waitingFor",
-                            wait.map(cause -> cause.code().toString()).orElse("nothing")));
+            var detail = wait.map(Wait::detail).orElse("this instance is trying to acquire leadership");
+            var code = wait.map(cause -> cause.code().toString()).orElse("nothing");
+            LOG.warn(LogMessage.of("no leader observed for " + DurationText.of(limit) + ": " + detail)
+                    .with("waitingFor", code));
         }
     }
 

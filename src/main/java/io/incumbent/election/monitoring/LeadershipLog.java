@@ -72,6 +72,7 @@ public final class LeadershipLog implements TransitionListener {
         this.meters = meters;
         this.gainTimer = meters.timer("incumbent.leadership.gain");
         this.leadershipMeters = new LeadershipMeters(meters, ticker, leaseStore);
+        // Register every counter, so that it is exported as zero before the first change.
         Stream.of("elected", "trusted_again").forEach(reason -> countChange("gained", reason, 0));
         Stream.of(REASON_TRUST_EXPIRED, REASON_LEFT_ELECTION).forEach(reason -> countChange("lost", reason, 0));
         Stream.of(EndReason.values()).forEach(reason -> countChange("lost", reason.key(), 0));
@@ -91,13 +92,11 @@ public final class LeadershipLog implements TransitionListener {
                 .with("ttlMs", timing.ttl().toMillis())
                 .with("heartbeatMs", timing.renewInterval().toMillis())
                 .with("marginMs", timing.margin().toMillis());
+        var databaseOutage = timing.ridesThroughDatabaseOutage() ? "RIDE_THROUGH" : "STEP_DOWN";
         var withStore =
                 switch (leaseStore) {
                     case REDIS ->
-                        message.with("redisOutage", timing.redisOutage())
-                                .with(
-                                        "databaseOutage",
-                                        timing.ridesThroughDatabaseOutage() ? "RIDE_THROUGH" : "STEP_DOWN");
+                        message.with("redisOutage", timing.redisOutage()).with("databaseOutage", databaseOutage);
                     case POSTGRESQL -> message.with("leaseStore", "postgresql");
                 };
         LOG.info(

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Derives metrics from the transitions of the election state machine. Only one thread may report transitions. */
-public final class LeadershipMeters {
+final class LeadershipMeters {
 
     private final MeterRegistry registry;
     private final boolean usesRedis;
@@ -24,7 +24,7 @@ public final class LeadershipMeters {
     private final Map<String, Double> lastGrantedSeconds = new ConcurrentHashMap<>();
 
     /** @param ticker the clock that provides the timestamps of the transitions */
-    public LeadershipMeters(MeterRegistry registry, Ticker ticker, LeaseStoreType leaseStore) {
+    LeadershipMeters(MeterRegistry registry, Ticker ticker, LeaseStoreType leaseStore) {
         this.registry = registry;
         this.usesRedis = leaseStore == LeaseStoreType.REDIS;
         for (var store : usesRedis ? List.of("redis", "postgres") : List.of("postgres")) {
@@ -40,14 +40,14 @@ public final class LeadershipMeters {
     }
 
     /** Registers the gauge that identifies this instance. Call this once the instance ID is final. */
-    public void registerInstance(InstanceIdentity identity) {
+    void registerInstance(InstanceIdentity identity) {
         Gauge.builder("incumbent.instance.info", () -> 1)
                 .tag("instance_id", identity.instance())
                 .tag("hostname", identity.hostname())
                 .register(registry);
     }
 
-    public void onTransition(Role before, Event event, Role after, long now) {
+    void onTransition(Role before, Event event, Role after, long now) {
         leaderless.onTransition(after, now);
         if (before instanceof Role.Leader) {
             recordRenewal(event);

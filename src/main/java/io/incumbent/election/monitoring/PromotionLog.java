@@ -9,7 +9,10 @@ import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 
-/** Logs why a promotion of PostgreSQL ends a term or delays the election. It is silent if Redis vouches. */
+/**
+ * Logs why a promotion of PostgreSQL ends a term or delays the election. It logs nothing if Redis shows that no term
+ * was lost.
+ */
 public final class PromotionLog implements TransitionListener {
 
     private static final Log LOG = Log.of(PromotionLog.class);
@@ -20,6 +23,7 @@ public final class PromotionLog implements TransitionListener {
 
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
+        // A leader steps down with EXPIRED only if it cannot resume its term after a promotion.
         if (before instanceof Role.Leader leader
                 && step.role() instanceof Role.SteppingDown steppingDown
                 && steppingDown.reason() == EndReason.EXPIRED) {

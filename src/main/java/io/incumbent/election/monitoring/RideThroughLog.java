@@ -24,7 +24,7 @@ public final class RideThroughLog implements TransitionListener {
     private final Duration limit;
     private boolean wasRiding;
     private boolean wasTrusted;
-    private Optional<Acknowledgment> incomplete = Optional.empty();
+    private Optional<Acknowledgment> incompleteAcknowledgment = Optional.empty();
 
     public RideThroughLog(Duration limit) {
         this.limit = limit;
@@ -36,6 +36,9 @@ public final class RideThroughLog implements TransitionListener {
         boolean riding = step.role() instanceof Role.Leader leader && leader.isRidingThrough(now);
         if (before instanceof Role.Leader previous && step.role() instanceof Role.Leader) {
             var term = previous.record().term();
+            boolean hasExpired = wasTrusted && !trusted;
+            boolean postgresWasFailing =
+                    wasRiding || !previous.renewals().term().isGranted();
             if (riding && !wasRiding) {
                 LOG.warn(LogMessage.of("cannot renew the term in PostgreSQL; riding through the outage with the"
                                 + " consent of all known instances")
@@ -44,17 +47,15 @@ public final class RideThroughLog implements TransitionListener {
             } else if (wasRiding && !riding && trusted) {
                 LOG.info(LogMessage.of("PostgreSQL has renewed the term; the ride-through has ended")
                         .with("term", term));
-            } else if (wasTrusted
-                    && !trusted
-                    && (wasRiding || !previous.renewals().term().isGranted())) {
+            } else if (hasExpired && postgresWasFailing) {
                 LOG.warn(LogMessage.of("cannot ride through the PostgreSQL outage: " + cause(previous, event))
                         .with("term", term));
             }
         }
         if (event instanceof Event.RepliesRead read) {
-            incomplete = Optional.of(read.acknowledgment()).filter(it -> !it.isComplete());
+            incompleteAcknowledgment = Optional.of(read.acknowledgment()).filter(it -> !it.isComplete());
         } else if (event instanceof Event.TermResponded(var _, var _, TermResponse.Granted _)) {
-            incomplete = Optional.empty();
+            incompleteAcknowledgment = Optional.empty();
         }
         wasRiding = riding;
         wasTrusted = trusted;
@@ -69,7 +70,8 @@ public final class RideThroughLog implements TransitionListener {
             when awaiting.vetoedBy().isPresent() ->
                 awaiting.vetoedBy().get() + " can write to PostgreSQL and has vetoed";
             case RideThrough.AwaitingConsent _
-            when incomplete.isPresent() -> describe(incomplete.get()).text();
+            when incompleteAcknowledgment.isPresent() ->
+                describe(incompleteAcknowledgment.get()).text();
             case RideThrough.AwaitingConsent awaiting
             when !awaiting.missing().isEmpty() ->
                 "no consent from "

@@ -51,13 +51,17 @@ enum Blocker {
      * successor of a released term.
      */
     static Optional<Blocker> current(Optional<TermRow> term, Optional<LeadershipState> local) {
-        return local.flatMap(LeadershipState::waitingFor)
-                .flatMap(waitingFor -> fromCode(waitingFor.code()))
-                .filter(blocker -> blocker != PAUSED)
-                .or(() -> term.filter(row -> row.releasedAt().isEmpty())
-                        .flatMap(TermRow::pause)
-                        .map(_ -> PAUSED))
-                .or(() -> term.filter(TermRow::awaitsPromotion).map(_ -> PROMOTION));
+        var reported = local.flatMap(LeadershipState::waitingFor).flatMap(waitingFor -> fromCode(waitingFor.code()));
+        if (reported.isPresent() && reported.get() != PAUSED) {
+            return reported;
+        }
+        if (term.isEmpty()) {
+            return Optional.empty();
+        }
+        if (term.get().pause().isPresent() && term.get().releasedAt().isEmpty()) {
+            return Optional.of(PAUSED);
+        }
+        return term.get().awaitsPromotion() ? Optional.of(PROMOTION) : Optional.empty();
     }
 
     String code() {

@@ -17,9 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
 
-/**
- * Reports what is wrong with the election itself: there is no leader, or it may be about to lose its term.
- */
+/** Reports what is wrong with the election itself: there is no leader, or it may be about to lose its term. */
 record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
 
     /** Returns what threatens the term of a leader, if anything does. */
@@ -44,13 +42,11 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
         });
     }
 
-    /** A standby is not told when a ride-through ends, so a recent renewal takes precedence over what it has heard. */
+    /** A standby is not notified when a ride-through ends, so a recent renewal overrides the standby's report. */
     boolean isRidingThrough(Leader current) {
-        return evidence.local()
-                        .flatMap(Roles::ridingLeader)
-                        .filter(riding -> riding.term() == current.term())
-                        .isPresent()
-                && (evidence.snapshot().isEmpty() || overdueRenewal(current).isPresent());
+        boolean mayLackRenewal =
+                evidence.snapshot().isEmpty() || overdueRenewal(current).isPresent();
+        return Roles.isRidingThrough(evidence.local(), current.term()) && mayLackRenewal;
     }
 
     private static Finding ridingThrough(Leader current) {
@@ -65,12 +61,17 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
 
     /** Returns the time since the leader's last renewal if the next one is overdue. */
     private Optional<Duration> overdueRenewal(Leader current) {
-        return evidence.snapshot().flatMap(snapshot -> snapshot.instance(current.instance())
-                .flatMap(InstanceRow::renewInterval)
-                .flatMap(interval -> snapshot.term()
-                        .filter(row -> row.term() == current.term())
-                        .map(row -> Duration.between(row.renewedAt(), snapshot.now()))
-                        .filter(age -> age.compareTo(Roles.overdueAfter(interval)) > 0)));
+        if (evidence.snapshot().isEmpty()) {
+            return Optional.empty();
+        }
+        var snapshot = evidence.snapshot().get();
+        var interval = snapshot.instance(current.instance()).flatMap(InstanceRow::renewInterval);
+        var term = snapshot.term().filter(row -> row.term() == current.term());
+        if (interval.isEmpty() || term.isEmpty()) {
+            return Optional.empty();
+        }
+        var age = Duration.between(term.get().renewedAt(), snapshot.now());
+        return age.compareTo(Roles.overdueAfter(interval.get())) > 0 ? Optional.of(age) : Optional.empty();
     }
 
     Finding noLeader(Optional<Outage> ongoingOutage) {
@@ -78,12 +79,10 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
         var sentences = new ArrayList<String>();
         sentences.add(
                 ongoingOutage.map(outage -> outage.description() + ".").orElse("No leader has been elected yet."));
-        boolean noCandidate = !standbys.hasRole(Role.STANDBY) && !standbys.hasRole(Role.SUSPENDED);
-        if (noCandidate) {
+        if (!hasCandidate()) {
             sentences.add(standbys.describeOtherInstances());
         }
-        var waitingFor = evidence.local().flatMap(LeadershipState::waitingFor).filter(wait -> !wait.code()
-                .equals(Blocker.PAUSED.code()));
+        var waitingFor = waitingFor().filter(wait -> !wait.code().equals(Blocker.PAUSED.code()));
         var lockHolder = evidence.claimBlocker().map(LockHolder::diagnosis);
         if (lockHolder.isPresent()) {
             sentences.add(lockHolder.get().problem());
@@ -93,16 +92,10 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
             sentences.add("A standby is waiting to take over.");
         }
         evidence.leaderlessImpact().ifPresent(sentences::add);
-        var start = evidence.job().isPresent()
-                ? "Run the job again. A permanent instance would block it."
-                : "Start an instance.";
         var action = lockHolder
                 .map(Diagnosis::fix)
                 .or(() -> blocker.map(Blocker::action))
-                .or(() -> noCandidate
-                        ? standbys.actionForMissingStandby().or(() -> Optional.of(start))
-                        : Optional.empty())
-                .orElse("If this persists, check the logs of the instances and their connections to the stores.");
+                .orElseGet(this::actionWithoutBlocker);
         return Finding.of(String.join(" ", sentences))
                 .withState(State.NO_LEADER)
                 .withProblem(Problem.NO_LEADER)
@@ -110,32 +103,56 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
                 .withRunbook("IncumbentNoLeader");
     }
 
+    private boolean hasCandidate() {
+        return standbys.hasRole(Role.STANDBY) || standbys.hasRole(Role.SUSPENDED);
+    }
+
+    private String actionWithoutBlocker() {
+        if (hasCandidate()) {
+            return "If this persists, check the logs of the instances and their connections to the stores.";
+        }
+        var start = evidence.job().isPresent()
+                ? "Run the job again. A permanent instance would block it."
+                : "Start an instance.";
+        return standbys.actionForMissingStandby().orElse(start);
+    }
+
     Finding leaderUnknown() {
-        var locked = evidence.local().flatMap(LeadershipState::waitingFor).filter(wait -> wait.code()
-                .equals(Blocker.DATABASE_LOCKED.code()));
+        var locked = detailOfWait(Wait.Code.DATABASE_LOCKED);
         if (locked.isPresent()) {
-            return unknown(withPeriod(locked.get().detail()))
+            return unknown(locked.get())
                     .withAction(Blocker.DATABASE_LOCKED.action())
                     .withRunbook("IncumbentNoLeader");
         }
-        var notReady = evidence.local()
-                .flatMap(LeadershipState::waitingFor)
-                .filter(wait -> wait.code().equals("database"))
-                .map(WaitingFor::detail);
-        var cause = notReady.map(detail -> "The database is not ready: " + withPeriod(detail))
-                .orElseGet(() -> "%s cannot reach %s.".formatted(reporterName(), unreachableStores()));
-        var hint = evidence.local()
-                .filter(state -> state.role() == PublicRole.UNVERIFIED)
-                .map(_ -> "It has stopped acting as the leader. ")
-                .or(() -> evidence.local()
-                        .flatMap(LeadershipState::leader)
-                        .map(holder -> "%s was last seen holding the lease for term %s. "
-                                .formatted(InstanceNames.of(holder.instance()), holder.term())));
-        var reason = "%s %sIf no other instance can reach PostgreSQL, no leader can be elected."
-                .formatted(cause, hint.orElse(""));
+        var notReady = detailOfWait(Wait.Code.DATABASE);
+        var cause = notReady.isPresent()
+                ? "The database is not ready: " + notReady.get()
+                : "%s cannot reach %s.".formatted(reporterName(), unreachableStores());
+        var lastKnown =
+                evidence.local().map(ElectionFindings::describeLastKnownLeader).orElse("");
+        var reason =
+                "%s %sIf no other instance can reach PostgreSQL, no leader can be elected.".formatted(cause, lastKnown);
         return unknown(reason)
                 .withAction("Restore access to PostgreSQL. If it is running, check the status on another instance.")
                 .withRunbook(notReady.isPresent() ? "IncumbentDatabaseNotReady" : "IncumbentNoLeader");
+    }
+
+    private static String describeLastKnownLeader(LeadershipState state) {
+        if (state.role() == PublicRole.UNVERIFIED) {
+            return "It has stopped acting as the leader. ";
+        }
+        return state.leader()
+                .map(holder -> "%s was last seen holding the lease for term %s. "
+                        .formatted(InstanceNames.of(holder.instance()), holder.term()))
+                .orElse("");
+    }
+
+    private Optional<WaitingFor> waitingFor() {
+        return evidence.local().flatMap(LeadershipState::waitingFor);
+    }
+
+    private Optional<String> detailOfWait(Wait.Code code) {
+        return waitingFor().filter(wait -> wait.code().equals(code.toString())).map(wait -> withPeriod(wait.detail()));
     }
 
     private static Finding unknown(String reason) {

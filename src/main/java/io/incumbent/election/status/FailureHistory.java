@@ -24,25 +24,32 @@ record FailureHistory(WorkSnapshot snapshot) {
 
     /** Returns the failures in a row, or none if the work has recovered from the latest one. */
     List<Failure> inARow() {
-        var row = new ArrayList<Failure>();
+        var streak = new ArrayList<Failure>();
         for (var failure : recent()) {
             if (isEarlyExit(failure)) {
                 continue;
             }
-            var readyFor = failure.readyFor().orElse(Duration.ZERO);
-            boolean ignored = failure.readyFor().isEmpty() && !failure.quick();
-            boolean over = row.isEmpty()
-                    ? isForgotten(failure) || wasReadySince(failure, WorkFailure.recoveryTime(readyFor))
-                    : wasReadySince(failure, WorkFailure.RESET_TIME);
-            if (ignored || over) {
+            boolean counts = failure.readyFor().isPresent() || failure.quick();
+            boolean isLatest = streak.isEmpty();
+            boolean recovered =
+                    isLatest ? hasRecoveredFromLatest(failure) : wasReadySince(failure, WorkFailure.RESET_TIME);
+            if (!counts || recovered) {
                 break;
             }
-            row.add(failure);
-            if (readyFor.compareTo(WorkFailure.RESET_TIME) >= 0) {
-                break;
+            streak.add(failure);
+            if (readyFor(failure).compareTo(WorkFailure.RESET_TIME) >= 0) {
+                break; // The long run before this failure has ended the previous streak.
             }
         }
-        return row;
+        return streak;
+    }
+
+    private boolean hasRecoveredFromLatest(Failure latest) {
+        return isForgotten(latest) || wasReadySince(latest, WorkFailure.recoveryTime(readyFor(latest)));
+    }
+
+    private static Duration readyFor(Failure failure) {
+        return failure.readyFor().orElse(Duration.ZERO);
     }
 
     /** Returns the early exits in a row, or none if there are too few to call them a loop. */
@@ -61,8 +68,9 @@ record FailureHistory(WorkSnapshot snapshot) {
     }
 
     /**
-     * Estimates the time for leaders that do not report it. After a rollback, a leader reports only that the work is
-     * stable, or has no work at all. The estimate also covers a crash that was recorded long after it happened.
+     * Estimates how long the work has been ready if the leader does not report that. A leader of an earlier release
+     * reports either no work at all or only that the work is stable. The estimate also covers a crash that was recorded
+     * long after it happened.
      */
     private Duration unreportedReadyTime(Failure failure) {
         var holder = snapshot.holder();

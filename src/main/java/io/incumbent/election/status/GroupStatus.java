@@ -83,7 +83,6 @@ public record GroupStatus(
         }
     }
 
-    /** The current leader. */
     @RegisterForReflection
     public record Leader(String instance, String name, String hostname, long term, Instant since) {}
 

@@ -1,12 +1,20 @@
 package io.incumbent.election.status;
 
+import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.GroupSnapshot;
+import io.incumbent.election.history.GroupSnapshot.InstanceRow;
+import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.history.JobRecord;
+import io.incumbent.election.history.JobRun;
+import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.GroupStatus.Leader;
+import io.incumbent.election.status.GroupStatus.State;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Determines whether a group is running an {@code incumbent run --once} job, is between runs, or has no job. */
+/** Determines whether a group is running an {@code incumbent run --once} job, or is idle between two of its runs. */
 record JobActivity(Evidence evidence, Optional<Leader> leader) {
 
     /** Returns whether the leader holds its term for a run of the job. */
@@ -24,8 +32,8 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
         }
         var row = term.get();
         // The history is newer than the snapshot, so the gap after the snapshot's term may already have ended.
-        return evidence.history().stream().anyMatch(gap -> gap.idle() && gap.term() == row.term())
-                && !Jobs.needsLeader(row, evidence.snapshot().orElseThrow(), evidence.local());
+        boolean hasIdleGap = evidence.history().stream().anyMatch(gap -> gap.idle() && gap.term() == row.term());
+        return hasIdleGap && !needsLeader(row, evidence.snapshot().orElseThrow(), evidence.local());
     }
 
     List<Finding> findings() {
@@ -40,5 +48,56 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
         }
         var job = evidence.job().orElse(JobRecord.EMPTY);
         return evidence.snapshot().map(snapshot -> JobStatus.of(job, evidence.runs(), snapshot.now()));
+    }
+
+    /**
+     * Returns whether an instance is failing to become or remain the leader. That is an outage even if the
+     * latest term belonged to a job.
+     */
+    static boolean needsLeader(TermRow term, GroupSnapshot snapshot, Optional<LeadershipState> local) {
+        var roles = new Roles(snapshot, local);
+        return Blocker.current(Optional.of(term), local).isPresent()
+                || snapshot.instances().stream().anyMatch(row -> switch (roles.roleOf(row)) {
+                    case SUSPENDED -> true;
+                    case LEADER, STOPPED, NO_HEARTBEAT, INELIGIBLE -> false;
+                    case STANDBY, STORE_ERROR, CORDONED, COOLDOWN, DETACHED, UNHEALTHY, BACKOFF ->
+                        hasWaitedTooLong(row, term);
+                });
+    }
+
+    /** Every invocation of a job waits briefly for its election, so only a wait longer than a failover counts. */
+    private static boolean hasWaitedTooLong(InstanceRow row, TermRow term) {
+        var termEnd = term.releasedAt().orElse(Roles.expiry(term));
+        var waitingSince = Collections.max(List.of(row.startedAt(), termEnd));
+        var failover = row.ttl().orElse(Duration.ZERO).plus(Timing.TAKEOVER_ALLOWANCE);
+        return row.lastHeartbeat().isAfter(waitingSince.plus(failover));
+    }
+
+    static Finding running(Leader leader) {
+        return Finding.of("%s holds term %d for a run of the job. A job needs no standby."
+                .formatted(leader.name(), leader.term()));
+    }
+
+    static Finding idle(JobRun last, boolean paused) {
+        var pause = paused ? " Automatic failover is paused, but that does not prevent the next run." : "";
+        return Finding.of("The job is not running. " + lastRunSentence("Its", last) + pause)
+                .withState(State.IDLE);
+    }
+
+    static String lastRunSentence(String owner, JobRun run) {
+        return "%s last run, on %s, %s.".formatted(owner, run.hostname(), describeResult(run));
+    }
+
+    private static String describeResult(JobRun run) {
+        return switch (run.outcome()) {
+            case "exited" ->
+                "exited with code " + run.exitCode()
+                        + (run.leftoversKilled() ? ", and its remaining processes were killed" : "");
+            case JobRun.RUNNING -> "exited with code %d and is being retried".formatted(run.exitCode());
+            case "timed_out" -> "timed out";
+            case "interrupted" -> "was interrupted";
+            case JobRun.UNKNOWN -> "has an unknown outcome, because its term ended before a result was recorded";
+            default -> "ended (" + run.outcome().replace('_', ' ') + ")";
+        };
     }
 }

@@ -36,15 +36,18 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
         }
         return latest(lastSuccess(), job.expectedSince())
                 .map(since -> switch (job.expectEvery().get()) {
-                    case Recurrence.Interval(var length) -> {
-                        var due = since.plus(length).plus(length.dividedBy(GRACE_DIVISOR));
-                        yield allowForPunctualRun(due, due);
-                    }
+                    case Recurrence.Interval(var length) -> intervalDeadline(length, since);
                     case Recurrence.Cron cron -> cronDeadline(cron, since);
                 });
     }
 
+    private Instant intervalDeadline(Duration interval, Instant since) {
+        var due = since.plus(interval).plus(interval.dividedBy(GRACE_DIVISOR));
+        return allowForPunctualRun(due, /* limitWithoutTimeout= */ due);
+    }
+
     private Instant cronDeadline(Recurrence.Cron cron, Instant since) {
+        // A successful run also counts for a scheduled time that follows its start by less than the clock skew.
         var coveredUntil = successfulRun().map(run -> run.startedAt().plus(CLOCK_SKEW));
         var scheduled = cron.next(coveredUntil.filter(since::isBefore).orElse(since));
         var following = cron.next(scheduled);
@@ -56,12 +59,12 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
     }
 
     /** Postpones the deadline while a run that started before it is within its timeout. */
-    private Instant allowForPunctualRun(Instant due, Instant withoutTimeout) {
+    private Instant allowForPunctualRun(Instant due, Instant limitWithoutTimeout) {
         var run = currentRun().orElse(null);
         if (run == null || run.startedAt().isAfter(due)) {
             return due;
         }
-        var limit = run.timeout().map(run.startedAt()::plus).orElse(withoutTimeout);
+        var limit = run.timeout().map(run.startedAt()::plus).orElse(limitWithoutTimeout);
         return limit.isAfter(due) ? limit : due;
     }
 

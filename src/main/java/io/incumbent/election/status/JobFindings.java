@@ -43,7 +43,7 @@ record JobFindings(JobStatus job, Evidence evidence, boolean idle) {
                 .withAction(action());
     }
 
-    /** The reason of an idle group already describes its last run. */
+    /** Describes the failure. An idle group's last run is left out, because {@link JobActivity#idle} describes it. */
     private String failureSentence() {
         var sentences = new StringJoiner(" ");
         if (missedLastRun()) {
@@ -54,7 +54,7 @@ record JobFindings(JobStatus job, Evidence evidence, boolean idle) {
                     .orElse("The job could not start before its deadline, for example because Redis was unreachable."));
         }
         if (!idle) {
-            failedRun().ifPresent(run -> sentences.add(Jobs.lastRunSentence("The job's", run)));
+            failedRun().ifPresent(run -> sentences.add(JobActivity.lastRunSentence("The job's", run)));
         }
         return sentences.toString();
     }
@@ -80,13 +80,10 @@ record JobFindings(JobStatus job, Evidence evidence, boolean idle) {
         var action = failedRun()
                 .map(run -> "Check the job's output on %s.".formatted(run.hostname()))
                 .orElse(ifOverdue);
-        return outlastsInvocations()
+        boolean isOverdueWithoutSchedule = job.overdue() && job.expectEveryMillis() == null && job.expectCron() == null;
+        return isOverdueWithoutSchedule
                 ? action + " If the job may run this long, set --timeout to its longest normal run."
                 : action;
-    }
-
-    private boolean outlastsInvocations() {
-        return job.overdue() && job.expectEveryMillis() == null && job.expectCron() == null;
     }
 
     private boolean missedLastRun() {

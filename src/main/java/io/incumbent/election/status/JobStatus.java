@@ -27,15 +27,14 @@ public record JobStatus(
         var deadline = new JobDeadline(job, runs);
         var overdueAt = deadline.overdueAt();
         var expected = job.expectEvery().orElse(null);
+        boolean lastRunFailed =
+                JobRun.lastWithResult(runs).filter(run -> !run.succeeded()).isPresent();
         return new JobStatus(
                 expected instanceof Recurrence.Interval(var length) ? length.toMillis() : null,
                 expected instanceof Recurrence.Cron cron ? cron.text() : null,
                 deadline.lastSuccess().orElse(null),
                 overdueAt.orElse(null),
-                job.missedLastRun(runs)
-                        || JobRun.lastWithResult(runs)
-                                .filter(run -> !run.succeeded())
-                                .isPresent(),
+                job.missedLastRun(runs) || lastRunFailed,
                 overdueAt.filter(now::isAfter).isPresent());
     }
 }

@@ -72,9 +72,7 @@ public final class LeadershipStateReader {
                 identity.instance(),
                 publicRole,
                 record.map(LeaderRecord::term),
-                record.isPresent() && role instanceof Role.Leader leaderRole
-                        ? leaderRole.trustedUntil().remaining(now)
-                        : Duration.ZERO,
+                role instanceof Role.Leader self ? self.trustedUntil().remaining(now) : Duration.ZERO,
                 leader,
                 revision.number(),
                 revision.waitingFor(),
@@ -96,11 +94,13 @@ public final class LeadershipStateReader {
     }
 
     private boolean isRidingThrough(Role role, long now) {
-        return role instanceof Role.Leader self
-                ? self.isRidingThrough(now)
-                : role.knownLeader(now)
-                        .flatMap(leader -> consent.map(it -> it.isRidingThrough(leader.bid(), now)))
-                        .orElse(false);
+        if (role instanceof Role.Leader self) {
+            return self.isRidingThrough(now);
+        }
+        var leader = role.knownLeader(now);
+        return leader.isPresent()
+                && consent.isPresent()
+                && consent.get().isRidingThrough(leader.get().bid(), now);
     }
 
     private static PublicRole publicRole(Role role, long now) {

@@ -49,16 +49,19 @@ final class Outages {
         if (!isGap(entry)) {
             return new HistoryEntry(entry, null);
         }
-        Optional<GroupSnapshot> current = isOpenGap(entry) ? snapshot : Optional.empty();
-        var term = current.flatMap(GroupSnapshot::term).filter(row -> row.term() == entry.term());
-        if (term.isEmpty() || new Roles(current.orElseThrow(), local).leader().isPresent()) {
+        var term = snapshot.flatMap(GroupSnapshot::term).filter(row -> row.term() == entry.term());
+        boolean isOngoing = isOpenGap(entry)
+                && term.isPresent()
+                && new Roles(snapshot.orElseThrow(), local).leader().isEmpty();
+        if (!isOngoing) {
             return new HistoryEntry(entry, entry.idle() ? null : of(entry));
         }
-        if (entry.idle() && !Jobs.needsLeader(term.get(), current.orElseThrow(), local)) {
+        var current = snapshot.orElseThrow();
+        if (entry.idle() && !JobActivity.needsLeader(term.orElseThrow(), current, local)) {
             return new HistoryEntry(entry, null);
         }
         var cause = Blocker.current(term, local).map(Blocker::code).orElse(entry.cause());
-        return new HistoryEntry(entry.asOutage(cause), ongoing(term.get(), current.orElseThrow(), local));
+        return new HistoryEntry(entry.asOutage(cause), ongoing(term.orElseThrow(), current, local));
     }
 
     /** Returns the outage that a gap in the history represents. */
@@ -72,8 +75,9 @@ final class Outages {
         var end = Objects.requireNonNullElseGet(gap.to(), () -> gap.from().plus(gapLength));
         boolean ongoing = gap.to() == null;
 
+        // The cause of a gap is either a blocker of the election or the reason why the term ended.
         var lossReason = releaseReason.orElse(blocker.isPresent() ? EXPIRED : cause);
-        var description = describe(gap.instance(), lossReason, blocker, false, ongoing);
+        var description = describe(gap.instance(), lossReason, blocker, /* holderIsRunning= */ false, ongoing);
         if (!ongoing && cause.equals(EXPIRED) && gapLength.compareTo(Timing.TAKEOVER_ALLOWANCE) > 0) {
             description += ", and there was no leader for another %s after its term expired"
                     .formatted(DurationText.of(gapLength));
@@ -90,14 +94,10 @@ final class Outages {
                 .filter(row -> roles.roleOf(row) == Role.SUSPENDED)
                 .isPresent();
         var lossReason = term.releaseReason().orElse(EXPIRED);
-        return new Outage(
-                from,
-                null,
-                millisBetween(from, snapshot.now()),
-                true,
-                gracefulRelease.isPresent() && isPlanned(term.releaseReason()),
-                describe(
-                        term.instance(), lossReason, Blocker.current(Optional.of(term), local), holderIsRunning, true));
+        var blocker = Blocker.current(Optional.of(term), local);
+        var description = describe(term.instance(), lossReason, blocker, holderIsRunning, /* ongoing= */ true);
+        boolean planned = gracefulRelease.isPresent() && isPlanned(term.releaseReason());
+        return new Outage(from, null, millisBetween(from, snapshot.now()), /* ongoing= */ true, planned, description);
     }
 
     private static Optional<Instant> gracefulRelease(TermRow term) {

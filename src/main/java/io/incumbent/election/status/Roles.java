@@ -23,11 +23,7 @@ public final class Roles {
     private final GroupSnapshot snapshot;
     private final Optional<Leader> leader;
 
-    /**
-     * Evaluates a snapshot.
-     *
-     * @param local the state of this instance, read after the snapshot, or empty outside of an election
-     */
+    /** @param local the state of this instance, read after the snapshot, or empty outside of an election */
     public Roles(GroupSnapshot snapshot, Optional<LeadershipState> local) {
         this.snapshot = snapshot;
         this.leader = findLeader(snapshot, local);
@@ -39,17 +35,20 @@ public final class Roles {
      */
     private static Optional<Leader> findLeader(GroupSnapshot snapshot, Optional<LeadershipState> local) {
         long latestTerm = snapshot.term().map(TermRow::term).orElse(0L);
-        return local.flatMap(Roles::selfAsLeader)
-                .filter(self -> self.term() >= latestTerm)
-                .or(() -> snapshot.term()
-                        .filter(term -> !local.map(LeadershipState::instance).equals(Optional.of(term.instance())))
-                        .filter(term -> mayBeValid(term, snapshot) || isExtendedByConsent(term, local))
-                        .map(term -> leader(term.instance(), term.hostname(), term.term(), term.electedAt())));
+        var self = local.flatMap(Roles::selfAsLeader);
+        if (self.isPresent() && self.get().term() >= latestTerm) {
+            return self;
+        }
+        var ownId = local.map(LeadershipState::instance);
+        return snapshot.term()
+                .filter(term -> term.releasedAt().isEmpty() && !ownId.equals(Optional.of(term.instance())))
+                .filter(term -> mayBeValid(term, snapshot) || isRidingThrough(local, term.term()))
+                .map(term -> leader(term.instance(), term.hostname(), term.term(), term.electedAt()));
     }
 
     /** Returns the given instance if it is the verified leader. */
     static Optional<Leader> selfAsLeader(LeadershipState state) {
-        return state.term().flatMap(_ -> state.leader()).map(Roles::leader);
+        return state.term().isPresent() ? state.leader().map(Roles::leader) : Optional.empty();
     }
 
     /** Returns the leader that the given instance knows to be riding through a PostgreSQL outage. */
@@ -57,11 +56,9 @@ public final class Roles {
         return state.ridingThrough() ? state.leader().map(Roles::leader) : Optional.empty();
     }
 
-    private static boolean isExtendedByConsent(TermRow term, Optional<LeadershipState> local) {
-        return term.releasedAt().isEmpty()
-                && local.flatMap(Roles::ridingLeader)
-                        .filter(riding -> riding.term() == term.term())
-                        .isPresent();
+    /** Returns whether the local instance knows that the leader of the given term is riding through. */
+    static boolean isRidingThrough(Optional<LeadershipState> local, long term) {
+        return local.flatMap(Roles::ridingLeader).map(Leader::term).equals(Optional.of(term));
     }
 
     private static Leader leader(LeaderRecord record) {
@@ -75,15 +72,13 @@ public final class Roles {
     private static boolean mayBeValid(TermRow term, GroupSnapshot snapshot) {
         var margin =
                 snapshot.instance(term.instance()).flatMap(InstanceRow::margin).orElse(Duration.ZERO);
-        return term.releasedAt().isEmpty() && snapshot.now().plus(margin).isBefore(expiry(term));
+        return snapshot.now().plus(margin).isBefore(expiry(term));
     }
 
     /** Returns when a term expires. A stored expiry more than one TTL after the renewal results from a wrong clock. */
     static Instant expiry(TermRow term) {
-        return term.ttl()
-                .map(term.renewedAt()::plus)
-                .filter(term.expiresAt()::isAfter)
-                .orElse(term.expiresAt());
+        var latestPossible = term.ttl().map(term.renewedAt()::plus).orElse(term.expiresAt());
+        return latestPossible.isBefore(term.expiresAt()) ? latestPossible : term.expiresAt();
     }
 
     /** Returns how long after a renewal the next one is overdue. */
@@ -197,12 +192,13 @@ public final class Roles {
     private boolean stoppedWhileLeader(InstanceRow row) {
         var ttl = row.ttl().orElse(Duration.ZERO);
         var overdueAfter = row.renewInterval().map(Roles::overdueAfter).orElse(Duration.ZERO);
-        return unreleasedTermOf(row)
-                .map(Roles::expiry)
-                .or(row::termExpiredAt)
-                .map(expiry -> expiry.minus(ttl).plus(overdueAfter))
-                .filter(overdueAt -> overdueAt.isBefore(snapshot.now()) && overdueAt.isAfter(row.lastHeartbeat()))
-                .isPresent();
+        var expiry = unreleasedTermOf(row).map(Roles::expiry).or(row::termExpiredAt);
+        if (expiry.isEmpty()) {
+            return false;
+        }
+        var lastRenewal = expiry.get().minus(ttl);
+        var overdueAt = lastRenewal.plus(overdueAfter);
+        return overdueAt.isBefore(snapshot.now()) && overdueAt.isAfter(row.lastHeartbeat());
     }
 
     private Optional<TermRow> unreleasedTermOf(InstanceRow row) {

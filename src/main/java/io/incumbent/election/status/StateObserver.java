@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Assigns a revision number to each change in this instance's view of the election, and tracks how long the instance
  * has been waiting for its current blocking condition. This class is thread-safe.
  */
-public final class StateObserver {
+final class StateObserver {
 
     private @Nullable Snapshot lastSnapshot;
     private long revision;

@@ -126,14 +126,15 @@ public final class StatusEvaluator {
         if (describesFailover) {
             findings.add(
                     jobActivity.isRunning()
-                            ? Jobs.running(current)
+                            ? JobActivity.running(current)
                             : standbys.availability(current, worstCaseFailover()));
         }
-        // An outage affects the standbys too, and a job needs none.
+        // Omit the standbys' store errors if the leader has trouble too, or if it runs a job, which needs no standby.
         if (threat.isEmpty() && !jobActivity.isRunning()) {
             standbys.storeErrors().ifPresent(findings::add);
         }
-        rideThrough(current).map(GroupStatus.RideThrough::warning).ifPresent(it -> findings.add(unsafeRideThrough(it)));
+        var warning = rideThrough(current).map(GroupStatus.RideThrough::warning);
+        warning.map(StatusEvaluator::unsafeRideThrough).ifPresent(findings::add);
         return findings;
     }
 
@@ -144,7 +145,7 @@ public final class StatusEvaluator {
         var findings = new ArrayList<Finding>();
         if (jobActivity.isIdle()) {
             findings.addAll(jobActivity.findings());
-            findings.add(Jobs.idle(evidence.runs().getFirst(), pause.isPresent()));
+            findings.add(JobActivity.idle(evidence.runs().getFirst(), pause.isPresent()));
         } else {
             findings.add(election.noLeader(ongoingOutage()));
             standbys.storeErrors().ifPresent(it -> findings.add(Finding.of(it.reason())));

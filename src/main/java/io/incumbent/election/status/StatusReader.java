@@ -32,21 +32,13 @@ public final class StatusReader {
     private final LeadershipQueries queries;
     private final Supplier<Optional<LeadershipState>> localState;
 
-    /**
-     * Creates a reader.
-     *
-     * @param localState supplies the state of this instance, or empty if this process is not part of the election
-     */
+    /** @param localState supplies the state of this instance, or empty if this process is not part of the election */
     public StatusReader(LeadershipQueries queries, Supplier<Optional<LeadershipState>> localState) {
         this.queries = queries;
         this.localState = localState;
     }
 
-    /**
-     * Returns the evidence for the status of the group.
-     *
-     * @param leaderlessImpact a sentence that describes the consequences of having no leader
-     */
+    /** Returns the evidence for the status of the group. See {@link Evidence} for the parameters. */
     public Evidence evidence(String group, Optional<String> leaderlessImpact) {
         var snapshot = Optional.of(queries.snapshot()).filter(GroupSnapshot::primary);
         // The local state must be nearly as old as the snapshot, so it is read before the next query.
@@ -107,12 +99,12 @@ public final class StatusReader {
     /** Returns the most recent history entries that match the filter, newest first. */
     public List<HistoryEntry> history(Filter filter, int limit) {
         var entries = queries.history(filter, limit);
-        var snapshot = entries.stream().filter(Outages::isOpenGap).findAny().map(_ -> queries.snapshot());
+        boolean hasOpenGap = entries.stream().anyMatch(Outages::isOpenGap);
+        Optional<GroupSnapshot> snapshot = hasOpenGap ? Optional.of(queries.snapshot()) : Optional.empty();
         var local = localState.get();
         // A leader that is riding through has an expired term, which the database alone reports as a gap.
-        var ridingTerm = local.flatMap(Roles::ridingLeader).map(GroupStatus.Leader::term);
         return entries.stream()
-                .filter(entry -> !(Outages.isOpenGap(entry) && ridingTerm.equals(Optional.of(entry.term()))))
+                .filter(entry -> !(Outages.isOpenGap(entry) && Roles.isRidingThrough(local, entry.term())))
                 .map(entry -> Outages.annotate(entry, snapshot, local))
                 .toList();
     }

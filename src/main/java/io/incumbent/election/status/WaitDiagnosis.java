@@ -53,11 +53,7 @@ public final class WaitDiagnosis implements TransitionListener {
      */
     private record Rejection(Code code, String detail, Deadline expiresAt) {}
 
-    /**
-     * Creates the diagnosis.
-     *
-     * @param storeStatus returns the result of the last call to a store, or empty before the first call
-     */
+    /** @param storeStatus returns the result of the last call to a store, or empty before the first call */
     public WaitDiagnosis(
             DatabaseReadiness database,
             Function<Store, Optional<OutageLog.Status>> storeStatus,
@@ -78,7 +74,23 @@ public final class WaitDiagnosis implements TransitionListener {
 
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
-        lastRejection = switch (event) {
+        var role = step.role();
+        lastRejection = rejectionAfter(event, role, now);
+        if (event instanceof Event.TermRead(var _, var response)) {
+            inherited = response == ReadResponse.INHERITED;
+        }
+        if (before instanceof Role.Verifying) {
+            leaderSeenSinceVerification = false;
+        }
+        if (role.verifiedRecord(now).isPresent() || role.knownLeader(now).isPresent()) {
+            leaderSeenSinceVerification = true;
+        }
+    }
+
+    private Optional<Rejection> rejectionAfter(Event event, Role role, long now) {
+        // A candidate renews its lease while it waits after a promotion, so that grant does not end the wait.
+        boolean awaitsPromotion = role instanceof Role.Claiming claiming && claiming.awaitsPromotion();
+        return switch (event) {
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
                 Optional.of(toRejection(rejected, now));
             case Event.TermResponded(var _, var _, TermResponse.Rejected rejected)
@@ -86,27 +98,14 @@ public final class WaitDiagnosis implements TransitionListener {
                 Optional.of(toRejection(rejected, rejected.holder().get(), now));
             case Event.TermResponded(var _, var _, TermResponse.Inherited response) ->
                 Optional.of(new Rejection(Code.PROMOTION, PROMOTION, Deadline.after(response.remaining(), now)))
-                        .filter(rejection -> rejection.expiresAt().isAfter(new Deadline(now)));
-            case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _)
-            when step.role() instanceof Role.Claiming claiming && claiming.awaitsPromotion() -> lastRejection;
+                        .filter(rejection -> !rejection.expiresAt().hasPassed(now));
+            case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _) when awaitsPromotion -> lastRejection;
             case Event.LeaseResponded(var _, var _, LeaseResponse.Granted _),
                     Event.TermResponded(var _, var _, TermResponse.Granted _) -> Optional.empty();
             case Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _) ->
                 Optional.empty(); // The designated successor is about to take over.
             case Event _ -> lastRejection;
         };
-        if (event instanceof Event.TermRead(var _, var response)) {
-            inherited = response == ReadResponse.INHERITED;
-        }
-        if (before instanceof Role.Verifying) {
-            leaderSeenSinceVerification = false;
-        }
-        if (step.role()
-                .verifiedRecord(now)
-                .or(() -> step.role().knownLeader(now))
-                .isPresent()) {
-            leaderSeenSinceVerification = true;
-        }
     }
 
     private static Rejection toRejection(LeaseResponse.Rejected rejected, long now) {
@@ -149,25 +148,27 @@ public final class WaitDiagnosis implements TransitionListener {
                     : indefiniteWait(Code.DATABASE, database.status().publicMessage());
         }
         return switch (role) {
-            case Role.Leader leader ->
-                leader.trustedUntil().hasPassed(now)
-                        ? waitForUnreachableStore()
-                                .or(() -> indefiniteWait(
-                                        Code.RENEWAL,
-                                        "the leadership validity period has expired; this instance resumes"
-                                                + " as the leader once it has renewed both the lease and the term"))
-                        : Optional.empty();
+            case Role.Leader leader -> leader.trustedUntil().hasPassed(now) ? waitForRenewal() : Optional.empty();
             // While no leader can be elected, an instance keeps cycling through these three roles.
             case Role.Standby _, Role.Candidate _, Role.SteppingDown _ ->
-                role.knownLeader(now).isPresent()
-                        ? Optional.empty()
-                        : waitWhilePaused()
-                                .or(() -> waitAfterFailedVerification(role, now))
-                                .or(this::waitForUnreachableStore)
-                                .or(this::waitWhileIneligible)
-                                .or(() -> waitAfterRejectedBid(now));
+                role.knownLeader(now).isPresent() ? Optional.empty() : waitForElection(role, now);
             case Role.Stopped _ -> Optional.empty();
         };
+    }
+
+    private Optional<Wait> waitForRenewal() {
+        var detail = "the leadership validity period has expired; this instance resumes"
+                + " as the leader once it has renewed both the lease and the term";
+        return waitForUnreachableStore().or(() -> indefiniteWait(Code.RENEWAL, detail));
+    }
+
+    /** Returns the first condition that applies. */
+    private Optional<Wait> waitForElection(Role role, long now) {
+        return waitWhilePaused()
+                .or(() -> waitAfterFailedVerification(role, now))
+                .or(this::waitForUnreachableStore)
+                .or(this::waitWhileIneligible)
+                .or(() -> waitAfterRejectedBid(now));
     }
 
     Optional<Pause> pause() {
@@ -184,31 +185,26 @@ public final class WaitDiagnosis implements TransitionListener {
 
     private Optional<Wait> waitWhilePaused() {
         // Only the former leader gets this rejection in maintenance mode, and it is elected after the wait.
-        if (lastRejection
-                .filter(rejection -> rejection.code() == Code.PROMOTION)
-                .isPresent()) {
+        if (hasCode(lastRejection, Code.PROMOTION)) {
             return Optional.empty();
         }
+        var detail = "an operator has paused automatic failover, so there is no leader until it is resumed";
         return pause.get()
-                .flatMap(current -> indefiniteWait(
-                        Code.PAUSED,
-                        "an operator has paused automatic failover, so there is no leader until it is resumed"
-                                + current.reason()
-                                        .map(reason -> " (reason: " + reason + ")")
-                                        .orElse("")));
+                .map(current -> current.reason().map(" (reason: %s)"::formatted).orElse(""))
+                .flatMap(reason -> indefiniteWait(Code.PAUSED, detail + reason));
     }
 
     private Optional<Wait> waitAfterFailedVerification(Role role, long now) {
-        return role instanceof Role.Standby standby
-                        && standby.failedVerifications() > 0
-                        && !leaderSeenSinceVerification
-                        && eligibility.unhealthy().isEmpty()
-                ? Optional.of(new Wait(
-                        Code.CANDIDACY,
-                        "this instance could not verify the term that it was granted and will try again later"
-                                + " (consecutive failures: " + standby.failedVerifications() + ")",
-                        Optional.of(standby.bidAt().remaining(now))))
-                : Optional.empty();
+        if (!(role instanceof Role.Standby standby) || standby.failedVerifications() <= 0) {
+            return Optional.empty();
+        }
+        if (leaderSeenSinceVerification || eligibility.unhealthy().isPresent()) {
+            return Optional.empty();
+        }
+        var detail = "this instance could not verify the term that it was granted and will try again later"
+                + " (consecutive failures: " + standby.failedVerifications() + ")";
+        return Optional.of(
+                new Wait(Code.CANDIDACY, detail, Optional.of(standby.bidAt().remaining(now))));
     }
 
     private Optional<Wait> waitForUnreachableStore() {
@@ -244,8 +240,7 @@ public final class WaitDiagnosis implements TransitionListener {
 
     private Optional<Wait> waitAfterRejectedBid(long now) {
         var latest = lastRejection;
-        if (inherited
-                && latest.filter(rejection -> rejection.code() == Code.LEASE).isPresent()) {
+        if (inherited && hasCode(latest, Code.LEASE)) {
             return indefiniteWait(Code.PROMOTION, PROMOTION); // The candidate that holds the lease is waiting.
         }
         return latest.map(rejection -> new Wait(
@@ -254,6 +249,10 @@ public final class WaitDiagnosis implements TransitionListener {
                 rejection.expiresAt().hasPassed(now)
                         ? Optional.empty()
                         : Optional.of(rejection.expiresAt().remaining(now))));
+    }
+
+    private static boolean hasCode(Optional<Rejection> rejection, Code code) {
+        return rejection.isPresent() && rejection.get().code() == code;
     }
 
     private static Optional<Wait> indefiniteWait(Code code, String detail) {

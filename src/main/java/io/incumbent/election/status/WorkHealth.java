@@ -35,15 +35,23 @@ public final class WorkHealth {
     /** Returns the number of failures in a row, which is at least the limit whenever the work is failing. */
     public long consecutiveFailures() {
         int count = Math.max(inARow.size(), exitLoop.size());
-        return keepsFailing() ? Math.max(count, WorkFailure.FAILURE_LIMIT) : count;
+        return isFailing() ? Math.max(count, WorkFailure.FAILURE_LIMIT) : count;
     }
 
-    private boolean keepsFailing() {
-        return hasFailed() || start().filter(WorkStart::isLate).isPresent();
+    private boolean isFailing() {
+        return hasUnresolvedFailure() || isStartLate();
     }
 
-    private boolean hasFailed() {
-        return inARow.size() >= WorkFailure.FAILURE_LIMIT || !exitLoop.isEmpty() || isUnhealthy() || awaitsHealthyRun();
+    private boolean isStartLate() {
+        return start().filter(WorkStart::isLate).isPresent();
+    }
+
+    private boolean hasUnresolvedFailure() {
+        return hasReachedLimit() || !exitLoop.isEmpty() || isUnhealthy() || awaitsHealthyRun();
+    }
+
+    private boolean hasReachedLimit() {
+        return inARow.size() >= WorkFailure.FAILURE_LIMIT;
     }
 
     private Optional<WorkStart> start() {
@@ -54,7 +62,7 @@ public final class WorkHealth {
         return holderState().equals(WorkState.FAILED.key());
     }
 
-    /** After failed health checks, the work must become ready on a successor, or stable where it has failed. */
+    /** Returns whether the work failed its health checks and has been neither ready on a successor nor stable since. */
     private boolean awaitsHealthyRun() {
         if (inARow.isEmpty() || snapshot.holder().isEmpty()) {
             return false;
@@ -79,7 +87,7 @@ public final class WorkHealth {
         var listed = history.recent().stream().limit(MAX_LISTED_FAILURES).toList();
         return state.isEmpty() && listed.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Work(state.orElse(null), keepsFailing(), listed));
+                : Optional.of(new Work(state.orElse(null), isFailing(), listed));
     }
 
     /** @param leader empty if there is no leader, or if the stored state of its work is out of date */
@@ -87,10 +95,10 @@ public final class WorkHealth {
         if (leader.isPresent()) {
             return findingsOf(leader.get());
         }
-        if (!keepsFailing()) {
+        if (!isFailing()) {
             return List.of();
         }
-        var reason = hasFailed() ? failureSentence() : "The work was not ready within the start timeout.";
+        var reason = hasUnresolvedFailure() ? failureSentence() : "The work was not ready within the start timeout.";
         return List.of(Finding.of(reason).withProblem(Problem.WORK_FAILING));
     }
 
@@ -99,7 +107,7 @@ public final class WorkHealth {
         if (isInState(leader, WorkState.OVERDUE)) {
             findings.add(overdue(leader));
         }
-        if (hasFailed()) {
+        if (hasUnresolvedFailure()) {
             findings.add(failing(leader));
         }
         if (isInState(leader, WorkState.STARTING)) {
@@ -111,7 +119,7 @@ public final class WorkHealth {
     private Finding starting(Leader leader) {
         var elapsed = start().map(it -> " for " + wholeSeconds(it.elapsed())).orElse("");
         var timeout = start().flatMap(WorkStart::timeout).map(DurationText::of);
-        if (start().filter(WorkStart::isLate).isEmpty()) {
+        if (!isStartLate()) {
             var limit = timeout.map(" The start timeout is %s."::formatted).orElse("");
             return Finding.of("The work on %s is not ready yet.%s".formatted(leader.name(), limit))
                     .withLabel("work starting" + elapsed);
@@ -131,7 +139,7 @@ public final class WorkHealth {
     }
 
     private String failureSentence() {
-        if (inARow.size() >= WorkFailure.FAILURE_LIMIT) {
+        if (hasReachedLimit()) {
             return "The work keeps failing, most recently " + describeLatest();
         }
         if (!exitLoop.isEmpty()) {
@@ -164,7 +172,7 @@ public final class WorkHealth {
         } else if (isInState(leader, WorkState.RUNNING)) {
             var latest = inARow.getFirst();
             boolean moved = !InstanceNames.of(latest.instance()).equals(leader.name());
-            var time = inARow.size() >= WorkFailure.FAILURE_LIMIT
+            var time = hasReachedLimit()
                     ? WorkFailure.recoveryTime(latest.readyFor().orElse(Duration.ZERO))
                     : WorkFailure.STABLE_RUN_TIME;
             reason += moved ? " It is now running on %s.".formatted(leader.name()) : " It is running there again.";
