@@ -38,8 +38,6 @@ final class EndpointSliceWriter implements RoutingWriter {
     private Term fullyReconciledTerm = Term.NONE;
 
     /**
-     * Creates a writer for the given slices.
-     *
      * @param slices one slice per address family. Families in which this pod has no address are included, because an
      *     earlier leader may have had one.
      * @param keepOnShutdown whether only the next leader removes this pod. A stopping proxy still accepts requests and
@@ -50,10 +48,6 @@ final class EndpointSliceWriter implements RoutingWriter {
         this.leadership = leadership;
         this.slices = slices;
         this.keepOnShutdown = keepOnShutdown;
-    }
-
-    EndpointSliceWriter(ApiServer api, Leadership leadership, List<LeaderSlice> slices) {
-        this(api, leadership, slices, false);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.incumbent.platform.kubernetes.ApiServer;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,15 +67,18 @@ final class KubernetesWriters {
         var url = settings.apiUrl();
         Supplier<ApiServer> api = () -> new ApiServer(vertx, url, pod.namespace(), account, ApiServer.DEFAULT_TIMEOUT);
         var services = settings.services();
-        List<RoutingWriter> writers = mode == Mode.LABEL
-                ? List.of(new PodLabelWriter(api.get(), leadership, pod, settings.podSelector()))
-                : services.stream()
-                        .<RoutingWriter>map(service -> new EndpointSliceWriter(
-                                api.get(), leadership, settings.slices(service), hasProxy && service.forApplication()))
-                        .toList();
+        var writers = new ArrayList<RoutingWriter>();
+        if (mode == Mode.LABEL) {
+            writers.add(new PodLabelWriter(api.get(), leadership, pod, settings.podSelector()));
+        } else {
+            for (var service : services) {
+                boolean keepOnShutdown = hasProxy && service.forApplication();
+                writers.add(new EndpointSliceWriter(api.get(), leadership, settings.slices(service), keepOnShutdown));
+            }
+        }
         var inspectors = services.stream()
                 .map(service -> new ServiceInspector(api.get(), mode, pod, service, ownPorts))
                 .toList();
-        return Optional.of(new Clients(writers, new EventRecorder(api.get(), pod, identity), inspectors));
+        return Optional.of(new Clients(List.copyOf(writers), new EventRecorder(api.get(), pod, identity), inspectors));
     }
 }

@@ -37,7 +37,6 @@ record LeaderSlice(
         return service + "-leader-" + family.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns a new EndpointSlice for the given term. */
     ObjectNode newSlice(Term term) {
         var slice = JsonNodeFactory.instance
                 .objectNode()

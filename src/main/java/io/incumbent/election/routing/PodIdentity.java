@@ -18,7 +18,6 @@ record PodIdentity(String namespace, String name, String uid) {
                 && metadata.path("uid").asText().equals(uid);
     }
 
-    /** Returns an object reference to this pod. */
     ObjectNode reference() {
         return JsonNodeFactory.instance
                 .objectNode()

@@ -39,7 +39,7 @@ record PodLabelWriter(ApiServer api, Leadership leadership, PodIdentity pod, Str
 
     @Override
     public void prepareAsStandby() throws ApiException, InterruptedException {
-        var _ = findOwnPod(listPods());
+        var _ = findOwnPod(listPods()); // Fails if a permission is missing or the selector is wrong.
     }
 
     /**
@@ -56,10 +56,15 @@ record PodLabelWriter(ApiServer api, Leadership leadership, PodIdentity pod, Str
             }
             var patched = patchLabel(ownPod, Optional.of(term));
             if (!leadership.isLeaderFor(term) && patched.isPresent()) {
+                // Leadership ended during the request, so remove the label again.
                 patchLabel(patched.get(), Optional.empty());
                 return;
             }
         }
+        removeLabelFromFormerLeaders(pods, term);
+    }
+
+    private void removeLabelFromFormerLeaders(JsonNode pods, Term term) throws ApiException, InterruptedException {
         var formerLeaders = pods.valueStream()
                 .filter(other -> hasLeaderLabel(other) && !pod.matches(other))
                 .toList();

@@ -3,6 +3,7 @@ package io.incumbent.election.routing;
 import io.incumbent.election.Leadership;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.election.routing.KubernetesWriters.Clients;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
@@ -35,17 +36,17 @@ public class Routing {
             Ticker ticker,
             Loops loops,
             MeterRegistry registry) {
-        var configured =
-                runMode.joinsElection() ? writers.create(leadership) : Optional.<KubernetesWriters.Clients>empty();
-        var routingWriters = configured.map(KubernetesWriters.Clients::writers).orElse(List.of());
+        var configured = runMode.joinsElection() ? writers.create(leadership) : Optional.<Clients>empty();
+        var routingWriters = configured.map(Clients::writers).orElse(List.of());
         var meters = new RoutingMeters(registry, leadership, routingWriters);
         for (var writer : routingWriters) {
+            // Only the first loop records Events, so that each change is recorded once.
             boolean isFirst = routingLoops.isEmpty();
             routingLoops.add(new RoutingLoop(
                     leadership,
                     notifier,
                     writer,
-                    isFirst ? configured.map(KubernetesWriters.Clients::events) : Optional.empty(),
+                    isFirst ? configured.map(Clients::events) : Optional.empty(),
                     meters,
                     loops.create(isFirst ? "routing" : "application-routing", Work.CALLS_STORES),
                     ticker,

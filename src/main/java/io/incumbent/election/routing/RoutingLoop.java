@@ -186,14 +186,17 @@ final class RoutingLoop {
     }
 
     private void recordEvents(Optional<Term> term) {
-        if (!term.equals(lastRecordedTerm)) {
-            lastRecordedTerm.ifPresent(lostTerm -> {
-                recentLeaderDeadline = Optional.of(Deadline.after(RECENT_LEADER_WINDOW, ticker.nanos()));
-                eventRecorder.ifPresent(recorder -> recorder.recordLost(lostTerm));
-            });
-            eventRecorder.ifPresent(recorder -> term.ifPresent(recorder::recordGained));
-            lastRecordedTerm = term;
+        if (term.equals(lastRecordedTerm)) {
+            return;
         }
+        if (lastRecordedTerm.isPresent()) {
+            recentLeaderDeadline = Optional.of(Deadline.after(RECENT_LEADER_WINDOW, ticker.nanos()));
+        }
+        if (eventRecorder.isPresent()) {
+            lastRecordedTerm.ifPresent(eventRecorder.get()::recordLost);
+            term.ifPresent(eventRecorder.get()::recordGained);
+        }
+        lastRecordedTerm = term;
     }
 
     /**

@@ -36,7 +36,11 @@ public record RoutingSettings(
         var _ = apiUrl();
         var _ = pod();
         var services = services();
-        var _ = mode == Mode.LABEL ? podSelector() : slices(services.getFirst());
+        if (mode == Mode.LABEL) {
+            var _ = podSelector();
+        } else {
+            var _ = slices(services.getFirst());
+        }
     }
 
     PodIdentity pod() {
@@ -58,11 +62,12 @@ public record RoutingSettings(
 
     private Optional<RoutedService> ownService() {
         if (mode == Mode.LABEL) {
-            return config.service().map(name -> new RoutedService(name, false, List.of()));
+            return config.service().map(name -> new RoutedService(name, /* forApplication= */ false, List.of()));
         }
         int port = config.port().orElse(httpPort);
         ConfigRules.requireBetween(KEY_PREFIX + "port", port, 1, SlicePort.MAX_NUMBER, EXAMPLE_PORT);
-        return Optional.of(new RoutedService(required("service", config.service()), false, SlicePort.http(port)));
+        return Optional.of(new RoutedService(
+                required("service", config.service()), /* forApplication= */ false, SlicePort.http(port)));
     }
 
     private Optional<RoutedService> applicationService() {
@@ -75,7 +80,7 @@ public record RoutingSettings(
                     + KEY_PREFIX + "service, for example orders-application");
         }
         if (mode == Mode.LABEL) {
-            return name.map(service -> new RoutedService(service, true, List.of()));
+            return name.map(service -> new RoutedService(service, /* forApplication= */ true, List.of()));
         }
         var entries = config.applicationPorts();
         if (name.isPresent() != entries.isPresent()) {
@@ -83,7 +88,7 @@ public record RoutingSettings(
                     + " to route your application's traffic. Set " + (name.isPresent() ? portsKey : nameKey) + " too");
         }
         var ports = SlicePort.parseAll(portsKey, entries.orElse(List.of()));
-        return name.map(service -> new RoutedService(service, true, ports));
+        return name.map(service -> new RoutedService(service, /* forApplication= */ true, ports));
     }
 
     List<LeaderSlice> slices(RoutedService service) {

@@ -41,12 +41,13 @@ record ServiceInspector(
             throws ApiException, InterruptedException {
         var portCheck = new ServicePorts(service, ownPorts);
         var problems = new ArrayList<ServiceProblem>();
-        api.get(Resource.PODS, pod.name()).ifPresent(ownPod -> {
+        var ownPod = api.get(Resource.PODS, pod.name());
+        if (ownPod.isPresent()) {
             for (var port : ports) {
-                portCheck.checkAgainstPod(port, ownPod).map(this::problem).ifPresent(problems::add);
+                portCheck.checkAgainstPod(port, ownPod.get()).map(this::problem).ifPresent(problems::add);
             }
-            checkSelectsPod(selector, ownPod).map(this::problem).ifPresent(problems::add);
-        });
+            checkSelectsPod(selector, ownPod.get()).map(this::problem).ifPresent(problems::add);
+        }
         if (requiresLeaderLabel(selector)) {
             problems.addAll(findStrayEndpoints(isLeader));
         } else {
@@ -88,7 +89,7 @@ record ServiceInspector(
                         + ". Correct the selector or the pod's labels.");
     }
 
-    /** A standby reports none, because the other pod could be the leader. */
+    /** Reports endpoints of other pods. A standby skips this check, because the other pod could be the leader. */
     private List<ServiceProblem> findStrayEndpoints(boolean isLeader) throws ApiException, InterruptedException {
         return isLeader ? slicesWithOtherPods().map(this::strayEndpoint).toList() : List.of();
     }

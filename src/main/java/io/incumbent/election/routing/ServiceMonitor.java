@@ -71,13 +71,15 @@ final class ServiceMonitor {
     Duration inspectAll() throws InterruptedException {
         int forbidden = 0;
         for (var inspector : inspectors) {
+            var service = inspector.service().name();
             try {
-                report(
-                        inspector.service().name(),
-                        inspector.inspect(leadership.term().isPresent()));
+                boolean isLeader = leadership.term().isPresent();
+                report(service, inspector.inspect(isLeader));
             } catch (ApiException e) {
-                LOG.debug("cannot inspect Service " + inspector.service().name(), e);
-                forbidden += e.kind() == KubernetesFailure.RIGHTS_MISSING ? 1 : 0;
+                LOG.debug("cannot inspect Service " + service, e);
+                if (e.kind() == KubernetesFailure.RIGHTS_MISSING) {
+                    forbidden++;
+                }
             }
         }
         if (forbidden == inspectors.size()) {

@@ -20,8 +20,9 @@ record SlicePort(String name, int number, String protocol) {
     /** The syntax of the name of a Service or of its ports. */
     static final String DNS_LABEL = "[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?";
 
+    /** Matches {@code 8081}, {@code http=8081} and {@code dns=53/UDP}. */
     private static final Pattern SYNTAX =
-            Pattern.compile("(?:(" + DNS_LABEL + ")?=)?([1-9][0-9]{0,4})(?:/(TCP|UDP|SCTP))?");
+            Pattern.compile("(?:(?<name>" + DNS_LABEL + ")?=)?(?<port>[1-9][0-9]{0,4})(?:/(?<protocol>TCP|UDP|SCTP))?");
 
     /** Returns the ports of Incumbent's own Service. */
     static List<SlicePort> http(int number) {
@@ -31,12 +32,12 @@ record SlicePort(String name, int number, String protocol) {
     /** Parses the entries of the setting with the given key. */
     static List<SlicePort> parseAll(String key, List<String> entries) {
         var ports = entries.stream().map(entry -> parse(key, entry.strip())).toList();
-        long names = ports.stream()
+        long uniqueNames = ports.stream()
                 .map(SlicePort::name)
                 .filter(name -> !name.isEmpty())
                 .distinct()
                 .count();
-        if (ports.size() > 1 && names < ports.size()) {
+        if (ports.size() > 1 && uniqueNames < ports.size()) {
             throw new ConfigurationException(key + " is " + LogText.quoted(String.join(",", entries))
                     + ": each port needs a unique name, for example http=8081,dns=53/UDP");
         }
@@ -45,14 +46,14 @@ record SlicePort(String name, int number, String protocol) {
 
     private static SlicePort parse(String key, String entry) {
         var match = SYNTAX.matcher(entry);
-        if (!match.matches() || Integer.parseInt(match.group(2)) > MAX_NUMBER) {
+        if (!match.matches() || Integer.parseInt(match.group("port")) > MAX_NUMBER) {
             throw new ConfigurationException(key + " contains " + LogText.quoted(entry)
                     + ": each entry must be NAME=PORT or NAME=PORT/PROTOCOL, with a lowercase name, a port from 1 to "
                     + MAX_NUMBER + ", and TCP, UDP or SCTP, for example http=8081,dns=53/UDP");
         }
         return new SlicePort(
-                Objects.requireNonNullElse(match.group(1), ""),
-                Integer.parseInt(match.group(2)),
-                Objects.requireNonNullElse(match.group(3), TCP));
+                Objects.requireNonNullElse(match.group("name"), ""),
+                Integer.parseInt(match.group("port")),
+                Objects.requireNonNullElse(match.group("protocol"), TCP));
     }
 }

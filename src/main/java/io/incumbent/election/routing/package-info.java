@@ -3,9 +3,9 @@
  *
  * <h2>Readiness</h2>
  *
- * <p>{@link io.incumbent.election.routing.Probes} has the health checks on the management port. Each check tests one
- * condition, and evaluates it from memory at the time of the request. A check that waited for a store or a worker
- * thread would fail on all instances at once whenever that store is slow, and its result would be out of date.
+ * <p>{@code Probes} has the health checks on the management port. Each check tests one condition, and evaluates it from
+ * memory at the time of the request. A check that waited for a store or a worker thread would fail on all instances at
+ * once whenever that store is slow, and its result would be out of date.
  *
  * <p>During shutdown, Quarkus reports {@code /ready} as DOWN automatically, but it does not do so for health groups.
  * The {@code leader} group still goes DOWN, because a leader stops reporting its term as soon as it begins to step
@@ -13,13 +13,13 @@
  *
  * <h2>Labels and EndpointSlices</h2>
  *
- * <p>{@link io.incumbent.election.routing.RoutingLoop} labels the leader's pod or writes the EndpointSlices of a
- * Service. It runs on its own thread, so that it never delays a lease renewal.
+ * <p>{@code RoutingLoop} labels the leader's pod or writes the EndpointSlices of a Service. It runs on its own thread,
+ * so that it never delays a lease renewal.
  *
  * <p>Only the verified leader adds itself to the routing or removes other pods from it. Nothing is written while there
- * is no leader. The former leader stays reachable, so it can still respond that it is not the leader, store signals,
- * or forward the application's requests. It removes itself only at the end of a shutdown without a successor.
+ * is no leader. The former leader stays reachable, so it can still respond that it is not the leader, store signals, or
+ * forward the application's requests. It removes itself only at the end of a shutdown without a successor.
  *
- * <p>{@link io.incumbent.election.routing.ServiceMonitor} warns about a Service that cannot work.
+ * <p>{@code ServiceMonitor} warns about a Service that cannot work.
  */
 package io.incumbent.election.routing;

@@ -5,7 +5,7 @@ import io.incumbent.election.Term;
 import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 
-/** Who the latest term belongs to. A term passes from one session to nobody else. */
+/** Which session may work under the latest term. A term is never passed on to a second session. */
 sealed interface Grant {
 
     /** No term has been granted or given up yet. */

@@ -8,6 +8,7 @@ sealed interface Request {
 
     int VERSION = 1;
 
+    /** A name and an optional number, as in {@code WORKING 7}. */
     Pattern FORMAT = Pattern.compile("(?<name>[A-Z]+)(?: (?<number>[0-9]{1,18}))?\r?");
 
     /** Opens the session. */

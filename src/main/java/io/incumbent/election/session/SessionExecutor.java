@@ -78,7 +78,7 @@ final class SessionExecutor {
             case SessionCommand.ReportFailure(var failure) when failure.term().equals(failedTerm) -> {}
             case SessionCommand.ReportFailure(var failure) -> {
                 failedTerm = failure.term();
-                eligibility.work().reportFailure(failure, false);
+                eligibility.work().reportFailure(failure, /* restarts= */ false);
                 LOG.warn(LogMessage.of("the application's work has failed, so this instance ranks last in elections")
                         .with("cause", failure.cause().key())
                         .with("term", failure.term()));
@@ -99,7 +99,11 @@ final class SessionExecutor {
 
     private void send(long id, Response response) {
         var connection = connections.get(id);
-        if (connection != null && !(saveDeadline(response) && connection.send(response.line(schema.get())))) {
+        if (connection == null) {
+            return;
+        }
+        boolean sent = saveDeadline(response) && connection.send(response.line(schema.get()));
+        if (!sent) {
             drop.accept(id);
         }
     }

@@ -41,9 +41,9 @@ record SessionMachine(String group, Duration period, Duration stopTimeout) {
                         held.filter(it -> it.term().equals(spent.term())).map(_ -> spent.endAt());
                     case Grant.None _, Grant.Paused _ -> Optional.<Deadline>empty();
                 };
-        return Stream.concat(
-                        Stream.concat(grantDeadline.stream(), state.restartAt().stream()),
-                        state.sessions().values().stream().flatMap(session -> session.readyUntil().stream()))
+        var sessionDeadlines = state.sessions().values().stream().map(SessionState.Session::readyUntil);
+        return Stream.concat(Stream.of(grantDeadline, state.restartAt()), sessionDeadlines)
+                .flatMap(Optional::stream)
                 .reduce(Deadline::earlier);
     }
 

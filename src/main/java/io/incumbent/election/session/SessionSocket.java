@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * Serves the session protocol on a Unix domain socket. One thread accepts connections and splits their input into
@@ -136,15 +135,18 @@ public final class SessionSocket {
     /** Makes room by closing the oldest connection that has sent no request, and returns whether there was one. */
     private boolean dropSilentClient() {
         var oldest = selector.keys().stream()
-                .flatMap(key -> key.isValid() && key.attachment() instanceof Client client && client.silent
-                        ? Stream.of(client)
-                        : Stream.<Client>empty())
+                .filter(SelectionKey::isValid)
+                .map(SelectionKey::attachment)
+                .filter(Client.class::isInstance)
+                .map(Client.class::cast)
+                .filter(client -> client.silent)
                 .min(Comparator.comparingLong(client -> client.id));
-        oldest.ifPresent(client -> {
-            client.silent = false;
-            sessions.drop(client.id);
-        });
-        return oldest.isPresent();
+        if (oldest.isEmpty()) {
+            return false;
+        }
+        oldest.get().silent = false; // The drop may be asynchronous, so do not choose this client again.
+        sessions.drop(oldest.get().id);
+        return true;
     }
 
     private final class Client implements Sessions.Connection {
@@ -194,8 +196,8 @@ public final class SessionSocket {
         }
 
         /**
-         * A write fails if the client has closed its end. That is left for the next read to report, because it proves
-         * that the client's work has ended.
+         * A write fails if the client has closed its end. This method then returns true, so that the next read reports
+         * a close by the client. Unlike a drop by the instance, that proves that the client's work has ended.
          */
         @Override
         public boolean send(String line) {

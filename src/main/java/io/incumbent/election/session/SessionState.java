@@ -28,7 +28,7 @@ record SessionState(
 
     enum StopLimit {
         ENFORCED,
-        /** Only a failback is waiting for the stop, which is no reason to risk that two replicas work. */
+        /** Only a failback is waiting, so the deadline is extended rather than risking two active replicas. */
         WAIVED,
         /** The stop timeout was waived, and has passed. */
         EXCEEDED
@@ -41,7 +41,16 @@ record SessionState(
      * @param woken whether it has been sent {@link Response.Wake} since its latest request
      * @param strict see {@link Request.Idle}
      */
-    record Session(Optional<Deadline> readyUntil, boolean woken, boolean strict) {}
+    record Session(Optional<Deadline> readyUntil, boolean woken, boolean strict) {
+
+        boolean isReady(long now) {
+            return readyUntil.isPresent() && !readyUntil.get().hasPassed(now);
+        }
+
+        Session withoutExpiredReadiness(long now) {
+            return isReady(now) ? this : new Session(Optional.empty(), woken, strict);
+        }
+    }
 
     WorkState work() {
         if (!(grant instanceof Grant.Active active)) {

@@ -15,8 +15,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Computes one step of the {@link SessionMachine}, and is used only once. */
+/** Computes one step of the {@link SessionMachine} on a mutable copy of its state. Each object is used only once. */
 final class SessionTransition {
+
+    private static final String EXPECTED_WHILE_ATTACHED =
+            "expected IDLE, WORKING TERM, STOPPING TERM, FAILING TERM or FAILED TERM";
 
     private final SessionMachine machine;
     private final Optional<Held> held;
@@ -51,8 +54,7 @@ final class SessionTransition {
             case SessionEvent.FailbackRequested _ -> drain(isRunning() ? StopLimit.WAIVED : stopLimit);
             case SessionEvent.Resumed _ -> draining = false;
         }
-        sessions.replaceAll(
-                (_, it) -> new Session(it.readyUntil().filter(at -> !at.hasPassed(now)), it.woken(), it.strict()));
+        sessions.replaceAll((_, session) -> session.withoutExpiredReadiness(now));
         updateGrant();
         updateStopLimit();
         // The report precedes the end of the term, so that the instance does not bid again without a session.
@@ -92,18 +94,10 @@ final class SessionTransition {
     private void onRequest(long id, Request request) {
         boolean attached = sessions.containsKey(id);
         switch (request) {
-            case Request.Attach(long version)
-            when version != Request.VERSION ->
-                reject(
-                        id,
-                        "protocol version " + version + " is not supported; this instance supports version "
-                                + Request.VERSION);
+            case Request.Attach(long version) when version != Request.VERSION -> rejectVersion(id, version);
             case Request.Attach _
             when !attached ->
-                respond(
-                        id,
-                        Optional.empty(),
-                        new Response.Attached(machine.period(), machine.group(), machine.stopTimeout()));
+                respond(id, new Response.Attached(machine.period(), machine.group(), machine.stopTimeout()));
             case Request.Idle(boolean strict) when attached -> onIdle(id, strict);
             case Request.Working(var term, boolean stopping) when attached -> onWorking(id, term, stopping);
             case Request.Failing(var term) when attached -> onFailing(id, term);
@@ -114,18 +108,24 @@ final class SessionTransition {
                     Request.Failing _,
                     Request.Failed _,
                     Request.Invalid _ ->
-                reject(
-                        id,
-                        attached
-                                ? "expected IDLE, WORKING TERM, STOPPING TERM, FAILING TERM or FAILED TERM"
-                                : "expected ATTACH " + Request.VERSION);
+                reject(id, attached ? EXPECTED_WHILE_ATTACHED : "expected ATTACH " + Request.VERSION);
         }
+    }
+
+    private void rejectVersion(long id, long version) {
+        var supported = "this instance supports version " + Request.VERSION;
+        reject(id, "protocol version " + version + " is not supported; " + supported);
     }
 
     private void reject(long id, String reason) {
         sessions.remove(id);
         commands.add(new SessionCommand.Send(id, new Response.Rejected(reason)));
         commands.add(new SessionCommand.Close(id));
+    }
+
+    /** Sends a response after which the session does not count as ready to start work. */
+    private void respond(long id, Response response) {
+        respond(id, Optional.empty(), response);
     }
 
     private void respond(long id, Optional<Deadline> readyUntil, Response response) {
@@ -154,11 +154,9 @@ final class SessionTransition {
         restartAt = Optional.of(Deadline.after(SessionMachine.RESTART_INTERVAL, now));
         stopLimit = StopLimit.ENFORCED;
         commands.add(new SessionCommand.LogGranted(id, leadership.term()));
-        grant = new Grant.Active(leadership.term(), id, leadership.validUntil(), Optional.empty(), false);
-        respond(
-                id,
-                Optional.empty(),
-                new Response.Run(leadership.term(), leadership.validUntil().remaining(now)));
+        grant = new Grant.Active(
+                leadership.term(), id, leadership.validUntil(), Optional.empty(), /* toldToStop= */ false);
+        respond(id, new Response.Run(leadership.term(), leadership.validUntil().remaining(now)));
     }
 
     private boolean isGranted(long id, Term term) {
@@ -171,7 +169,7 @@ final class SessionTransition {
         if (isGranted(id, term)) {
             commands.add(new SessionCommand.ReportFailure(new WorkFailure(term, WorkFailure.Cause.REPORTED)));
         }
-        onWorking(id, term, true);
+        onWorking(id, term, /* stopping= */ true);
     }
 
     private void onFailed(long id, Term term) {
@@ -186,7 +184,10 @@ final class SessionTransition {
         respond(id, Optional.of(Deadline.after(machine.readyFor(), now)), new Response.Wait());
     }
 
-    /** A client also stops when its instance hangs or cannot renew the term, and the work is not to blame for that. */
+    /**
+     * Reports a failure if the work has ended without announcing a stop. A client also stops when its instance hangs or
+     * cannot renew the term, so there is no failure if the term was about to expire.
+     */
     private void reportUnannouncedEnd(Grant.Active active, WorkFailure.Cause cause) {
         // A session that is already frozen when a handover begins never receives the request to stop.
         boolean missedStop = cause == WorkFailure.Cause.UNRESPONSIVE && draining && !active.toldToStop();
@@ -195,11 +196,11 @@ final class SessionTransition {
         }
     }
 
+    /** Returns whether enough of the validity period remains that work would not have to stop immediately. */
     private boolean hasTimeToWork() {
         return held.isPresent() && held.get().validUntil().remaining(now).compareTo(machine.stopMargin()) > 0;
     }
 
-    /** Work that would have to stop immediately does not start. */
     private boolean mayStart(long id) {
         if (draining || restartAt.isPresent() || !hasTimeToWork()) {
             return false;
@@ -214,22 +215,18 @@ final class SessionTransition {
 
     private void onWorking(long id, Term term, boolean stopping) {
         updateGrant(); // A request that arrives after the deadline must not revive the session.
-        if (!(grant instanceof Grant.Active active
-                && active.session() == id
-                && active.term().equals(term))) {
-            respond(id, Optional.empty(), new Response.Stop(term, Duration.ZERO));
+        if (!(grant instanceof Grant.Active active) || !isGranted(id, term)) {
+            respond(id, new Response.Stop(term, Duration.ZERO));
             return;
         }
-        var extendUntil = active.extendUntil().or(() -> stopping ? Optional.of(stopDeadline()) : Optional.empty());
+        boolean beginsStop = stopping && active.extendUntil().isEmpty();
+        var extendUntil = beginsStop ? Optional.of(stopDeadline()) : active.extendUntil();
         var until = nextDeadline(active);
-        // The instance keeps waiting for the deadline that it gave earlier, because the response may never be read.
+        // The response may shorten the deadline, but the grant keeps the later one, because the client may not read it.
         var validFor =
                 holds(term) ? until.earlier(held.orElseThrow().validUntil()).remaining(now) : Duration.ZERO;
         grant = new Grant.Active(term, id, until, extendUntil, extendUntil.isPresent());
-        respond(
-                id,
-                Optional.empty(),
-                extendUntil.isPresent() ? new Response.Stop(term, validFor) : new Response.Run(term, validFor));
+        respond(id, extendUntil.isPresent() ? new Response.Stop(term, validFor) : new Response.Run(term, validFor));
     }
 
     private Deadline nextDeadline(Grant.Active active) {
@@ -242,7 +239,7 @@ final class SessionTransition {
     }
 
     private void onClosedByClient(long id) {
-        // The close of a connection that the instance has dropped may be a reaction to that, so it proves nothing.
+        // If the instance has dropped the session first, the client's close does not prove that its work has ended.
         var closed = sessions.remove(id);
         if (closed != null && grant instanceof Grant.Active active && active.session() == id) {
             reportUnannouncedEnd(active, closed.strict() ? WorkFailure.Cause.DISCONNECTED : WorkFailure.Cause.CLOSED);
@@ -253,6 +250,7 @@ final class SessionTransition {
         }
     }
 
+    /** Ends or begins to stop the grant if a deadline has passed, or if the leadership or the sessions have changed. */
     private void updateGrant() {
         switch (grant) {
             case Grant.Active active
@@ -286,7 +284,7 @@ final class SessionTransition {
         grant = new Grant.Spent(term, cause, new Deadline(now));
     }
 
-    /** The request is repeated, because a handover can fail. */
+    /** Asks the election to end a spent term. The request is repeated once per period, because a handover can fail. */
     private void endSpentTerm() {
         if (grant instanceof Grant.Spent spent && !holds(spent.term())) {
             updateGrant(); // The instance may already hold a later term.
@@ -297,7 +295,7 @@ final class SessionTransition {
         }
     }
 
-    /** While a session may be working under a term that has ended, another term could not be granted to anybody. */
+    /** Returns whether this instance may lead. It may not while a session could still be working under an old term. */
     private boolean isAvailable() {
         return grant instanceof Grant.Active active ? holds(active.term()) : isAnyReady();
     }
@@ -312,19 +310,21 @@ final class SessionTransition {
         });
     }
 
-    /** A new term goes to the first session that asks for it, which thereby proves that it is not frozen. */
+    /**
+     * Returns whether the session would get a different response now. Every ready session is woken for a new term, and
+     * the first one to send a request gets the term, because that request proves that the session is not frozen.
+     */
     private boolean hasNews(long id) {
         if (grant instanceof Grant.Active active && active.session() == id) {
-            return (active.extendUntil().isPresent() && !active.toldToStop())
-                    || !nextDeadline(active).equals(active.until());
+            boolean hasUnsentStop = active.extendUntil().isPresent() && !active.toldToStop();
+            return hasUnsentStop || !nextDeadline(active).equals(active.until());
         }
         return isReady(id) && mayStart(id);
     }
 
     private boolean isReady(long id) {
         var session = sessions.get(id);
-        return session != null
-                && session.readyUntil().filter(at -> !at.hasPassed(now)).isPresent();
+        return session != null && session.isReady(now);
     }
 
     private boolean isAnyReady() {

@@ -18,6 +18,7 @@ import io.incumbent.election.store.SerialExecutor;
 import io.incumbent.election.store.Threads;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Connects the {@link SessionMachine} to the election. It feeds the machine events, one at a time and together with
@@ -34,6 +36,15 @@ import java.util.function.Function;
  * that reports it.
  */
 public final class Sessions implements TermWork, TransitionListener {
+
+    /**
+     * The settings for application sessions.
+     *
+     * @param period the leadership validity period
+     * @param stopTimeout how long a session that was told to stop still gets its deadline extended
+     * @param schema the schema of {@code incumbent_fence}, once it is known
+     */
+    public record Settings(String group, Duration period, Duration stopTimeout, Supplier<Optional<String>> schema) {}
 
     /** The instance's end of a client's connection. Neither method may block. */
     public interface Connection {
@@ -65,7 +76,7 @@ public final class Sessions implements TermWork, TransitionListener {
 
     /** @param endTerm starts ending a term without waiting for a standby, and does not block */
     public Sessions(
-            SessionSettings settings,
+            Settings settings,
             Ticker ticker,
             Threads threads,
             CurrentRole currentRole,
@@ -146,9 +157,7 @@ public final class Sessions implements TermWork, TransitionListener {
     /** Returns whether this instance holds a term under which no session can work anymore. */
     public boolean isOver() {
         return state.grant() instanceof Grant.Spent spent
-                && held(currentRole.get())
-                        .filter(it -> it.term().equals(spent.term()))
-                        .isPresent();
+                && held(currentRole.get()).map(Held::term).equals(Optional.of(spent.term()));
     }
 
     @Override
@@ -210,7 +219,8 @@ public final class Sessions implements TermWork, TransitionListener {
         state = step.state();
         machine.wakeAt(state, held).ifPresent(this::setTimer);
         step.commands().forEach(sessionExecutor::execute);
-        starts.flatMap(it -> it.onStep(event, state, ticker.nanos())).ifPresent(sessionExecutor::execute);
+        var confirmationRequest = starts.flatMap(confirmation -> confirmation.onStep(event, state, ticker.nanos()));
+        confirmationRequest.ifPresent(sessionExecutor::execute);
         reportWork();
         if (state.work() == WorkState.OVERDUE) {
             overdue.complete(true);

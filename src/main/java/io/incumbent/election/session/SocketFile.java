@@ -81,14 +81,18 @@ public final class SocketFile implements Closeable {
         if (directory != null && !Files.isDirectory(directory)) {
             throw invalid(path, "the directory does not exist. Create it, and make it writable for Incumbent's user.");
         }
-        // Connecting to a device or a FIFO is refused in the same way as connecting to a stale socket.
-        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)
-                && ((int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) & S_IFMT) != S_IFSOCK) {
+        // A device or a FIFO refuses connections just like a stale socket, so it would be deleted as one.
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && !isSocket(path)) {
             throw invalid(path, "the file exists and is not a socket. Name a file that does not exist yet.");
         }
         if (directory != null && !Files.isWritable(directory)) {
             throw invalid(path, "the directory is not writable. Make it writable for Incumbent's user.");
         }
+    }
+
+    private static boolean isSocket(Path path) throws IOException {
+        int mode = (int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
+        return (mode & S_IFMT) == S_IFSOCK;
     }
 
     ServerSocketChannel server() {
@@ -104,7 +108,7 @@ public final class SocketFile implements Closeable {
         }
     }
 
-    /** Deletes the file unless it was replaced. The socket still listens then, so no other instance can replace it. */
+    /** Deletes the file unless it was replaced. The socket closes last, so no other instance can bind in between. */
     @Override
     public void close() throws IOException {
         try (server) {

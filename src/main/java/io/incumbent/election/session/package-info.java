@@ -2,9 +2,8 @@
  * Application sessions, which extend the guarantee of a single leader to the work of a running application. The wire
  * protocol is specified in {@code docs/session-protocol.md}.
  *
- * <p>{@link io.incumbent.election.session.SessionMachine} makes all decisions, as a pure state machine.
- * {@link io.incumbent.election.session.Sessions} connects it to the election, and
- * {@link io.incumbent.election.session.SessionSocket} to the Unix domain socket. The rules are:
+ * <p>Start with {@code SessionMachine}, a pure state machine that makes all decisions. {@code Sessions} connects it to
+ * the election, and {@code SessionSocket} to the Unix domain socket. The rules are:
  *
  * <ul>
  *   <li>The instance is eligible only while a session is able to start or continue work.

@@ -134,7 +134,7 @@ final class CoordinatorBeans {
                 Duration.ofSeconds(10));
         return new Environment.Host(
                 () -> LockedFile.open(instance.runtimeDirectory()),
-                // A derived renew interval is not used here, because a short TTL does not make the application faster.
+                // Use the configured renew interval, because a short TTL does not make the application faster.
                 HealthSettings.of(application, config.renewInterval(), program, vertx),
                 application.socket().map(_ -> application.stopTimeout()));
     }

@@ -42,7 +42,6 @@ import io.incumbent.election.monitoring.RideThroughLog;
 import io.incumbent.election.protocol.Election;
 import io.incumbent.election.redis.OtherDatabaseGuard;
 import io.incumbent.election.restart.RuntimeDirectory;
-import io.incumbent.election.session.SessionSettings;
 import io.incumbent.election.session.Sessions;
 import io.incumbent.election.status.LeadershipStateReader;
 import io.incumbent.election.status.WaitDiagnosis;
@@ -67,10 +66,11 @@ public final class ElectionFactory {
         var inbox = environment.inbox();
         var advertisement = environment.advertisement();
         var eligibility = advertisement.eligibility();
+        var host = environment.host();
         var backend = environment.stores();
         var calls = backend.calls();
 
-        // A lease in PostgreSQL cannot belong to a group that uses another database.
+        // The stores and the local state. Only a lease in Redis can belong to a group that uses another database.
         Optional<OtherDatabaseGuard> guard = settings.leaseStore() == LeaseStoreType.REDIS
                 ? Optional.of(new OtherDatabaseGuard(backend.lease(), identity.group(), timing, ticker))
                 : Optional.empty();
@@ -78,8 +78,10 @@ public final class ElectionFactory {
         var stores = new ElectionStores(lease, backend.terms(), calls, timing.callTimeout());
 
         var currentRole = new CurrentRole(ticker);
-        var directory = new RuntimeDirectory(environment.host().restartFile(), ticker);
-        var application = environment.host().healthCheck().map(check -> new ApplicationHealth(eligibility, check));
+        var directory = new RuntimeDirectory(host.restartFile(), ticker);
+        var application = host.healthCheck().map(check -> new ApplicationHealth(eligibility, check));
+
+        // Handovers and application sessions.
         var preparation = new ClaimPreparation(stores, threads);
         var consentCalls = backend.consents().map(it -> new ConsentCalls(stores, it, preparation, inbox));
         var departure = new DepartureNotice(identity, timing, currentRole, consentCalls);
@@ -96,14 +98,14 @@ public final class ElectionFactory {
                 preparation,
                 releases,
                 departure::send);
-        var sessions = environment
-                .host()
-                .sessionStopTimeout()
-                .map(stopTimeout ->
-                        new SessionSettings(identity.group(), timing.trust(), stopTimeout, backend.database()::schema))
-                .map(it -> new Sessions(
-                        it, ticker, threads, currentRole, eligibility, directory, handover::onSessionEnded));
+        var sessionSettings = host.sessionStopTimeout()
+                .map(timeout ->
+                        new Sessions.Settings(identity.group(), timing.trust(), timeout, backend.database()::schema));
+        var sessions = sessionSettings.map(
+                it -> new Sessions(it, ticker, threads, currentRole, eligibility, directory, handover::onSessionEnded));
         var handoverWindow = new HandoverWindow();
+
+        // The poll of PostgreSQL and its listeners.
         var precedence = new BidPrecedence(timing, advertisement, inbox);
         var failingLeader = new FailingLeader(eligibility, timing, settings.healthBackoff(), threads, handover);
 
@@ -115,6 +117,8 @@ public final class ElectionFactory {
         var outlook = backend.consents().map(it -> new RideThroughOutlook(timing, it.replicas(), calls, advertisement));
         outlook.ifPresent(pollListeners::add);
         var poller = new GroupPoller(identity, timing, ticker, inbox, stores, handover, operators, pollListeners);
+
+        // Notifications, and the consent of this instance to a ride-through.
         var earlyLogin = new EarlyLogin(stores, preparation);
         var dispatcher = new NotificationDispatcher(identity, inbox, List.of(handover, poller, earlyLogin));
         var subscription = backend.subscribe().apply(stores, dispatcher);
@@ -130,16 +134,16 @@ public final class ElectionFactory {
         var gaps = new GapReport(backend.terms()::recordGapCause, ticker);
         var splitBrains = new SplitBrainLog(environment.meters());
 
-        // The notifier precedes the logs, so that slow console output cannot delay the reaction to a lost leadership.
+        // The listeners, in the order in which they are called. The notifier precedes the logs, so that slow console
+        // output cannot delay the reaction to a lost leadership.
         var listeners = new ArrayList<>(List.of(handoverWindow, diagnosis, notifier, handover, precedence, releases));
         // In PostgreSQL, an announcement would delay the release, because both use the same connection.
         if (settings.leaseStore() == LeaseStoreType.REDIS) {
             listeners.add(earlyLogin);
         }
         sessions.ifPresent(listeners::add);
-        if (sessions.isEmpty()
-                && application.isPresent()
-                && !eligibility.work().current().checksProgram()) {
+        boolean checksApplication = sessions.isEmpty() && application.isPresent();
+        if (checksApplication && !eligibility.work().current().checksProgram()) {
             listeners.addFirst(new UnmanagedApplication(eligibility.work()));
         }
         guard.ifPresent(listeners::add);
@@ -162,6 +166,7 @@ public final class ElectionFactory {
                 new LeaderlessMonitor(timing, diagnosis, calls::status, gaps),
                 environment.observer()));
 
+        // The periodic tasks of the election thread.
         var tasks = new ArrayList<>(List.of(
                 new InstanceHeartbeat(timing, advertisement, stores, ticker, settings.heartbeatInterval()),
                 new CrashRelease(timing, stores, ticker, directory),
@@ -174,18 +179,20 @@ public final class ElectionFactory {
                 StoreCheck.ofBothStores(stores, settings.leaseStore(), locked, timing, advertisement, ticker.nanos()));
         application.ifPresent(it -> tasks.add(new HealthCheckTask(it, eligibility.work(), ticker, threads, inbox)));
 
+        // The state machine, and the executor of its commands.
         CommandExecutor.Drain drain = (timeout, done) -> backend.fencedWork()
                 .drain(timeout, () -> notifier.workInProgress().thenRun(done));
         var executor =
                 new CommandExecutor(timing, ticker, stores, backend.consents(), preparation, releases, inbox, drain);
+        BooleanSupplier mayBid = () -> eligibility.forElection().isEmpty()
+                && precedence.mayBid(ticker.nanos())
+                && consent.map(ConsentDriver::mayBid).orElse(true);
         var driver = new ElectionDriver(
                 new Election(timing, environment.random()),
                 currentRole,
                 ticker,
                 new ClockJumpWatch(ticker, environment.clocks().wallClock(), timing),
-                () -> eligibility.forElection().isEmpty()
-                        && precedence.mayBid(ticker.nanos())
-                        && consent.map(ConsentDriver::mayBid).orElse(true),
+                mayBid,
                 new Registrar(identity, timing, ticker, stores, backend.database(), directory, environment.random()),
                 sessions.map(it -> it.delayingReleases(executor)).orElse(executor),
                 List.copyOf(listeners),

@@ -51,13 +51,13 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
             if (config.ttl().compareTo(MIN_TTL) >= 0 && config.ttl().compareTo(Timing.MAX_TTL) <= 0) {
                 return deriveOrExplain();
             }
-            boolean isShort = config.ttl().isPositive() && config.ttl().compareTo(MIN_TTL) < 0;
-            throw isShort
-                    ? withAdvice(
-                            rejection,
-                            "Timings are derived only from an incumbent.election.ttl of 3s or more. For a shorter"
-                                    + " TTL, set renew-interval, margin, call-timeout and drain-timeout to fit it")
-                    : rejection;
+            if (config.ttl().isPositive() && config.ttl().compareTo(MIN_TTL) < 0) {
+                throw withAdvice(
+                        rejection,
+                        "Timings are derived only from an incumbent.election.ttl of 3s or more. For a shorter"
+                                + " TTL, set renew-interval, margin, call-timeout and drain-timeout to fit it");
+            }
+            throw rejection;
         }
     }
 
@@ -87,11 +87,13 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
     /** Renews as often as the call timeout permits, which leaves the most time for a stalled store to recover. */
     private Duration renewInterval(long validity) {
         boolean isTimeoutFixed = explicitKeys.contains(CALL_TIMEOUT);
-        long limit = Math.min(PREFERRED_MILLIS, (validity - 1) / 2);
+        long belowHalfOfValidity = (validity - 1) / 2;
+        long limit = Math.min(PREFERRED_MILLIS, belowHalfOfValidity);
         if (ridesThrough()) {
+            // The budget must cover one interval and two call timeouts. A derived timeout gets an equal share.
             long budget = consentBudget(validity);
-            limit = Math.min(
-                    limit, isTimeoutFixed ? budget - 2 * config.callTimeout().toMillis() : budget / 3);
+            long share = isTimeoutFixed ? budget - 2 * config.callTimeout().toMillis() : budget / 3;
+            limit = Math.min(limit, share);
         }
         var interval = Duration.ofMillis(Math.max(limit, MIN_DERIVED_MILLIS));
         return isTimeoutFixed && config.callTimeout().compareTo(interval) > 0 ? config.callTimeout() : interval;
@@ -108,7 +110,7 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
 
     /** Returns the highest {@code renew-interval + 2 * call-timeout} that a ride-through allows, in milliseconds. */
     private static long consentBudget(long validity) {
-        return (3 * validity - 1) / 4;
+        return (3 * validity - 1) / 4; // Just below three quarters of the validity period.
     }
 
     private boolean ridesThrough() {

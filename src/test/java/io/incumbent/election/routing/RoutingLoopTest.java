@@ -70,7 +70,7 @@ class RoutingLoopTest {
         var pod = api.createPod("a");
         var slice = new LeaderSlice(
                 "web", AddressFamily.IPv4, pod, "node-1", Optional.of("198.18.1.1"), SlicePort.http(8080));
-        var writer = new EndpointSliceWriter(client, leadership, List.of(slice));
+        var writer = new EndpointSliceWriter(client, leadership, List.of(slice), false);
         var started = new RoutingLoop(
                 leadership,
                 notifier,
@@ -285,7 +285,7 @@ class RoutingLoopTest {
         var pod = api.createPod("b");
         var slice = new LeaderSlice(
                 "web", AddressFamily.IPv4, pod, "node-2", Optional.of("198.18.1.2"), SlicePort.http(8080));
-        new EndpointSliceWriter(api.client(), successor, List.of(slice))
+        new EndpointSliceWriter(api.client(), successor, List.of(slice), false)
                 .write(successor.term().orElseThrow());
         leadership.becomeStandby("web-1-0badcafe", "web-1", 8);
         long startNanos = System.nanoTime();

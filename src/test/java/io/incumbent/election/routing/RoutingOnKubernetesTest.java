@@ -110,7 +110,7 @@ class RoutingOnKubernetesTest extends RoutingWriterContract {
                 "node",
                 Optional.of("198.18.1.1"),
                 SlicePort.http(8080));
-        new EndpointSliceWriter(cluster.client(), new PausableLeadership(5), List.of(slice)).write(new Term(5));
+        new EndpointSliceWriter(cluster.client(), new PausableLeadership(5), List.of(slice), false).write(new Term(5));
         assertThat(cluster.find("endpointslices", slice.name())).isPresent();
 
         cluster.delete("pods", "a");

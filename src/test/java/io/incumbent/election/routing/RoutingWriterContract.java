@@ -33,7 +33,8 @@ abstract class RoutingWriterContract {
                                 "node-1",
                                 family.firstAddress(List.of(addresses)),
                                 SlicePort.http(8080)))
-                        .toList());
+                        .toList(),
+                false);
     }
 
     PodLabelWriter labelWriter(PausableLeadership leadership, PodIdentity pod) {

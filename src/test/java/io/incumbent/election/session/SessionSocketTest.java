@@ -51,7 +51,7 @@ class SessionSocketTest {
     private final CurrentRole role = new CurrentRole(ticker);
     private final BlockingQueue<Term> endedTerms = new LinkedBlockingQueue<>();
     private final Sessions sessions = new Sessions(
-            new SessionSettings("orders", Duration.ofHours(1), Duration.ofSeconds(10), () -> Optional.of("My café")),
+            new Sessions.Settings("orders", Duration.ofHours(1), Duration.ofSeconds(10), () -> Optional.of("My café")),
             ticker,
             Threads.VIRTUAL,
             role,
