@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,12 +42,10 @@ final class IntakeFixture {
     private final AtomicLong skippedNanos = new AtomicLong();
     private final IntakeMeters intakeMeters = new IntakeMeters(meters);
     private final SignalWriter writer;
+    private final TestParser parser;
 
-    private IntakeFixture(
-            FencedTestLeadership leadership,
-            Map<String, String> settings,
-            SignalParser parser,
-            Map<String, Source> sources) {
+    private IntakeFixture(FencedTestLeadership leadership, Map<String, String> settings, TestParser parser) {
+        this.parser = parser;
         var config = config(settings);
         var wakeup = new LocalWakeup();
         wakeup.onSignalsDue(wakeups::incrementAndGet);
@@ -83,9 +82,9 @@ final class IntakeFixture {
                 config,
                 ticker,
                 loops);
-        var buffered = new BufferedIntake(flusher, config, sources, ticker);
+        var buffered = new BufferedIntake(flusher, config, ticker);
         intake = new IntakePipeline(
-                parser,
+                parser.parser,
                 leadership,
                 new SignalIds(),
                 intakeMeters,
@@ -99,7 +98,7 @@ final class IntakeFixture {
     }
 
     static IntakeFixture of(FencedTestLeadership leadership, Map<String, String> settings) {
-        return new IntakeFixture(leadership, settings, SignalRequests.parser(settings), Map.of());
+        return new IntakeFixture(leadership, settings, SignalRequests.parser(settings));
     }
 
     /**
@@ -120,10 +119,7 @@ final class IntakeFixture {
         sources.forEach((key, value) -> values.put("incumbent.sources." + key, value));
         var configuredSources = Source.all(TestConfig.of(SourcesConfig.class, values));
         return new IntakeFixture(
-                leadership,
-                settings,
-                new SignalParser(config(settings), configuredSources, false, clock),
-                configuredSources);
+                leadership, settings, new TestParser(config(settings), configuredSources, false, clock));
     }
 
     static IdempotentInsert newInsert(FencedTestLeadership leadership, Map<String, String> settings) {
@@ -136,8 +132,12 @@ final class IntakeFixture {
         return TestConfig.of(SignalsConfig.class, values);
     }
 
+    CompletionStage<IntakeResult> submit(IntakeRequest request) {
+        return intake.submit(request, parser.sourceOf(request.head()));
+    }
+
     CompletableFuture<IntakeResult> send(String key, String body) {
-        return intake.submit(request(key, body)).toCompletableFuture();
+        return submit(request(key, body)).toCompletableFuture();
     }
 
     IntakeResult sendAndWait(String key, String body) throws Exception {
@@ -153,7 +153,9 @@ final class IntakeFixture {
                 .toList();
         writer.write(batch);
         return batch.stream()
-                .map(pending -> ((AdmissionLimit.Ticket) pending.completion()).response.join())
+                .map(pending -> ((AdmissionLimit.Ticket) pending.completion())
+                        .response()
+                        .join())
                 .toList();
     }
 

@@ -21,14 +21,14 @@ final class SignalRequests {
 
     private SignalRequests() {}
 
-    static SignalParser parser(Map<String, String> settings) {
+    static TestParser parser(Map<String, String> settings) {
         return parser(settings, false, InstantSource.fixed(SIGNED_AT));
     }
 
-    static SignalParser parser(Map<String, String> settings, boolean production, InstantSource clock) {
+    static TestParser parser(Map<String, String> settings, boolean production, InstantSource clock) {
         var values = new HashMap<String, String>();
         settings.forEach((key, value) -> values.put("incumbent.signals." + key, value));
-        return new SignalParser(TestConfig.of(SignalsConfig.class, values), Map.of(), production, clock);
+        return new TestParser(TestConfig.of(SignalsConfig.class, values), Map.of(), production, clock);
     }
 
     static IntakeRequest of(String body) {
@@ -58,7 +58,7 @@ final class SignalRequests {
                 new SignalBody("{}".getBytes(UTF_8)));
     }
 
-    static NewSignal parseValid(SignalParser parser, IntakeRequest request) {
+    static NewSignal parseValid(TestParser parser, IntakeRequest request) {
         try {
             return parser.parse(request);
         } catch (InvalidRequestException e) {
@@ -66,7 +66,7 @@ final class SignalRequests {
         }
     }
 
-    static InvalidRequest parseInvalid(SignalParser parser, IntakeRequest request) {
+    static InvalidRequest parseInvalid(TestParser parser, IntakeRequest request) {
         try {
             throw new AssertionError("unexpectedly accepted: " + parser.parse(request));
         } catch (InvalidRequestException e) {
@@ -74,7 +74,7 @@ final class SignalRequests {
         }
     }
 
-    static boolean isAccepted(SignalParser parser, IntakeRequest request) {
+    static boolean isAccepted(TestParser parser, IntakeRequest request) {
         try {
             parser.parse(request);
             return true;

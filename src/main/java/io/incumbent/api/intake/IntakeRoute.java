@@ -9,11 +9,12 @@ import io.incumbent.webhook.intake.Intake;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.RejectedSignals;
+import io.incumbent.webhook.intake.ResolvedSource;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.SignalsConfig.Authentication;
+import io.incumbent.webhook.intake.SourceResolver;
 import io.incumbent.webhook.intake.source.Reply;
 import io.incumbent.webhook.intake.source.Source;
-import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.signal.SignalBody;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
@@ -27,7 +28,6 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -59,21 +59,21 @@ class IntakeRoute {
     private final IntakeResponses responses;
     private final BodyReader bodyReader;
     private final String defaultAuthScheme;
-    private final Map<String, Source> sources;
+    private final SourceResolver sources;
 
     IntakeRoute(
             Vertx vertx,
             Intake intake,
             SignalsConfig config,
-            SourcesConfig sources,
+            SourceResolver sources,
             RejectedSignals rejectedSignals,
             MeterRegistry registry,
             BodyBudget budget,
             @ConfigProperty(name = "quarkus.http.read-timeout") Duration readTimeout) {
         this.intake = intake;
-        this.sources = Source.all(sources);
+        this.sources = sources;
         this.rejectionRecorder =
-                new RejectionRecorder(rejectedSignals, new BasicAuthChallenges(this.sources, registry));
+                new RejectionRecorder(rejectedSignals, new BasicAuthChallenges(sources.settingsByName(), registry));
         // Standard-Webhooks is not a registered authentication scheme, but it tells the sender what is missing.
         this.defaultAuthScheme =
                 config.authentication().equals(Optional.of(Authentication.BEARER)) ? "Bearer" : "Standard-Webhooks";
@@ -108,18 +108,18 @@ class IntakeRoute {
     /** Responds to the verification request that some providers send before their first webhook. */
     private void handleVerification(RoutingContext context) {
         var head = readHead(context);
-        findSource(head.sourceNames())
-                .flatMap(source ->
-                        source.replyToChallenge(context.request().method().name(), head.values()))
-                .ifPresentOrElse(reply -> send(context, reply), context::next);
+        var method = context.request().method().name();
+        var reply = findFirstSource(head).flatMap(source -> source.replyToChallenge(method, head.values()));
+        if (reply.isPresent()) {
+            send(context, reply.get());
+        } else {
+            context.next();
+        }
     }
 
-    private Optional<Source> findSource(List<String> names) {
-        return Optional.ofNullable(sources.get(sourceName(names)));
-    }
-
-    static String sourceName(List<String> names) {
-        return names.isEmpty() ? "default" : names.getFirst();
+    /** Unlike {@link SourceResolver#resolve}, this also finds a source if the request specifies several. */
+    private Optional<Source> findFirstSource(IntakeRequest.Head head) {
+        return Optional.ofNullable(sources.settingsByName().get(SourceResolver.firstName(head.sourceNames())));
     }
 
     private static Future<Void> send(RoutingContext context, Reply reply) {
@@ -130,16 +130,17 @@ class IntakeRoute {
     private void receive(RoutingContext context) {
         var head = readHead(context);
         RejectionRecorder.recordHead(context, head);
-        var rejection = intake.rejectEarly(head);
+        var source = sources.resolve(head.sourceNames());
+        var rejection = intake.rejectEarly(head, source);
         var problem = rejection.flatMap(responses::toProblem);
         if (problem.isPresent()) {
-            rejection.ifPresent(result -> RejectionRecorder.recordReason(context, result));
+            RejectionRecorder.recordReason(context, rejection.orElseThrow());
             addAuthChallenge(context, head, problem.get());
             EarlyRejection.send(context.vertx(), context.request(), problem.get());
         } else {
             bodyReader.read(
                     context.request(),
-                    body -> store(context, new IntakeRequest(head, new SignalBody(body))),
+                    body -> store(context, new IntakeRequest(head, new SignalBody(body)), source),
                     bodyProblem -> {
                         RejectionRecorder.recordReason(context, bodyProblem);
                         EarlyRejection.send(context.vertx(), context.request(), bodyProblem);
@@ -147,11 +148,11 @@ class IntakeRoute {
         }
     }
 
-    private void store(RoutingContext context, IntakeRequest request) {
+    private void store(RoutingContext context, IntakeRequest request, ResolvedSource source) {
         var eventLoop = context.vertx().getOrCreateContext();
-        var _ = intake.submit(request)
-                .whenComplete(
-                        (result, failure) -> eventLoop.runOnContext(_ -> respond(context, request, result, failure)));
+        var _ = intake.submit(request, source)
+                .whenComplete((result, failure) ->
+                        eventLoop.runOnContext(_ -> respond(context, request, source, result, failure)));
     }
 
     /** Returns the source names given in the path and in the query string. */
@@ -183,17 +184,20 @@ class IntakeRoute {
     }
 
     private void respond(
-            RoutingContext context, IntakeRequest request, @Nullable IntakeResult result, @Nullable Throwable failure) {
+            RoutingContext context,
+            IntakeRequest request,
+            ResolvedSource source,
+            @Nullable IntakeResult result,
+            @Nullable Throwable failure) {
         if (result == null) {
             context.fail(failure);
             return;
         }
         RejectionRecorder.recordReason(context, result);
-        var head = request.head();
         var problem = responses.toProblem(result);
-        var customReply = findSource(head.sourceNames()).flatMap(Source::successResponse);
+        var customReply = source.settings().flatMap(Source::successResponse);
         if (problem.isPresent()) {
-            addAuthChallenge(context, head, problem.get());
+            addAuthChallenge(context, request.head(), problem.get());
             problem.get().send(context.response());
         } else if (result instanceof IntakeResult.Challenged(var reply)) {
             send(context, reply);
@@ -210,9 +214,8 @@ class IntakeRoute {
     /** Adds the WWW-Authenticate header, which every 401 response must have (RFC 9110, section 15.5.2). */
     private void addAuthChallenge(RoutingContext context, IntakeRequest.Head head, Problem problem) {
         if (problem.status() == 401) {
-            var scheme = findSource(head.sourceNames())
-                    .flatMap(Source::wwwAuthenticateScheme)
-                    .orElse(defaultAuthScheme);
+            var scheme =
+                    findFirstSource(head).flatMap(Source::wwwAuthenticateScheme).orElse(defaultAuthScheme);
             context.response().putHeader("WWW-Authenticate", scheme + " realm=\"incumbent\"");
         }
     }

@@ -6,6 +6,7 @@ import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.RejectedSignals;
 import io.incumbent.webhook.intake.RejectedSignals.Rejection;
 import io.incumbent.webhook.intake.RejectedSignals.Sender;
+import io.incumbent.webhook.intake.SourceResolver;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
@@ -46,9 +47,8 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
 
     private void beforeResponse(RoutingContext context) {
         int status = context.response().getStatusCode();
-        if (recordChallenge(context, status)
-                || status >= 500
-                || context.response().closed()) {
+        boolean isChallenge = recordChallenge(context, status);
+        if (isChallenge || status >= 500 || context.response().closed()) {
             return; // The sender will retry.
         }
         @Nullable Rejection rejection = context.get(REJECTION_CONTEXT_KEY);
@@ -62,7 +62,7 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
 
     private boolean recordChallenge(RoutingContext context, int status) {
         return challenges.record(
-                IntakeRoute.sourceName(IntakeRoute.sourceNames(context)),
+                SourceResolver.firstName(IntakeRoute.sourceNames(context)),
                 context.request().headers().contains(HttpHeaders.AUTHORIZATION),
                 status == 401);
     }

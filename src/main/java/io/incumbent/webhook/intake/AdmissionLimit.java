@@ -42,8 +42,8 @@ final class AdmissionLimit {
      * Tracks one request. The request counts against the limit until all work on it has finished, even if the sender
      * has already received a timeout response.
      */
-    final class Ticket implements PendingSignal.Completion {
-        final CompletableFuture<IntakeResult> response = new CompletableFuture<>();
+    final class Ticket implements PendingSignal.Completion, BufferedIntake.Responder {
+        private final CompletableFuture<IntakeResult> response = new CompletableFuture<>();
         private final long startNanos = System.nanoTime();
         private final Deadline deadline = Deadline.after(RESPONSE_TIMEOUT, startNanos);
         private final int bytes;
@@ -54,6 +54,11 @@ final class AdmissionLimit {
 
         long elapsedNanos() {
             return System.nanoTime() - startNanos;
+        }
+
+        @Override
+        public CompletableFuture<IntakeResult> response() {
+            return response;
         }
 
         @Override
@@ -95,7 +100,8 @@ final class AdmissionLimit {
         int requestLimit = maxRequests + (useReserve ? Math.ceilDiv(maxRequests, RESERVE_DIVISOR) : 0);
         long byteLimit = maxBytes - bufferedBytes + (useReserve ? maxBytes / RESERVE_DIVISOR : 0);
         var ticket = new Ticket(bytes);
-        if (admitted.size() >= requestLimit || (!admitted.isEmpty() && bytesInUse + bytes > byteLimit)) {
+        boolean tooManyBytes = !admitted.isEmpty() && bytesInUse + bytes > byteLimit;
+        if (admitted.size() >= requestLimit || tooManyBytes) {
             ticket.respond(new IntakeResult.Overloaded());
             return ticket;
         }

@@ -6,7 +6,8 @@ import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.loop.BatchQueue;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
-import io.incumbent.webhook.intake.AdmissionLimit.Ticket;
+import io.incumbent.webhook.intake.BufferedIntake.Responder;
+import io.incumbent.webhook.intake.RejectedSignals.Dropped;
 import io.incumbent.webhook.intake.RejectedSignals.Reason;
 import io.incumbent.webhook.intake.RejectedSignals.Rejection;
 import io.incumbent.webhook.intake.arrival.RecoveryDelay;
@@ -16,8 +17,6 @@ import io.incumbent.webhook.intake.row.SignalRow;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Executors;
 import org.jboss.logging.Logger.Level;
 
@@ -40,7 +39,7 @@ class BufferFlusher {
             new Rejection(Reason.BUFFER_SHUTDOWN, "The instance shut down before PostgreSQL confirmed the write.");
 
     /** A webhook in the buffer. */
-    record Request(SignalRow row, Ticket ticket, boolean authenticated) {}
+    record Request(SignalRow row, Responder responder, boolean authenticated) {}
 
     private final SignalWriter writer;
     private final RecoveryDelay recovery;
@@ -70,20 +69,20 @@ class BufferFlusher {
                 Thread.ofPlatform().daemon().name("intake-buffer-", 0).factory());
         this.flushRequests =
                 new BatchQueue<>("intake-buffer", 1, Integer.MAX_VALUE, _ -> 0, _ -> flush(), threads, loops);
-        meters.registerGauge(buffer);
+        meters.registerGauge("incumbent.signals.buffered", buffer, OutageBuffer::retainedCount);
     }
 
     /** Adds an entry to the buffer without blocking. */
     void add(BufferEntry<Request> entry) {
-        var ticket = entry.request().ticket();
+        var responder = entry.request().responder();
         if (!buffer.offer(entry)) {
             drop(entry, buffer.isClosed() ? SHUTDOWN : FULL, new IntakeResult.Overloaded());
             return;
         }
         // After an error response, the entry counts against the buffer's capacity instead of the admission limit.
-        var _ = ticket.response.thenAccept(response -> {
+        var _ = responder.response().thenAccept(response -> {
             buffer.retain(entry);
-            ticket.complete(response);
+            responder.complete(response);
         });
         flushRequests.add(true);
     }
@@ -130,32 +129,31 @@ class BufferFlusher {
         } else {
             recovery.recordFailedWrite();
             buffer.recordFailure(source)
-                    .forEach(entry -> entry.request().ticket().complete(new IntakeResult.Unavailable()));
+                    .forEach(entry -> entry.request().responder().complete(new IntakeResult.Unavailable()));
         }
     }
 
     private void finish(BufferEntry<Request> entry, IntakeResult result) {
-        Optional<UUID> storedId =
-                switch (result) {
-                    case IntakeResult.Accepted accepted -> Optional.of(accepted.id());
-                    case IntakeResult.Duplicate duplicate -> Optional.of(duplicate.id());
-                    default -> Optional.empty();
-                };
-        var request = entry.request();
-
-        request.ticket().complete(result);
-        // The HTTP layer records only the rejections that it sends. A duplicate of itself is an earlier attempt.
-        boolean sent = request.ticket().response.join().equals(result);
-        if (!sent && !storedId.equals(Optional.of(entry.id()))) {
-            Rejection.of(result)
-                    .ifPresent(rejection -> rejections.recordDropped(rejection, entry, request.authenticated()));
+        var responder = entry.request().responder();
+        responder.complete(result);
+        // If the sender has received this result, the HTTP layer records any rejection.
+        boolean sent = responder.response().join().equals(result);
+        // An earlier attempt with an unknown outcome may have stored the signal, which is then no loss.
+        boolean duplicateOfItself = result instanceof IntakeResult.Duplicate(var id, var _) && id.equals(entry.id());
+        if (!sent && !duplicateOfItself) {
+            Rejection.of(result).ifPresent(rejection -> recordDropped(entry, rejection));
         }
     }
 
     private void drop(BufferEntry<Request> entry, Rejection rejection, IntakeResult response) {
-        rejections.recordDropped(rejection, entry, entry.request().authenticated());
+        recordDropped(entry, rejection);
+        entry.request().responder().complete(response);
+    }
 
-        entry.request().ticket().complete(response);
+    private void recordDropped(BufferEntry<Request> entry, Rejection rejection) {
+        var dropped =
+                new Dropped(entry.id(), entry.source(), entry.key(), entry.age().get());
+        rejections.recordDropped(rejection, dropped, entry.request().authenticated());
     }
 
     /** One attempt to store an entry. If it fails, the entry stays in the buffer. */

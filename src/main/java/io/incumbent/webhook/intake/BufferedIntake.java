@@ -1,23 +1,17 @@
 package io.incumbent.webhook.intake;
 
 import io.incumbent.platform.time.Ticker;
-import io.incumbent.webhook.intake.AdmissionLimit.Ticket;
 import io.incumbent.webhook.intake.buffer.BufferEntry;
 import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.intake.row.SignalRow;
-import io.incumbent.webhook.intake.source.Source;
-import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.incumbent.webhook.signal.TraceContext;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -33,37 +27,36 @@ class BufferedIntake {
 
     private final BufferFlusher flusher;
     private final Ticker ticker;
-    private final Set<String> bufferedSources = new HashSet<>();
+    private final boolean enabled;
 
-    @Inject
-    BufferedIntake(BufferFlusher flusher, SignalsConfig config, SourcesConfig sources, Ticker ticker) {
-        this(flusher, config, config.outageBuffer().isPresent() ? Source.all(sources) : Map.of(), ticker);
+    /** Responds to the sender of a buffered webhook. */
+    public interface Responder {
+        /** Returns the response, which is an error result if the webhook is not stored in time. */
+        CompletableFuture<IntakeResult> response();
+
+        /** Sends this response unless one has been sent, and frees the request's place in the admission limit. */
+        void complete(IntakeResult result);
     }
 
-    BufferedIntake(BufferFlusher flusher, SignalsConfig config, Map<String, Source> sources, Ticker ticker) {
+    BufferedIntake(BufferFlusher flusher, SignalsConfig config, Ticker ticker) {
         this.flusher = flusher;
         this.ticker = ticker;
-        sources.forEach((name, source) -> {
-            if (config.outageBuffer().isPresent() && !source.retries()) {
-                bufferedSources.add(name);
-            }
-        });
+        this.enabled = config.outageBuffer().isPresent();
     }
 
-    /** Returns whether the request belongs to a source whose signals pass through the buffer. */
-    boolean covers(IntakeRequest.Head head) {
-        var names = head.sourceNames();
-        return bufferedSources.contains(names.isEmpty() ? "default" : names.getFirst());
+    /** Returns whether the source's signals pass through the buffer. */
+    boolean covers(ResolvedSource source) {
+        return enabled && !source.retries();
     }
 
     /** Submits an authenticated signal without blocking. */
-    void add(UUID id, NewSignal signal, long arrivalNanos, Ticket ticket, boolean authenticated) {
+    void add(UUID id, NewSignal signal, long arrivalNanos, Responder responder, boolean authenticated) {
         Supplier<Duration> age = () -> Duration.ofNanos(ticker.nanos() - arrivalNanos);
         var row = new SignalRow(id, signal, new SignalRow.Arrival(arrivalNanos, true));
         var digest = signal.key().isDerivedFromBody()
                 ? Optional.<String>empty()
                 : Optional.of(HexFormat.of().formatHex(signal.bodyDigest()));
-        var request = new BufferFlusher.Request(row, ticket, authenticated);
+        var request = new BufferFlusher.Request(row, responder, authenticated);
         flusher.add(
                 new BufferEntry<>(id, signal.source(), signal.key().text(), digest, heapBytes(signal), age, request));
     }

@@ -12,12 +12,12 @@ public interface Intake {
      *
      * @return the rejection, or empty if the body has to be read
      */
-    Optional<IntakeResult> rejectEarly(IntakeRequest.Head head);
+    Optional<IntakeResult> rejectEarly(IntakeRequest.Head head, ResolvedSource source);
 
     /**
      * Parses a request and stores its signal without blocking. Every expected failure is reported as an
      * {@link IntakeResult}, so the stage completes exceptionally only on an unexpected exception. It completes within a
      * bounded time even if the database hangs.
      */
-    CompletionStage<IntakeResult> submit(IntakeRequest request);
+    CompletionStage<IntakeResult> submit(IntakeRequest request, ResolvedSource source);
 }

@@ -7,7 +7,6 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.OutageLog;
-import io.incumbent.webhook.intake.buffer.OutageBuffer;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -18,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Counts webhook requests by outcome, and logs when storing signals starts to fail and when it recovers. */
@@ -70,12 +70,8 @@ class IntakeMeters {
                         outcome -> registry.counter("incumbent.signals.taken", "outcome", outcome)));
     }
 
-    void registerGauge(AdmissionLimit admission) {
-        registry.gauge("incumbent.signals.waiting", admission, AdmissionLimit::requestsInProgress);
-    }
-
-    void registerGauge(OutageBuffer<?> buffer) {
-        registry.gauge("incumbent.signals.buffered", buffer, OutageBuffer::retainedCount);
+    <T> void registerGauge(String name, T owner, ToDoubleFunction<T> value) {
+        registry.gauge(name, owner, value);
     }
 
     /** Registers the counter for the skipped runs of a schedule. */

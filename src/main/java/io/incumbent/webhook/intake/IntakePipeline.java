@@ -10,6 +10,7 @@ import io.incumbent.webhook.intake.IntakeResult.RejectReason;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
 import io.incumbent.webhook.intake.resend.Confirmations;
 import io.incumbent.webhook.intake.resend.RequestTable;
+import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.intake.row.SignalRow;
 import io.incumbent.webhook.signal.SignalIds;
 import jakarta.inject.Singleton;
@@ -101,33 +102,30 @@ public class IntakePipeline implements Intake {
         this.verifyQueue = new BatchQueue<>(
                 "intake-verify", parserThreads, 1, _ -> 0, tasks -> tasks.forEach(Runnable::run), threads, loops);
         this.verificationSlots = new Semaphore(Math.clamp(config.maxWaiting() / 4, 1, MAX_PENDING_VERIFICATIONS));
-        meters.registerGauge(admission);
+        meters.registerGauge("incumbent.signals.waiting", admission, AdmissionLimit::requestsInProgress);
     }
 
     private static int parserThreadCount(long maxBodyBytes) {
         var runtime = Runtime.getRuntime();
-        return Math.clamp(
-                runtime.maxMemory() / HEAP_BYTES_PER_PARSED_BYTE / Math.max(1, maxBodyBytes),
-                1,
-                Math.max(1, runtime.availableProcessors() / 2));
+        long bodiesInHeap = runtime.maxMemory() / HEAP_BYTES_PER_PARSED_BYTE / Math.max(1, maxBodyBytes);
+        return Math.clamp(bodiesInHeap, 1, Math.max(1, runtime.availableProcessors() / 2));
     }
 
     @Override
-    public Optional<IntakeResult> rejectEarly(IntakeRequest.Head head) {
-        var rejection = findRejection(head);
+    public Optional<IntakeResult> rejectEarly(IntakeRequest.Head head, ResolvedSource source) {
+        var rejection = findRejection(head, source);
         rejection.ifPresent(meters::recordOutcome);
         return rejection;
     }
 
-    private Optional<IntakeResult> findRejection(IntakeRequest.Head head) {
+    private Optional<IntakeResult> findRejection(IntakeRequest.Head head, ResolvedSource source) {
         try {
-            parser.checkHead(head);
+            parser.checkHead(head, source);
         } catch (InvalidRequestException e) {
             return Optional.of(e.result());
         }
-        return standbyAsksForRetry && !storesAllSignals() && !parser.standbyMayStore(head)
-                ? Optional.of(new IntakeResult.Rejected(RejectReason.NOT_LEADER))
-                : Optional.empty();
+        boolean mustRetry = standbyAsksForRetry && !storesAllSignals() && !source.standbyMayStore();
+        return mustRetry ? Optional.of(new IntakeResult.Rejected(RejectReason.NOT_LEADER)) : Optional.empty();
     }
 
     /** Returns whether this instance is the leader, or stands in for it during a handover. */
@@ -136,74 +134,79 @@ public class IntakePipeline implements Intake {
     }
 
     @Override
-    public CompletionStage<IntakeResult> submit(IntakeRequest request) {
+    public CompletionStage<IntakeResult> submit(IntakeRequest request, ResolvedSource source) {
         int bytes = request.body().bytes().length;
         meters.recordBodySize(bytes);
-        var ticket = admission.admit(bytes, flusher.retainedBytes(), buffered.covers(request.head()));
-        if (ticket.response.isDone()) {
+        var ticket = admission.admit(bytes, flusher.retainedBytes(), buffered.covers(source));
+        if (ticket.isDone()) {
             ticket.complete(new IntakeResult.Overloaded());
-        } else if (parser.isExpensiveToVerify(request.head())) {
-            queueVerification(request, ticket, bytes <= MAX_INLINE_PARSE_BYTES ? verifyQueue : parseQueue);
+        } else if (source.isExpensiveToVerify()) {
+            queueVerification(request, source, ticket, bytes <= MAX_INLINE_PARSE_BYTES ? verifyQueue : parseQueue);
         } else if (bytes <= MAX_INLINE_PARSE_BYTES) {
-            parse(request, ticket);
+            process(request, source, ticket);
         } else {
-            parseQueue.add(() -> parseUnlessTimedOut(request, ticket));
+            parseQueue.add(() -> processUnlessTimedOut(request, source, ticket));
         }
-        return ticket.response;
+        return ticket.response();
     }
 
-    private void queueVerification(IntakeRequest request, Ticket ticket, BatchQueue<Runnable> queue) {
+    private void queueVerification(
+            IntakeRequest request, ResolvedSource source, Ticket ticket, BatchQueue<Runnable> queue) {
         if (!verificationSlots.tryAcquire()) {
             ticket.complete(new IntakeResult.Overloaded());
             return;
         }
         queue.add(() -> {
             verificationSlots.release();
-            parseUnlessTimedOut(request, ticket);
+            processUnlessTimedOut(request, source, ticket);
         });
     }
 
     /** Skips a request that timed out in a queue, unless its sender may never retry. */
-    private void parseUnlessTimedOut(IntakeRequest request, Ticket ticket) {
-        if (ticket.response.isDone() && !parser.standbyMayStore(request.head())) {
+    private void processUnlessTimedOut(IntakeRequest request, ResolvedSource source, Ticket ticket) {
+        if (ticket.isDone() && !source.standbyMayStore()) {
             ticket.complete(new IntakeResult.Unavailable());
         } else {
-            parse(request, ticket);
+            process(request, source, ticket);
         }
     }
 
-    private void parse(IntakeRequest request, Ticket ticket) {
+    /** Replies to a verification challenge, or parses the request and queues its signal. */
+    private void process(IntakeRequest request, ResolvedSource source, Ticket ticket) {
         try {
-            var challenge = parser.replyToChallenge(request);
+            var challenge = parser.replyToChallenge(request, source);
             if (challenge.isPresent()) {
                 ticket.complete(challenge.get());
-                return;
-            }
-            var signal = parser.parse(request);
-            boolean mayBeResend = signal.key().resends().isPresent();
-            if (mayBeResend) {
-                var key = RequestTable.RequestKey.of(signal);
-                var _ = request.successSent().thenRun(() -> confirmations.add(key));
-            }
-            if (buffered.covers(request.head())) {
-                buffered.add(
-                        ids.next(),
-                        signal,
-                        arrivalNanos(ticket),
-                        ticket,
-                        request.head().authenticated().get());
-            } else if (signal.standbyMayStore() || storesAllSignals()) {
-                var row = mayBeResend
-                        ? new SignalRow(ids.next(), signal, new SignalRow.Arrival(arrivalNanos(ticket), false))
-                        : new SignalRow(ids.next(), signal);
-                writeQueue.add(new PendingSignal(row, ticket));
             } else {
-                ticket.complete(new IntakeResult.Rejected(RejectReason.NOT_LEADER));
+                queueSignal(parser.parse(request, source), request, source, ticket);
             }
         } catch (InvalidRequestException e) {
             ticket.complete(e.result());
         } catch (RuntimeException | Error e) {
             ticket.fail(e);
+        }
+    }
+
+    private void queueSignal(NewSignal signal, IntakeRequest request, ResolvedSource source, Ticket ticket) {
+        boolean mayBeResend = signal.key().resends().isPresent();
+        if (mayBeResend) {
+            var key = RequestTable.RequestKey.of(signal);
+            var _ = request.successSent().thenRun(() -> confirmations.add(key));
+        }
+        if (buffered.covers(source)) {
+            buffered.add(
+                    ids.next(),
+                    signal,
+                    arrivalNanos(ticket),
+                    ticket,
+                    request.head().authenticated().get());
+        } else if (signal.standbyMayStore() || storesAllSignals()) {
+            var row = mayBeResend
+                    ? new SignalRow(ids.next(), signal, new SignalRow.Arrival(arrivalNanos(ticket), false))
+                    : new SignalRow(ids.next(), signal);
+            writeQueue.add(new PendingSignal(row, ticket));
+        } else {
+            ticket.complete(new IntakeResult.Rejected(RejectReason.NOT_LEADER));
         }
     }
 

@@ -6,14 +6,15 @@ import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.RateLimitedLog;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
-import io.incumbent.webhook.intake.buffer.BufferEntry;
 import io.incumbent.webhook.intake.source.Source;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 import org.jboss.logging.Logger.Level;
 
 /**
@@ -116,6 +117,9 @@ public class RejectedSignals {
         }
     }
 
+    /** A webhook that the outage buffer has dropped, with its idempotency key and the time since its arrival. */
+    public record Dropped(UUID id, String source, String key, Duration age) {}
+
     /** Is notified of each webhook that was authenticated and then lost. It must not block. */
     public interface LossListener {
         void onLoss(String source, String reason);
@@ -164,7 +168,7 @@ public class RejectedSignals {
     }
 
     /** Records a webhook that the outage buffer has dropped. Its key is logged, so that it can be requested again. */
-    void recordDropped(Rejection rejection, BufferEntry<?> entry, boolean authenticated) {
+    void recordDropped(Rejection rejection, Dropped entry, boolean authenticated) {
         var reason = rejection.reason();
         count(reason, entry.source(), authenticated);
         var message = LogMessage.of("signal not taken")
@@ -172,7 +176,7 @@ public class RejectedSignals {
                 .withQuoted("source", entry.source())
                 .with("signal", entry.id())
                 .withQuoted("key", sanitize(entry.key()))
-                .with("ageMs", entry.age().get().toMillis())
+                .with("ageMs", entry.age().toMillis())
                 .withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
         if (reason == Reason.BUFFER_FULL) { // For all other reasons, the buffer's capacity limits the number of lines.
             log.log(Level.WARN, reason.label(), message, null);

@@ -11,6 +11,7 @@ import io.incumbent.webhook.intake.row.SignalKey;
 import io.incumbent.webhook.intake.source.EventId;
 import io.incumbent.webhook.intake.source.RetryBehavior;
 import io.incumbent.webhook.intake.source.Source;
+import io.quarkus.runtime.configuration.ConfigurationException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,15 @@ record SignalKeys(
      * value would otherwise overflow the stack.
      */
     private static final Pattern QUOTED_STRING = Pattern.compile("\"((?:[ !#-\\[\\]-~]|\\\\[\"\\\\])*+)\"");
+
+    /** @throws ConfigurationException if a configured JSON pointer is invalid */
+    static SignalKeys of(SignalsConfig config) {
+        return new SignalKeys(
+                config.bodyWindow(),
+                config.keyPointer().map(text -> JsonPointer.of("incumbent.signals.key-pointer", text)),
+                config.orderingPointer().map(text -> JsonPointer.of("incumbent.signals.ordering-pointer", text)),
+                new RequestIds());
+    }
 
     /**
      * Returns the idempotency key of a request. The provider's event ID takes precedence over any other key.

@@ -1,21 +1,15 @@
 package io.incumbent.webhook.intake;
 
-import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
 import io.incumbent.webhook.intake.request.FormData;
 import io.incumbent.webhook.intake.request.RequestValues;
 import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.intake.row.SignalKey;
 import io.incumbent.webhook.intake.source.Handshake;
 import io.incumbent.webhook.intake.source.Source;
-import io.incumbent.webhook.intake.source.SourcesConfig;
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.TraceContext;
 import io.quarkus.runtime.Startup;
-import io.quarkus.runtime.configuration.ConfigUtils;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -29,18 +23,11 @@ class SignalParser {
 
     private final SourceResolver sources;
     private final SignalKeys keys;
-    private final StandbyPolicy standbyPolicy;
     private final BodyParser bodies = new BodyParser();
 
-    @Inject
-    SignalParser(SignalsConfig config, SourcesConfig sources) {
-        this(config, Source.all(sources), ConfigUtils.isProfileActive("prod"), InstantSource.system());
-    }
-
-    SignalParser(SignalsConfig config, Map<String, Source> sources, boolean production, InstantSource clock) {
-        this.sources = new SourceResolver(config, sources, production, clock);
-        this.keys = SignalsSettings.createKeyExtractor(config);
-        this.standbyPolicy = config.standbyPolicy();
+    SignalParser(SignalsConfig config, SourceResolver sources) {
+        this.sources = sources;
+        this.keys = SignalKeys.of(config);
     }
 
     /**
@@ -48,30 +35,12 @@ class SignalParser {
      *
      * @throws InvalidRequestException at the first error
      */
-    void checkHead(IntakeRequest.Head head) {
-        var rules = sources.rulesFor(head);
-        if (rules.possibleHandshakes(head).stream().allMatch(Handshake::isAuthenticated)) {
-            rules.authentication().checkHead(head);
+    void checkHead(IntakeRequest.Head head, ResolvedSource source) {
+        // Some handshakes need no authentication, and only the body shows whether the request is one of them.
+        if (source.possibleHandshakes(head).stream().allMatch(Handshake::isAuthenticated)) {
+            source.authentication().checkHead(head);
         }
-        sources.resolveName(head.sourceNames(), rules);
-    }
-
-    /** Returns whether authenticating the request takes public-key operations, which are too slow for an event loop. */
-    boolean isExpensiveToVerify(IntakeRequest.Head head) {
-        return sources.rulesFor(head).authentication().isExpensive();
-    }
-
-    /** Returns whether an instance other than the leader may store the request's signal. */
-    boolean standbyMayStore(IntakeRequest.Head head) {
-        return switch (standbyPolicy) {
-            case STORE -> true;
-            case RETRY ->
-                sources.rulesFor(head)
-                        .source()
-                        .filter(source -> !source.retries())
-                        .isPresent();
-            case REJECT -> false;
-        };
+        sources.nameToStore(head.sourceNames(), source);
     }
 
     /**
@@ -79,32 +48,31 @@ class SignalParser {
      *
      * @throws InvalidRequestException at the first error
      */
-    NewSignal parse(IntakeRequest request) {
+    NewSignal parse(IntakeRequest request, ResolvedSource source) {
         var head = request.head();
-        var rules = sources.rulesFor(head);
-        rules.authentication().check(request, () -> bodies.parseValues(request));
-        var source = sources.resolveName(head.sourceNames(), rules);
-
-        var content = bodies.parseContent(request, rules.source());
+        var settings = source.settings();
+        source.authentication().check(request, () -> bodies.parseValues(request));
+        var sourceName = sources.nameToStore(head.sourceNames(), source);
+        var content = bodies.parseContent(request, settings);
         var digest = content.digest();
-        var values = content.value().isPresent() || rules.source().isEmpty()
-                ? new RequestValues(head.headers(), head.query(), content.value(), FormData.EMPTY)
-                : bodies.parseValues(request);
-
+        // A body that is not JSON can still be a form that contains the keys.
+        boolean mayBeForm = content.value().isEmpty() && settings.isPresent();
+        var values = mayBeForm
+                ? bodies.parseValues(request)
+                : new RequestValues(head.headers(), head.query(), content.value(), FormData.EMPTY);
         return new NewSignal(
-                source,
-                keys.idempotencyKey(request, values, digest, rules.source()),
+                sourceName,
+                keys.idempotencyKey(request, values, digest, settings),
                 digest,
                 values.body().flatMap(keys::orderingKey),
                 head.contentType(),
                 TraceContext.of(
                         head.headers().apply(TraceContext.TRACEPARENT),
                         head.headers().apply(TraceContext.TRACESTATE)),
-                rules.source()
-                        .map(settings ->
-                                settings.headersToStore(head.allHeaders().get())),
+                settings.map(configured ->
+                        configured.headersToStore(head.allHeaders().get())),
                 content.isEmbeddableJson(),
-                standbyMayStore(head),
+                source.standbyMayStore(),
                 content.body());
     }
 
@@ -113,9 +81,8 @@ class SignalParser {
      *
      * @throws InvalidRequestException if the request is a challenge but fails authentication
      */
-    Optional<IntakeResult> replyToChallenge(IntakeRequest request) {
-        var rules = sources.rulesFor(request.head());
-        var candidates = rules.possibleHandshakes(request.head());
+    Optional<IntakeResult> replyToChallenge(IntakeRequest request, ResolvedSource source) {
+        var candidates = source.possibleHandshakes(request.head());
         if (candidates.isEmpty()) {
             return Optional.empty();
         }
@@ -123,9 +90,9 @@ class SignalParser {
         var handshake = candidates.stream()
                 .filter(candidate -> candidate.matches("POST", values))
                 .findFirst();
-        if (handshake.filter(Handshake::isAuthenticated).isPresent()) {
-            rules.authentication().check(request, () -> values);
-            var secret = rules.source().flatMap(Source::secretInBody);
+        if (handshake.isPresent() && handshake.get().isAuthenticated()) {
+            source.authentication().check(request, () -> values);
+            var secret = source.settings().flatMap(Source::secretInBody);
             if (secret.isPresent()) {
                 BodyParser.verifySecret(request.body(), secret.get());
             }

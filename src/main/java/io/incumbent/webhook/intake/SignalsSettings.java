@@ -2,8 +2,6 @@ package io.incumbent.webhook.intake;
 
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.database.connection.ConnectionPool;
-import io.incumbent.webhook.intake.json.JsonPointer;
-import io.incumbent.webhook.intake.request.RequestIds;
 import io.quarkus.runtime.Startup;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
@@ -102,18 +100,5 @@ class SignalsSettings {
 
     private static void checkRetention(String key, Duration retention, int exampleDays) {
         ConfigRules.requireBetween(key, retention, Duration.ofSeconds(1), TEN_YEARS, Duration.ofDays(exampleDays));
-    }
-
-    /**
-     * Creates the key extractor for the given settings.
-     *
-     * @throws ConfigurationException if a configured JSON pointer is invalid
-     */
-    static SignalKeys createKeyExtractor(SignalsConfig config) {
-        return new SignalKeys(
-                config.bodyWindow(),
-                config.keyPointer().map(text -> JsonPointer.of("incumbent.signals.key-pointer", text)),
-                config.orderingPointer().map(text -> JsonPointer.of("incumbent.signals.ordering-pointer", text)),
-                new RequestIds());
     }
 }

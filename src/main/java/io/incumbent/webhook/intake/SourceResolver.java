@@ -2,59 +2,65 @@ package io.incumbent.webhook.intake;
 
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.intake.SignalsConfig.Authentication;
-import io.incumbent.webhook.intake.source.Handshake;
 import io.incumbent.webhook.intake.source.Source;
+import io.incumbent.webhook.intake.source.SourcesConfig;
+import io.quarkus.runtime.configuration.ConfigUtils;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Determines the source of a webhook request, and the rules that apply to it. This class is thread-safe. */
-final class SourceResolver {
+/** Determines the source of a webhook request. This class is thread-safe. */
+@Singleton
+public class SourceResolver {
 
     private static final String DEFAULT_SOURCE = "default";
 
-    /**
-     * The rules that apply to the requests of one source.
-     *
-     * @param source the source's settings, or empty for sources that are not configured by name
-     * @param sourceNameAllowed whether the request may specify a source name
-     */
-    record SenderRules(SenderAuthentication authentication, Optional<Source> source, boolean sourceNameAllowed) {
+    private final Map<String, Source> settingsByName;
+    private final Map<String, ResolvedSource> configured = new HashMap<>();
+    private final ResolvedSource unconfigured;
 
-        /** Returns the handshakes that a POST request can be, depending on its body. */
-        List<Handshake> possibleHandshakes(IntakeRequest.Head head) {
-            var handshakes = source.map(Source::handshakes).orElse(List.of());
-            return handshakes.isEmpty()
-                    ? handshakes
-                    : handshakes.stream()
-                            .filter(handshake -> handshake.matchesHead("POST", head.values()))
-                            .toList();
-        }
+    @Inject
+    SourceResolver(SignalsConfig config, SourcesConfig sources) {
+        this(config, Source.all(sources), ConfigUtils.isProfileActive("prod"), InstantSource.system());
     }
-
-    private final SenderRules defaultRules;
-    private final Map<String, SenderRules> rulesBySource = new HashMap<>();
 
     SourceResolver(SignalsConfig config, Map<String, Source> sources, boolean production, InstantSource clock) {
-        var authentication = SenderAuthentication.of(config, production, clock);
-        boolean sourceNameAllowed = !config.authentication().equals(Optional.of(Authentication.STANDARD_WEBHOOKS))
-                || config.unsignedSource();
-        this.defaultRules = new SenderRules(authentication, Optional.empty(), sourceNameAllowed);
-        sources.forEach((name, source) -> rulesBySource.put(
-                name,
-                source.authentication()
-                        .map(settings -> new SenderRules(
-                                SenderAuthentication.of(settings, config.tolerance(), clock),
-                                Optional.of(source),
-                                true))
-                        .orElse(new SenderRules(authentication, Optional.of(source), sourceNameAllowed))));
+        var defaultAuthentication = SenderAuthentication.of(config, production, clock);
+        // A Standard Webhooks signature does not cover the source name.
+        boolean signedByDefault = config.authentication().equals(Optional.of(Authentication.STANDARD_WEBHOOKS));
+        boolean anyNameAllowed = !signedByDefault || config.unsignedSource();
+        var policy = config.standbyPolicy();
+        this.settingsByName = sources;
+        this.unconfigured = new ResolvedSource(Optional.empty(), defaultAuthentication, anyNameAllowed, policy);
+        sources.forEach((name, source) -> {
+            var authentication = source.authentication()
+                    .map(method -> SenderAuthentication.of(method, config.tolerance(), clock))
+                    .orElse(defaultAuthentication);
+            boolean nameAllowed = anyNameAllowed || source.authentication().isPresent();
+            configured.put(name, new ResolvedSource(Optional.of(source), authentication, nameAllowed, policy));
+        });
     }
 
-    SenderRules rulesFor(IntakeRequest.Head head) {
-        var names = head.sourceNames().isEmpty() ? List.of(DEFAULT_SOURCE) : head.sourceNames();
-        return names.size() == 1 ? rulesBySource.getOrDefault(names.getFirst(), defaultRules) : defaultRules;
+    /** Returns the settings of the configured sources, by name. */
+    public Map<String, Source> settingsByName() {
+        return settingsByName;
+    }
+
+    /** Returns the first of the source names that a request specifies, or the default name if there is none. */
+    public static String firstName(List<String> names) {
+        return names.isEmpty() ? DEFAULT_SOURCE : names.getFirst();
+    }
+
+    /**
+     * Returns the rules for a request with these source names. Invalid names get the rules of an unconfigured source.
+     * {@link #nameToStore} rejects them later, because an authentication error takes precedence.
+     */
+    public ResolvedSource resolve(List<String> names) {
+        return names.size() > 1 ? unconfigured : configured.getOrDefault(firstName(names), unconfigured);
     }
 
     /**
@@ -62,11 +68,11 @@ final class SourceResolver {
      *
      * @throws InvalidRequestException if the request specifies a source that it may not use
      */
-    String resolveName(List<String> names, SenderRules rules) {
+    String nameToStore(List<String> names, ResolvedSource source) {
         if (names.isEmpty()) {
             return DEFAULT_SOURCE;
         }
-        if (!rules.sourceNameAllowed()) {
+        if (!source.nameAllowed()) {
             throw InvalidRequestException.malformed(
                     "The query parameter 'source' is not covered by the signature. Omit it, or"
                             + " allow it by setting incumbent.signals.unsigned-source=true.");
@@ -75,13 +81,13 @@ final class SourceResolver {
             throw InvalidRequestException.malformed(
                     "The source was specified " + names.size() + " times, but a signal can have only one source.");
         }
-        var source = names.getFirst();
-        validateName(source);
-        if (rules.source().isEmpty() && !rulesBySource.isEmpty() && !source.equals(DEFAULT_SOURCE)) {
-            throw InvalidRequestException.malformed("The source " + LogText.quoted(source)
+        var name = names.getFirst();
+        validateName(name);
+        if (source.settings().isEmpty() && !configured.isEmpty() && !name.equals(DEFAULT_SOURCE)) {
+            throw InvalidRequestException.malformed("The source " + LogText.quoted(name)
                     + " is not configured. Check the name, or add the source to incumbent.sources.");
         }
-        return source;
+        return name;
     }
 
     static void validateName(String source) {

@@ -22,7 +22,8 @@ import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.InvalidRequest;
 import io.incumbent.webhook.intake.RejectedSignals;
 import io.incumbent.webhook.intake.SignalsConfig;
-import io.incumbent.webhook.intake.source.SourcesConfig;
+import io.incumbent.webhook.intake.TestParser;
+import java.time.InstantSource;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.test.common.http.TestHTTPResource;
@@ -189,7 +190,7 @@ class IntakeApiTest {
                         vertx,
                         intake,
                         rejectPolicy,
-                        TestConfig.of(SourcesConfig.class, Map.of()),
+                        new TestParser(rejectPolicy, Map.of(), false, InstantSource.system()).resolver,
                         rejectedSignals,
                         meters,
                         bodyBudget,

@@ -4,6 +4,7 @@ import io.incumbent.webhook.intake.Intake;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.RejectedSignals;
+import io.incumbent.webhook.intake.ResolvedSource;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
 import java.util.Optional;
@@ -33,12 +34,12 @@ public class StubIntake implements Intake, RejectedSignals.LossListener {
     }
 
     @Override
-    public Optional<IntakeResult> rejectEarly(IntakeRequest.Head head) {
+    public Optional<IntakeResult> rejectEarly(IntakeRequest.Head head, ResolvedSource source) {
         return Optional.empty();
     }
 
     @Override
-    public CompletionStage<IntakeResult> submit(IntakeRequest request) {
+    public CompletionStage<IntakeResult> submit(IntakeRequest request, ResolvedSource source) {
         lastRequest = Optional.of(request);
         return nextResult;
     }

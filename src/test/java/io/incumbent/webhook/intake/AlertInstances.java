@@ -54,7 +54,7 @@ final class AlertInstances {
 
     /** Sends an alert, and reports a success response as the HTTP layer does. */
     static IntakeResult send(IntakeFixture instance, IntakeRequest request) {
-        var result = instance.intake.submit(request).toCompletableFuture().join();
+        var result = instance.submit(request).toCompletableFuture().join();
         if (result instanceof IntakeResult.Accepted || result instanceof IntakeResult.Duplicate) {
             request.successSent().complete(null);
         }

@@ -236,7 +236,7 @@ class BodyKeyTest {
     }
 
     private static CompletableFuture<IntakeResult> sendAsync(IntakeFixture fixture, String body) {
-        return fixture.intake.submit(SignalRequests.of(body)).toCompletableFuture();
+        return fixture.submit(SignalRequests.of(body)).toCompletableFuture();
     }
 
     private static UUID assertAccepted(IntakeResult result) {

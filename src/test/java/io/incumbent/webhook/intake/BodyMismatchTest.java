@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 class BodyMismatchTest {
 
     private static final Map<String, String> SETTINGS = Map.of("standby-policy", "store");
-    private static final SignalParser PARSER = SignalRequests.parser(SETTINGS);
+    private static final TestParser PARSER = SignalRequests.parser(SETTINGS);
     private static final SignalKey EVENT_ID = SignalKey.ofEventId("evt_1");
 
     private static String url;

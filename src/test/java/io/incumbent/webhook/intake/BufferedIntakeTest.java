@@ -220,8 +220,7 @@ class BufferedIntakeTest {
     private CompletableFuture<IntakeResult> send(String source, String action) {
         var body = "{\"secret\":\"%s\",\"action\":\"%s\"}".formatted(SECRET, action);
         var head = SignalRequests.withSources(List.of(source)).head();
-        return fixture.intake
-                .submit(new IntakeRequest(head, new SignalBody(body.getBytes(UTF_8))))
+        return fixture.submit(new IntakeRequest(head, new SignalBody(body.getBytes(UTF_8))))
                 .toCompletableFuture();
     }
 

@@ -123,7 +123,7 @@ class HandshakesTest {
         return source.replyToChallenge("GET", request("s", "", values).head().values());
     }
 
-    private static Reply post(SignalParser parser, IntakeRequest request) {
+    private static Reply post(TestParser parser, IntakeRequest request) {
         parser.checkHead(request.head());
         return ((IntakeResult.Challenged) parser.replyToChallenge(request).orElseThrow()).reply();
     }

@@ -121,8 +121,7 @@ class IntakeTest {
     private static IntakeResult sendWithTrace(IntakeFixture fixture, String key, String parent, String state)
             throws Exception {
         var headers = Map.of("webhook-id", List.of(key), "traceparent", List.of(parent), "tracestate", List.of(state));
-        return fixture.intake
-                .submit(SignalRequests.of("{}".getBytes(UTF_8), headers))
+        return fixture.submit(SignalRequests.of("{}".getBytes(UTF_8), headers))
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS);
     }

@@ -111,16 +111,15 @@ class NoEventIsLostTest {
         });
     }
 
-    private static Intake newIntake(ProviderModel model) {
+    private static IntakeFixture newIntake(ProviderModel model) {
         var settings = new HashMap<String, String>();
         settings.put(ProviderTraffic.SOURCE + ".scheme", model.scheme());
         model.signer().settings().forEach((name, value) -> settings.put(ProviderTraffic.SOURCE + "." + name, value));
-        return IntakeFixture.ofSources(leader.fenced(), Map.of(), settings, InstantSource.fixed(ProviderSigner.NOW))
-                .intake;
+        return IntakeFixture.ofSources(leader.fenced(), Map.of(), settings, InstantSource.fixed(ProviderSigner.NOW));
     }
 
     /** Sends the webhooks concurrently, and records the signal that each response names for the request's events. */
-    private static void send(Intake intake, List<Webhook> webhooks, Map<Event, Set<String>> signalsByEvent) {
+    private static void send(IntakeFixture intake, List<Webhook> webhooks, Map<Event, Set<String>> signalsByEvent) {
         var responses = new ArrayDeque<>(webhooks.stream()
                 .map(webhook -> Map.entry(webhook, intake.submit(webhook.request())))
                 .toList());

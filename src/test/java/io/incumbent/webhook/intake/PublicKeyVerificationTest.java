@@ -47,18 +47,17 @@ class PublicKeyVerificationTest {
                     IntakeFixture.ofSources(leader, Map.of("max-waiting", "" + MAX_WAITING), sources, blockingClock);
             List<CompletableFuture<IntakeResult>> flood;
             try {
-                flood = Stream.generate(
-                                () -> fixture.intake.submit(forgedRequest()).toCompletableFuture())
+                flood = Stream.generate(() -> fixture.submit(forgedRequest()).toCompletableFuture())
                         .limit(MAX_WAITING)
                         .toList();
 
                 assertThat(flood.getLast()).isCompletedWithValue(new IntakeResult.Overloaded());
                 // Retry, because the first write can time out on a busy machine.
-                await().pollInSameThread().untilAsserted(() -> assertThat(fixture.intake
-                                .submit(SignalRequests.withSources(List.of("open")))
-                                .toCompletableFuture()
-                                .get())
-                        .isInstanceOfAny(IntakeResult.Accepted.class, IntakeResult.Duplicate.class));
+                await().pollInSameThread()
+                        .untilAsserted(() -> assertThat(fixture.submit(SignalRequests.withSources(List.of("open")))
+                                        .toCompletableFuture()
+                                        .get())
+                                .isInstanceOfAny(IntakeResult.Accepted.class, IntakeResult.Duplicate.class));
             } finally {
                 resume.complete(true);
             }

@@ -29,11 +29,11 @@ class RandomBytesTest {
             "{", "}", "[", "]", ",", ":", "\"", "\"id\"", "1", "-", "e", "0", ".", "true", "nul", "\\", "\\u", "d83d",
             " ", "\n", "\0", "\uFEFF", "é", "\uD800");
 
-    private final SignalParser unauthenticatedParser =
+    private final TestParser unauthenticatedParser =
             SignalRequests.parser(Map.of("key-pointer", "/id", "ordering-pointer", "/n/1"));
-    private final SignalParser signatureParser = SignalRequests.parser(
+    private final TestParser signatureParser = SignalRequests.parser(
             Map.of("authentication", "standard-webhooks", "secrets", "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"));
-    private final SignalParser tokenParser =
+    private final TestParser tokenParser =
             SignalRequests.parser(Map.of("authentication", "bearer", "bearer-tokens", "correct-horse-battery"));
 
     @Test
@@ -104,7 +104,7 @@ class RandomBytesTest {
                 .collect(Collectors.joining());
     }
 
-    private static void assertHandled(SignalParser parser, IntakeRequest request) {
+    private static void assertHandled(TestParser parser, IntakeRequest request) {
         try {
             var signal = parser.parse(request);
             assertThat(signal.key().text()).matches("(?s).{1,255}").doesNotContain("\0");

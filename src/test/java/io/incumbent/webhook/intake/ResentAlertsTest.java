@@ -38,7 +38,7 @@ class ResentAlertsTest {
 
     @Test
     void successThatWasNeverSentAccountsForResend() {
-        group.a.intake.submit(alert("buy", "")).toCompletableFuture().join();
+        group.a.submit(alert("buy", "")).toCompletableFuture().join();
         group.advance(5);
 
         assertThat(send(group.b, "buy")).isInstanceOf(Duplicate.class);

@@ -277,7 +277,7 @@ class ScheduledSignalsTest {
         return new ScheduledSignals(
                 TestConfig.of(SchedulesConfig.class, settings),
                 IntakeFixture.config(intakeSettings),
-                SignalRequests.parser(intakeSettings),
+                SignalRequests.parser(intakeSettings).parser,
                 instance,
                 instance.identity(),
                 new ScheduleTable(instance.identity()),

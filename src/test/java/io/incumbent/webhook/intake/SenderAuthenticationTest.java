@@ -157,7 +157,7 @@ class SenderAuthenticationTest {
         return SignalRequests.of(body, headers);
     }
 
-    private static SignalParser parser(Map<String, String> settings, boolean production) {
+    private static TestParser parser(Map<String, String> settings, boolean production) {
         return SignalRequests.parser(settings, production, InstantSource.fixed(SignalRequests.SIGNED_AT));
     }
 }

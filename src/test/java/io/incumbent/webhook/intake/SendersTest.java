@@ -91,8 +91,8 @@ class SendersTest {
                                     setting -> "incumbent.sources.s." + setting.getKey(), Map.Entry::getValue))));
         }
 
-        SignalParser parser(String secret, Instant now) {
-            return new SignalParser(
+        TestParser parser(String secret, Instant now) {
+            return new TestParser(
                     TestConfig.of(SignalsConfig.class, Map.of()), sources(secret), true, InstantSource.fixed(now));
         }
 
@@ -301,7 +301,7 @@ class SendersTest {
                         "incumbent.sources.s.scheme", "twilio",
                         "incumbent.sources.s.secret", sample.file().getString("secret"),
                         "incumbent.sources.s.public-url", "https://hooks.example.com:8443/signals/twilio")));
-        var parser = new SignalParser(
+        var parser = new TestParser(
                 TestConfig.of(SignalsConfig.class, Map.of()), sources, true, InstantSource.fixed(sample.sentAt()));
 
         assertThat(SignalRequests.isAccepted(parser, sample.request())).isTrue();
@@ -328,7 +328,7 @@ class SendersTest {
     void reportsPublicKeyVerificationAsExpensive(Sample sample) {
         var parser = sample.parser(sample.file().getString("secret"), sample.sentAt());
 
-        assertThat(parser.isExpensiveToVerify(sample.request().head()))
+        assertThat(parser.sourceOf(sample.request().head()).isExpensiveToVerify())
                 .isEqualTo(Set.of("discord", "discord-interactions", "sendgrid").contains(sample.scheme()));
     }
 }

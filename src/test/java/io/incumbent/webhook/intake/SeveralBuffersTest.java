@@ -63,11 +63,11 @@ class SeveralBuffersTest {
     @Test
     void stalledCommitKeepsLaterAlertsOfOtherInstancesBehindIt() throws Exception {
         var commit = group.leader.holdAt(Point.BEFORE_COMMIT);
-        var _ = group.a.intake.submit(alert("first", "1"));
+        var _ = group.a.submit(alert("first", "1"));
         commit.awaitReached();
-        var _ = group.a.intake.submit(alert("second", "2"));
+        var _ = group.a.submit(alert("second", "2"));
         assertThat(send(group.a, alert("third", "3"))).isEqualTo(new IntakeResult.Unavailable());
-        var _ = group.b.intake.submit(alert("fourth", "4"));
+        var _ = group.b.submit(alert("fourth", "4"));
         await().until(() -> group.b.flusher.retainedBytes() > 0);
 
         commit.release();

@@ -18,7 +18,7 @@ class SignalKeysTest {
     private static final Map<String, String> POINTER_SETTINGS =
             Map.of("key-pointer", "/data/id", "ordering-pointer", "/data/account");
 
-    private final SignalParser parser = SignalRequests.parser(POINTER_SETTINGS);
+    private final TestParser parser = SignalRequests.parser(POINTER_SETTINGS);
 
     @Test
     void resolvesIdempotencyKeyInPrecedenceOrder() {

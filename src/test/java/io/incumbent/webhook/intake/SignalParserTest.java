@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SignalParserTest {
 
-    private final SignalParser parser = SignalRequests.parser(Map.of());
+    private final TestParser parser = SignalRequests.parser(Map.of());
 
     @Test
     void usesDigestOfCanonicalBodyAsDefaultKey() {

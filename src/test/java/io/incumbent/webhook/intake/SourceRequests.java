@@ -27,16 +27,16 @@ final class SourceRequests {
     private SourceRequests() {}
 
     /** @param settings the settings of the source, in the form {@code name=value; name=value} */
-    static SignalParser parser(String settings) {
+    static TestParser parser(String settings) {
         return parser(parseSettings(settings));
     }
 
-    static SignalParser parser(Map<String, String> settings) {
+    static TestParser parser(Map<String, String> settings) {
         return parserOfConfig(withPrefix(settings));
     }
 
-    static SignalParser parserOfConfig(Map<String, String> config) {
-        return new SignalParser(
+    static TestParser parserOfConfig(Map<String, String> config) {
+        return new TestParser(
                 TestConfig.of(SignalsConfig.class, Map.of()),
                 Source.all(TestConfig.of(SourcesConfig.class, config)),
                 false,
