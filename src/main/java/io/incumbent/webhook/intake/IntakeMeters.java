@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts webhook requests by outcome, and logs when storing signals starts to fail and when it recovers. */
 @Singleton
-class IntakeMeters {
+public class IntakeMeters {
 
     private static final List<String> OUTCOMES = List.of(
             "accepted",
@@ -58,7 +58,7 @@ class IntakeMeters {
                     .withQuoted("error", LogText.detail(String.valueOf(cause.getMessage()))),
             "signal storage recovered");
 
-    IntakeMeters(MeterRegistry registry) {
+    public IntakeMeters(MeterRegistry registry) {
         this.registry = registry;
         transactionTimer = registry.timer("incumbent.signals.store");
         batchSizes = registry.summary("incumbent.signals.group");
@@ -70,17 +70,17 @@ class IntakeMeters {
                         outcome -> registry.counter("incumbent.signals.taken", "outcome", outcome)));
     }
 
-    <T> void registerGauge(String name, T owner, ToDoubleFunction<T> value) {
+    public <T> void registerGauge(String name, T owner, ToDoubleFunction<T> value) {
         registry.gauge(name, owner, value);
     }
 
     /** Registers the counter for the skipped runs of a schedule. */
-    Counter skippedRuns(String schedule) {
+    public Counter skippedRuns(String schedule) {
         return registry.counter("incumbent.schedules.skipped", "schedule", schedule);
     }
 
     /** Counts a finished request. The result is null if the request failed with an unexpected exception. */
-    void recordOutcome(@Nullable IntakeResult result) {
+    public void recordOutcome(@Nullable IntakeResult result) {
         Objects.requireNonNull(outcomeCounters.get(result == null ? "unexpected" : outcome(result)))
                 .increment();
         if (result instanceof InvalidRequest.Unauthenticated) {
@@ -88,20 +88,20 @@ class IntakeMeters {
         }
     }
 
-    void recordBodySize(int bytes) {
+    public void recordBodySize(int bytes) {
         bodySizes.record(bytes);
     }
 
-    void recordTransaction(int size, long nanos) {
+    public void recordTransaction(int size, long nanos) {
         batchSizes.record(size);
         transactionTimer.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    void recordStoreSuccess() {
+    public void recordStoreSuccess() {
         outages.recordSuccess();
     }
 
-    void recordStoreFailure(Exception cause) {
+    public void recordStoreFailure(Exception cause) {
         outages.recordFailure(cause);
     }
 

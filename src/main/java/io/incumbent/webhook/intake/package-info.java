@@ -1,5 +1,5 @@
 /**
- * Receives webhooks and stores them as signals. Start with {@link io.incumbent.webhook.intake.IntakePipeline}.
+ * Receives webhooks and stores them as signals. Start with {@link io.incumbent.webhook.intake.pipeline.IntakePipeline}.
  *
  * <p>A request is first read, authenticated and parsed. The instance then checks in memory whether it is the leader, so
  * that requests that a standby rejects put no load on the database. The leader stores the signal in a transaction that

@@ -1,10 +1,10 @@
 package io.incumbent.api.intake;
 
-import io.incumbent.webhook.intake.Intake;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
-import io.incumbent.webhook.intake.RejectedSignals;
-import io.incumbent.webhook.intake.ResolvedSource;
+import io.incumbent.webhook.intake.parse.ResolvedSource;
+import io.incumbent.webhook.intake.pipeline.Intake;
+import io.incumbent.webhook.intake.rejection.RejectedSignals;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
 import java.util.Optional;

@@ -19,7 +19,7 @@ class LogTest {
      */
     @ParameterizedTest
     @CsvSource({
-        "io.incumbent.webhook.intake.SignalWriter, io.incumbent.intake",
+        "io.incumbent.webhook.intake.write.SignalWriter, io.incumbent.intake",
         "io.incumbent.webhook.dispatch.delivery.HttpDelivery, io.incumbent.dispatch"
     })
     void keepsDocumentedCategories(Class<?> type, String category) {

@@ -10,7 +10,10 @@ import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
+import io.incumbent.webhook.intake.parse.SignalRequests;
+import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import io.incumbent.webhook.intake.row.SignalRow;
+import io.incumbent.webhook.intake.write.TestWriters;
 import io.incumbent.webhook.query.QueueCounts;
 import io.incumbent.webhook.signal.SignalIds;
 import java.sql.Connection;
@@ -112,7 +115,7 @@ class CloseSignalsTest {
     private void store(String key) throws SQLException {
         var parser = SignalRequests.parser(Map.of("ordering-pointer", "/ticker"));
         var signal = SignalRequests.parseValid(parser, IntakeFixture.request(key, "{\"ticker\": \"X\"}"));
-        IntakeFixture.newInsert(worker.fenced(), Map.of())
+        TestWriters.newInsert(worker.fenced(), IntakeFixture.config(Map.of()))
                 .store(connection, List.of(new SignalRow(ids.next(), signal)), Optional.empty());
     }
 

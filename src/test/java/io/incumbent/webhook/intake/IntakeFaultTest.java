@@ -14,6 +14,7 @@ import io.incumbent.webhook.intake.IntakeResult.Overloaded;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
 import io.incumbent.webhook.intake.IntakeResult.Rejected;
 import io.incumbent.webhook.intake.IntakeResult.Unavailable;
+import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

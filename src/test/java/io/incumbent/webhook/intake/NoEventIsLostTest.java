@@ -12,6 +12,7 @@ import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import io.incumbent.webhook.intake.ProviderTraffic.Event;
 import io.incumbent.webhook.intake.ProviderTraffic.Webhook;
+import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import io.incumbent.webhook.intake.source.ProviderTable;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;

@@ -15,5 +15,5 @@ import java.util.function.Supplier;
  * @param age measures the time since the webhook arrived
  * @param request the data that is needed to store the signal and respond to its sender
  */
-public record BufferEntry<T>(
+record BufferEntry<T>(
         UUID id, String source, String key, Optional<String> digest, int bytes, Supplier<Duration> age, T request) {}

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * <p>An entry is <em>retained</em> once its sender has received an error response. Only retained entries count against
  * the capacity, because the admission limit covers the others.
  */
-public final class OutageBuffer<T> {
+final class OutageBuffer<T> {
 
     /** There is no exponential backoff, because buffered signals are urgent and only one write runs at a time. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
@@ -38,13 +38,13 @@ public final class OutageBuffer<T> {
     private long retainedBytes;
     private boolean closed;
 
-    public OutageBuffer(long capacityBytes, Ticker ticker) {
+    OutageBuffer(long capacityBytes, Ticker ticker) {
         this.capacityBytes = capacityBytes;
         this.ticker = ticker;
     }
 
     /** Appends an entry, or returns false if the buffer is full or closed. An empty buffer accepts any size. */
-    public synchronized boolean offer(BufferEntry<T> entry) {
+    synchronized boolean offer(BufferEntry<T> entry) {
         boolean full = !retained.isEmpty() && retainedBytes + entry.bytes() > capacityBytes;
         if (closed || (full && !retained.containsKey(identityOf(entry)))) {
             return false;
@@ -55,7 +55,7 @@ public final class OutageBuffer<T> {
     }
 
     /** Marks an entry as retained, unless it has been removed. A copy of a retained entry is removed instead. */
-    public synchronized void retain(BufferEntry<T> entry) {
+    synchronized void retain(BufferEntry<T> entry) {
         if (!contains(entry)) {
             return;
         }
@@ -73,12 +73,12 @@ public final class OutageBuffer<T> {
                 .orElseGet(entry.id()::toString);
     }
 
-    public synchronized boolean contains(BufferEntry<T> entry) {
+    synchronized boolean contains(BufferEntry<T> entry) {
         return entries.containsKey(entry.id());
     }
 
     /** Removes an entry, and returns false if it has already been removed. */
-    public synchronized boolean remove(BufferEntry<T> entry) {
+    synchronized boolean remove(BufferEntry<T> entry) {
         if (retained.remove(identityOf(entry), entry.id())) {
             retainedBytes -= entry.bytes();
         }
@@ -87,7 +87,7 @@ public final class OutageBuffer<T> {
     }
 
     /** Removes and returns the entries that have reached the given age. */
-    public synchronized List<BufferEntry<T>> removeExpired(Duration maxAge) {
+    synchronized List<BufferEntry<T>> removeExpired(Duration maxAge) {
         return removeIf(entry -> entry.age().get().compareTo(maxAge) >= 0);
     }
 
@@ -101,7 +101,7 @@ public final class OutageBuffer<T> {
      * Returns the oldest entries of one source without removing them. If all sources are waiting to retry, this method
      * blocks for up to the retry interval and returns no entries. A source that keeps failing does not stop the others.
      */
-    public synchronized List<BufferEntry<T>> nextBatch(int maxSize) throws InterruptedException {
+    synchronized List<BufferEntry<T>> nextBatch(int maxSize) throws InterruptedException {
         long now = ticker.nanos();
         for (var entry : entries.values()) {
             var retryTime = retryTimes.get(entry.source());
@@ -133,12 +133,12 @@ public final class OutageBuffer<T> {
         return batch;
     }
 
-    public synchronized void recordSuccess(String source) {
+    synchronized void recordSuccess(String source) {
         retryTimes.remove(source);
     }
 
     /** Delays the next write for a source, and returns its entries that are not retained yet. */
-    public synchronized List<BufferEntry<T>> recordFailure(String source) {
+    synchronized List<BufferEntry<T>> recordFailure(String source) {
         retryTimes.put(source, Deadline.after(RETRY_INTERVAL, ticker.nanos()));
         return entries.values().stream()
                 .filter(entry -> entry.source().equals(source) && !entry.id().equals(retained.get(identityOf(entry))))
@@ -146,7 +146,7 @@ public final class OutageBuffer<T> {
     }
 
     /** Waits until the buffer is empty or the timeout has elapsed, closes it, and returns the remaining entries. */
-    public synchronized List<BufferEntry<T>> close(Duration timeout) throws InterruptedException {
+    synchronized List<BufferEntry<T>> close(Duration timeout) throws InterruptedException {
         var deadline = Deadline.after(timeout, ticker.nanos());
         while (!entries.isEmpty() && !deadline.hasPassed(ticker.nanos())) {
             TimeUnit.NANOSECONDS.timedWait(
@@ -156,19 +156,19 @@ public final class OutageBuffer<T> {
         return removeIf(_ -> true);
     }
 
-    public synchronized boolean isClosed() {
+    synchronized boolean isClosed() {
         return closed;
     }
 
-    public synchronized boolean isEmpty() {
+    synchronized boolean isEmpty() {
         return entries.isEmpty();
     }
 
-    public synchronized int retainedCount() {
+    synchronized int retainedCount() {
         return retained.size();
     }
 
-    public synchronized long retainedBytes() {
+    synchronized long retainedBytes() {
         return retainedBytes;
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
  *
  * @param expression the cron expression followed by the time zone
  */
-public record Schedule(String name, String expression, Missed missed, Concurrency concurrency, CronTimes times) {
+record Schedule(String name, String expression, Missed missed, Concurrency concurrency, CronTimes times) {
 
     /** The maximum number of missed occurrences to fire. Older ones are skipped. */
     static final int MAX_MISSED = 1000;
@@ -25,7 +25,7 @@ public record Schedule(String name, String expression, Missed missed, Concurrenc
      *
      * @throws ConfigurationException if the cron expression or the time zone is invalid
      */
-    public static Schedule of(String name, SchedulesConfig.Entry config) {
+    static Schedule of(String name, SchedulesConfig.Entry config) {
         var zone = parseZone(name, config.zone());
         try {
             return new Schedule(
@@ -61,7 +61,7 @@ public record Schedule(String name, String expression, Missed missed, Concurrenc
      * @param firedUntil the last occurrence that was fired, or the time at which the schedule was created or changed
      * @param electedAt the start of the current term
      */
-    public List<Instant> dueTimes(Instant firedUntil, Instant electedAt, Instant now) {
+    List<Instant> dueTimes(Instant firedUntil, Instant electedAt, Instant now) {
         return switch (missed) {
             case SKIP -> latestOccurrences(1, firedUntil.isAfter(electedAt) ? firedUntil : electedAt, now);
             case ONCE -> latestOccurrences(1, firedUntil, now);
@@ -70,7 +70,7 @@ public record Schedule(String name, String expression, Missed missed, Concurrenc
     }
 
     /** Returns the time until the next occurrence. */
-    public Duration timeUntilNext(Instant now) {
+    Duration timeUntilNext(Instant now) {
         return times.next(now).map(next -> Duration.between(now, next)).orElseThrow();
     }
 

@@ -12,7 +12,7 @@ import java.util.UUID;
 
 /** Reads and writes the state of schedules. All methods must be called in the leader's fenced transaction. */
 @Singleton
-public class ScheduleTable {
+class ScheduleTable {
 
     /**
      * Reads the state of a schedule. A {@code fired_until} in the future is ignored, because the clock must have been
@@ -38,7 +38,7 @@ public class ScheduleTable {
             SqlStatement.load("webhook/schedules.sql", "select_unfinished");
 
     /** A signal of a schedule that is neither completed nor dead-lettered. */
-    public record UnfinishedRun(UUID signal, String status) {}
+    record UnfinishedRun(UUID signal, String status) {}
 
     /**
      * The state that determines which occurrences are due. All times come from the database clock.
@@ -46,16 +46,15 @@ public class ScheduleTable {
      * @param previousExpression the previous expression, if the expression has changed
      * @param firedUntil the time up to which the schedule has been fired, or empty if it is new or has changed
      */
-    public record State(
-            Instant now, Instant electedAt, Optional<String> previousExpression, Optional<Instant> firedUntil) {}
+    record State(Instant now, Instant electedAt, Optional<String> previousExpression, Optional<Instant> firedUntil) {}
 
     private final InstanceIdentity identity;
 
-    public ScheduleTable(InstanceIdentity identity) {
+    ScheduleTable(InstanceIdentity identity) {
         this.identity = identity;
     }
 
-    public State read(Connection connection, Schedule schedule) throws SQLException {
+    State read(Connection connection, Schedule schedule) throws SQLException {
         Sql.RowMapper<State> readState = row -> new State(
                 Sql.optionalInstant(row, "at").orElseThrow(),
                 Sql.optionalInstant(row, "elected_at").orElseThrow(),
@@ -64,12 +63,12 @@ public class ScheduleTable {
         return withSchedule(READ, schedule).queryOne(connection, readState);
     }
 
-    public void write(Connection connection, Schedule schedule, Instant firedUntil) throws SQLException {
+    void write(Connection connection, Schedule schedule, Instant firedUntil) throws SQLException {
         withSchedule(WRITE, schedule).with("fired_until", firedUntil).execute(connection);
     }
 
     /** Returns the most recent run of the schedule that is unfinished. */
-    public Optional<UnfinishedRun> findUnfinishedRun(Connection connection, Schedule schedule, String source)
+    Optional<UnfinishedRun> findUnfinishedRun(Connection connection, Schedule schedule, String source)
             throws SQLException {
         return SELECT_UNFINISHED
                 .with("group_name", identity.group())

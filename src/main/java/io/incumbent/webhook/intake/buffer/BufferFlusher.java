@@ -1,0 +1,189 @@
+package io.incumbent.webhook.intake.buffer;
+
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.RateLimitedLog;
+import io.incumbent.platform.loop.BatchQueue;
+import io.incumbent.platform.loop.Loops;
+import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.intake.IntakeMeters;
+import io.incumbent.webhook.intake.IntakeResult;
+import io.incumbent.webhook.intake.SignalsConfig;
+import io.incumbent.webhook.intake.buffer.BufferedIntake.Responder;
+import io.incumbent.webhook.intake.rejection.RejectedSignals;
+import io.incumbent.webhook.intake.rejection.RejectedSignals.Dropped;
+import io.incumbent.webhook.intake.rejection.RejectedSignals.Reason;
+import io.incumbent.webhook.intake.rejection.RejectedSignals.Rejection;
+import io.incumbent.webhook.intake.row.SignalRow;
+import io.incumbent.webhook.intake.write.PendingSignal;
+import io.incumbent.webhook.intake.write.RecoveryDelay;
+import io.incumbent.webhook.intake.write.SignalWriter;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import org.jboss.logging.Logger.Level;
+
+/**
+ * Writes the signals in the outage buffer to PostgreSQL, one batch at a time, until each is stored or dropped. Every
+ * attempt uses the same signal ID and idempotency key, so a write with an unknown outcome is safe to repeat.
+ */
+@Singleton
+public class BufferFlusher {
+
+    private static final Log LOG = Log.of(BufferFlusher.class);
+
+    /** The buffer gets half of the memory for request bodies, so that other requests are still admitted. */
+    private static final int HEAP_DIVISOR = 16;
+
+    private static final Rejection FULL = new Rejection(Reason.BUFFER_FULL, "The outage buffer is full.");
+    private static final Rejection EXPIRED = new Rejection(
+            Reason.BUFFER_EXPIRED, "PostgreSQL did not confirm the write within incumbent.signals.outage-buffer.");
+    private static final Rejection SHUTDOWN =
+            new Rejection(Reason.BUFFER_SHUTDOWN, "The instance shut down before PostgreSQL confirmed the write.");
+
+    /** A webhook in the buffer. */
+    record Request(SignalRow row, Responder responder, boolean authenticated) {}
+
+    private final SignalWriter writer;
+    private final RecoveryDelay recovery;
+    private final RejectedSignals rejections;
+    private final SignalsConfig config;
+    private final RateLimitedLog errorLog;
+    private final OutageBuffer<Request> buffer;
+
+    /** Combines the requests for a flush, and runs one flush at a time. */
+    private final BatchQueue<Boolean> flushRequests;
+
+    BufferFlusher(
+            SignalWriter writer,
+            RecoveryDelay recovery,
+            RejectedSignals rejections,
+            IntakeMeters meters,
+            SignalsConfig config,
+            Ticker ticker,
+            Loops loops) {
+        this.writer = writer;
+        this.recovery = recovery;
+        this.rejections = rejections;
+        this.config = config;
+        this.errorLog = new RateLimitedLog(LOG, ticker::nanos);
+        this.buffer = new OutageBuffer<>(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, ticker);
+        var threads = Executors.newCachedThreadPool(
+                Thread.ofPlatform().daemon().name("intake-buffer-", 0).factory());
+        this.flushRequests =
+                new BatchQueue<>("intake-buffer", 1, Integer.MAX_VALUE, _ -> 0, _ -> flush(), threads, loops);
+        meters.registerGauge("incumbent.signals.buffered", buffer, OutageBuffer::retainedCount);
+    }
+
+    /** Adds an entry to the buffer without blocking. */
+    void add(BufferEntry<Request> entry) {
+        var responder = entry.request().responder();
+        if (!buffer.offer(entry)) {
+            drop(entry, buffer.isClosed() ? SHUTDOWN : FULL, new IntakeResult.Overloaded());
+            return;
+        }
+        // After an error response, the entry counts against the buffer's capacity instead of the admission limit.
+        var _ = responder.response().thenAccept(response -> {
+            buffer.retain(entry);
+            responder.complete(response);
+        });
+        flushRequests.add(true);
+    }
+
+    public long retainedBytes() {
+        return buffer.retainedBytes();
+    }
+
+    /** Keeps flushing for up to the given time, and then drops the remaining signals. */
+    public void stop(Duration timeout) throws InterruptedException {
+        var remaining = buffer.close(timeout);
+        if (!remaining.isEmpty()) {
+            LOG.error(LogMessage.of("dropping buffered signals at shutdown").with("count", remaining.size()));
+        }
+        remaining.forEach(entry -> drop(entry, SHUTDOWN, new IntakeResult.Unavailable()));
+    }
+
+    private void flush() {
+        try {
+            buffer.removeExpired(config.outageBuffer().orElseThrow())
+                    .forEach(entry -> drop(entry, EXPIRED, new IntakeResult.Unavailable()));
+            var batch = buffer.nextBatch(config.batchSize());
+            if (!batch.isEmpty()) {
+                write(batch);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            if (!buffer.isEmpty()) {
+                flushRequests.add(true);
+            }
+        }
+    }
+
+    private void write(List<BufferEntry<Request>> batch) {
+        var attempts = batch.stream()
+                .map(entry -> new PendingSignal(entry.request().row(), new Attempt(entry)))
+                .toList();
+        writer.write(attempts);
+
+        var source = batch.getFirst().source();
+        if (attempts.stream().allMatch(attempt -> attempt.completion().isDone())) {
+            buffer.recordSuccess(source);
+        } else {
+            recovery.recordFailedWrite();
+            buffer.recordFailure(source)
+                    .forEach(entry -> entry.request().responder().complete(new IntakeResult.Unavailable()));
+        }
+    }
+
+    private void finish(BufferEntry<Request> entry, IntakeResult result) {
+        var responder = entry.request().responder();
+        responder.complete(result);
+        // If the sender has received this result, the HTTP layer records any rejection.
+        boolean sent = responder.response().join().equals(result);
+        // An earlier attempt with an unknown outcome may have stored the signal, which is then no loss.
+        boolean duplicateOfItself = result instanceof IntakeResult.Duplicate(var id, var _) && id.equals(entry.id());
+        if (!sent && !duplicateOfItself) {
+            Rejection.of(result).ifPresent(rejection -> recordDropped(entry, rejection));
+        }
+    }
+
+    private void drop(BufferEntry<Request> entry, Rejection rejection, IntakeResult response) {
+        recordDropped(entry, rejection);
+        entry.request().responder().complete(response);
+    }
+
+    private void recordDropped(BufferEntry<Request> entry, Rejection rejection) {
+        var dropped =
+                new Dropped(entry.id(), entry.source(), entry.key(), entry.age().get());
+        rejections.recordDropped(rejection, dropped, entry.request().authenticated());
+    }
+
+    /** One attempt to store an entry. If it fails, the entry stays in the buffer. */
+    private final class Attempt implements PendingSignal.Completion {
+        private final BufferEntry<Request> entry;
+
+        Attempt(BufferEntry<Request> entry) {
+            this.entry = entry;
+        }
+
+        @Override
+        public void complete(IntakeResult result) {
+            if (!(result instanceof IntakeResult.Unavailable) && buffer.remove(entry)) {
+                finish(entry, result);
+            }
+        }
+
+        @Override
+        public void fail(Throwable failure) {
+            var message = LogMessage.of("unexpected error while storing a buffered signal; retrying");
+            errorLog.log(Level.ERROR, "unexpected", message.with("signal", entry.id()), failure);
+        }
+
+        @Override
+        public boolean isDone() {
+            return !buffer.contains(entry);
+        }
+    }
+}

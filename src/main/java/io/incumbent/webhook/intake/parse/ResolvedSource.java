@@ -1,0 +1,51 @@
+package io.incumbent.webhook.intake.parse;
+
+import io.incumbent.webhook.intake.IntakeRequest;
+import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
+import io.incumbent.webhook.intake.source.Handshake;
+import io.incumbent.webhook.intake.source.Source;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rules for the requests of one source. {@link SourceResolver} selects them once per request, and every step of the
+ * intake receives them with the request.
+ *
+ * @param settings the source's settings, or empty if the source is not configured by name
+ * @param nameAllowed whether the request may specify a source name
+ */
+public record ResolvedSource(
+        Optional<Source> settings,
+        SenderAuthentication authentication,
+        boolean nameAllowed,
+        StandbyPolicy standbyPolicy) {
+
+    /** Returns whether the sender retries a rejected request, which is assumed unless it is configured otherwise. */
+    public boolean retries() {
+        return settings.isEmpty() || settings.get().retries();
+    }
+
+    /** Returns whether an instance other than the leader may store the source's signals. */
+    public boolean standbyMayStore() {
+        return switch (standbyPolicy) {
+            case STORE -> true;
+            case RETRY -> !retries();
+            case REJECT -> false;
+        };
+    }
+
+    /** Returns whether authenticating a request takes public-key operations, which are too slow for an event loop. */
+    public boolean isExpensiveToVerify() {
+        return authentication.isExpensive();
+    }
+
+    /** Returns the handshakes that match the head of a POST request. Its body decides whether it is one of them. */
+    List<Handshake> possibleHandshakes(IntakeRequest.Head head) {
+        if (settings.isEmpty() || settings.get().handshakes().isEmpty()) {
+            return List.of();
+        }
+        return settings.get().handshakes().stream()
+                .filter(handshake -> handshake.matchesHead("POST", head.values()))
+                .toList();
+    }
+}

@@ -1,0 +1,173 @@
+package io.incumbent.webhook.intake.parse;
+
+import io.incumbent.platform.auth.StandardWebhooks;
+import io.incumbent.platform.logging.LogText;
+import io.incumbent.webhook.intake.IntakeRequest;
+import io.incumbent.webhook.intake.SignalsConfig;
+import io.incumbent.webhook.intake.json.JsonPointer;
+import io.incumbent.webhook.intake.json.JsonValue;
+import io.incumbent.webhook.intake.request.RequestIds;
+import io.incumbent.webhook.intake.request.RequestValues;
+import io.incumbent.webhook.intake.row.KeyText;
+import io.incumbent.webhook.intake.row.SignalKey;
+import io.incumbent.webhook.intake.source.EventId;
+import io.incumbent.webhook.intake.source.RetryBehavior;
+import io.incumbent.webhook.intake.source.Source;
+import io.quarkus.runtime.configuration.ConfigurationException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Extracts the idempotency key and the ordering key of a signal from its request.
+ *
+ * @param bodyWindow the deduplication window for requests without a key, which are matched by body. If it is zero,
+ *     every such request is a new signal.
+ * @param keyPointer the location of the idempotency key in the body, if configured. A key header takes precedence.
+ * @param orderingPointer the location of the ordering key in the body, if configured
+ */
+record SignalKeys(
+        Duration bodyWindow,
+        Optional<JsonPointer> keyPointer,
+        Optional<JsonPointer> orderingPointer,
+        RequestIds requestIds) {
+
+    private static final int MAX_KEY_LENGTH = KeyText.MAX_LENGTH;
+    private static final int MAX_REPORTED_VALUES = 3;
+    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+
+    /**
+     * Matches an RFC 8941 string, which the Idempotency-Key draft requires. The quantifier is possessive because a long
+     * value would otherwise overflow the stack.
+     */
+    private static final Pattern QUOTED_STRING = Pattern.compile("\"((?:[ !#-\\[\\]-~]|\\\\[\"\\\\])*+)\"");
+
+    /** @throws ConfigurationException if a configured JSON pointer is invalid */
+    static SignalKeys of(SignalsConfig config) {
+        return new SignalKeys(
+                config.bodyWindow(),
+                config.keyPointer().map(text -> JsonPointer.of("incumbent.signals.key-pointer", text)),
+                config.orderingPointer().map(text -> JsonPointer.of("incumbent.signals.ordering-pointer", text)),
+                new RequestIds());
+    }
+
+    /**
+     * Returns the idempotency key of a request. The provider's event ID takes precedence over any other key.
+     *
+     * @param source the source's settings, or empty if it is not configured by name
+     * @throws InvalidRequestException if a key header is invalid
+     */
+    SignalKey idempotencyKey(IntakeRequest request, RequestValues values, byte[] digest, Optional<Source> source) {
+        return source.flatMap(settings -> eventKey(settings, values))
+                .or(() -> explicitKey(request, values.body(), source))
+                .orElseGet(() -> generatedKey(request, digest, source.map(Source::retryBehavior)));
+    }
+
+    private static Optional<SignalKey> eventKey(Source source, RequestValues values) {
+        return source.eventId()
+                .flatMap(eventId -> eventId.find(values))
+                .map(id -> source.retryBehavior().bodyMayDiffer()
+                        ? SignalKey.ofEventIdWithVaryingBody(id)
+                        : SignalKey.ofEventId(id));
+    }
+
+    private Optional<SignalKey> explicitKey(IntakeRequest request, Optional<JsonValue> body, Optional<Source> source) {
+        var id = findKeyHeader(request, StandardWebhooks.ID_HEADER);
+        if (id.isPresent()) {
+            return Optional.of(SignalKey.explicit(validate(id.get(), StandardWebhooks.ID_HEADER)));
+        }
+        // For a provider that resends, the key in the body serves as the event ID.
+        boolean isEventId =
+                source.flatMap(settings -> settings.retryBehavior().resends()).isPresent();
+        return findKeyHeader(request, IDEMPOTENCY_KEY)
+                .map(value -> validate(unquote(value), IDEMPOTENCY_KEY))
+                .or(() -> body.flatMap(value -> findInBody(keyPointer, value))
+                        .filter(key -> !isEventId || !EventId.hasPlaceholder(key)))
+                .map(SignalKey::explicit);
+    }
+
+    private SignalKey generatedKey(IntakeRequest request, byte[] digest, Optional<RetryBehavior> behavior) {
+        var window = behavior.flatMap(RetryBehavior::bodyWindow).orElse(bodyWindow);
+        if (window.isPositive()) {
+            return SignalKey.ofBody(digest, window);
+        }
+        return requestIds
+                .find(request.head().headers())
+                .map(id -> SignalKey.ofRequestId(id, digest))
+                .orElseGet(SignalKey::unique)
+                .withResends(behavior.flatMap(RetryBehavior::resends));
+    }
+
+    /** Returns the ordering key in the body, if there is one. */
+    Optional<String> orderingKey(JsonValue body) {
+        return findInBody(orderingPointer, body);
+    }
+
+    private static Optional<String> findInBody(Optional<JsonPointer> pointer, JsonValue body) {
+        return pointer.flatMap(path -> path.find(body)).map(KeyText::of).filter(text -> !text.isEmpty());
+    }
+
+    /**
+     * Returns the value of a key header. Repeated identical values are accepted, because a proxy may duplicate a
+     * header. Different values are rejected, because a signal can have only one key.
+     */
+    private static Optional<String> findKeyHeader(IntakeRequest request, String name) {
+        var values = request.head().headers().apply(name);
+        if (values.isEmpty()) {
+            return Optional.empty();
+        }
+        if (Collections.frequency(values, values.getFirst()) < values.size()) {
+            throw InvalidRequestException.malformed("The " + name + " header has conflicting values: "
+                    + quoteAll(values) + ". A signal can have only one idempotency key.");
+        }
+        var value = values.getFirst().strip();
+        if (!isPrintable(value, '~')) {
+            throw InvalidRequestException.malformed("The " + name + " header is " + LogText.quoted(value)
+                    + ", but it must contain only printable ASCII characters, because"
+                    + " receivers decode other characters inconsistently.");
+        }
+        return Optional.of(value);
+    }
+
+    private static String quoteAll(List<String> values) {
+        return String.join(
+                ", ",
+                values.stream()
+                        .distinct()
+                        .limit(MAX_REPORTED_VALUES)
+                        .map(LogText::quoted)
+                        .toList());
+    }
+
+    private static String unquote(String value) {
+        if (!value.startsWith("\"")) {
+            return value;
+        }
+        var matcher = QUOTED_STRING.matcher(value);
+        if (!matcher.matches()) {
+            throw InvalidRequestException.malformed("The " + IDEMPOTENCY_KEY + " header is " + LogText.quoted(value)
+                    + ", but a quoted value must be a valid RFC 8941 string, for example \"8e03978e-40d5\".");
+        }
+        return matcher.group(1).replaceAll("\\\\(.)", "$1");
+    }
+
+    private static String validate(String key, String location) {
+        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || !isPrintable(key, Character.MAX_VALUE)) {
+            throw InvalidRequestException.malformed(
+                    "The key in " + location + " is invalid (length " + key.length() + "). A key must be 1 to "
+                            + MAX_KEY_LENGTH + " characters long and must not contain control characters.");
+        }
+        return key;
+    }
+
+    private static boolean isPrintable(String text, char maxChar) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > maxChar || Character.isISOControl(text.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,126 @@
+package io.incumbent.webhook.intake.parse;
+
+import io.incumbent.webhook.intake.IntakeRequest;
+import io.incumbent.webhook.intake.IntakeResult;
+import io.incumbent.webhook.intake.SignalsConfig;
+import io.incumbent.webhook.intake.request.FormData;
+import io.incumbent.webhook.intake.request.RequestValues;
+import io.incumbent.webhook.intake.row.NewSignal;
+import io.incumbent.webhook.intake.row.SignalKey;
+import io.incumbent.webhook.intake.source.Handshake;
+import io.incumbent.webhook.intake.source.Source;
+import io.incumbent.webhook.signal.SignalBody;
+import io.incumbent.webhook.signal.TraceContext;
+import io.quarkus.runtime.Startup;
+import jakarta.inject.Singleton;
+import java.util.Optional;
+
+/**
+ * Turns a webhook request into a signal by authenticating the sender, parsing the body and extracting the keys.
+ * {@link SenderAuthentication} lists the cases in which parsing has to precede authentication. This class keeps no
+ * state between requests and is thread-safe.
+ */
+@Startup // Rejects an invalid configuration at startup rather than on the first request.
+@Singleton
+public class SignalParser {
+
+    private final SourceResolver sources;
+    private final SignalKeys keys;
+    private final BodyParser bodies = new BodyParser();
+
+    SignalParser(SignalsConfig config, SourceResolver sources) {
+        this.sources = sources;
+        this.keys = SignalKeys.of(config);
+    }
+
+    /**
+     * Performs the checks that do not need the body.
+     *
+     * @throws InvalidRequestException at the first error
+     */
+    public void checkHead(IntakeRequest.Head head, ResolvedSource source) {
+        // Some handshakes need no authentication, and only the body shows whether the request is one of them.
+        if (source.possibleHandshakes(head).stream().allMatch(Handshake::isAuthenticated)) {
+            source.authentication().checkHead(head);
+        }
+        sources.nameToStore(head.sourceNames(), source);
+    }
+
+    /**
+     * Authenticates and parses a request.
+     *
+     * @throws InvalidRequestException at the first error
+     */
+    public NewSignal parse(IntakeRequest request, ResolvedSource source) {
+        var head = request.head();
+        var settings = source.settings();
+        source.authentication().check(request, () -> bodies.parseValues(request));
+        var sourceName = sources.nameToStore(head.sourceNames(), source);
+        var content = bodies.parseContent(request, settings);
+        var digest = content.digest();
+        // A body that is not JSON can still be a form that contains the keys.
+        boolean mayBeForm = content.value().isEmpty() && settings.isPresent();
+        var values = mayBeForm
+                ? bodies.parseValues(request)
+                : new RequestValues(head.headers(), head.query(), content.value(), FormData.EMPTY);
+        return new NewSignal(
+                sourceName,
+                keys.idempotencyKey(request, values, digest, settings),
+                digest,
+                values.body().flatMap(keys::orderingKey),
+                head.contentType(),
+                TraceContext.of(
+                        head.headers().apply(TraceContext.TRACEPARENT),
+                        head.headers().apply(TraceContext.TRACESTATE)),
+                settings.map(configured ->
+                        configured.headersToStore(head.allHeaders().get())),
+                content.isEmbeddableJson(),
+                source.standbyMayStore(),
+                content.body());
+    }
+
+    /**
+     * Returns the reply if the request is a verification challenge that the provider sent as a POST request.
+     *
+     * @throws InvalidRequestException if the request is a challenge but fails authentication
+     */
+    public Optional<IntakeResult> replyToChallenge(IntakeRequest request, ResolvedSource source) {
+        var candidates = source.possibleHandshakes(request.head());
+        if (candidates.isEmpty()) {
+            return Optional.empty();
+        }
+        var values = bodies.parseValues(request);
+        var handshake = candidates.stream()
+                .filter(candidate -> candidate.matches("POST", values))
+                .findFirst();
+        if (handshake.isPresent() && handshake.get().isAuthenticated()) {
+            source.authentication().check(request, () -> values);
+            var secret = source.settings().flatMap(Source::secretInBody);
+            if (secret.isPresent()) {
+                BodyParser.verifySecret(request.body(), secret.get());
+            }
+        }
+        return handshake.map(matched -> new IntakeResult.Challenged(matched.replyTo(values)));
+    }
+
+    /**
+     * Creates a signal that originates in this process. It is validated in the same way as a webhook.
+     *
+     * @throws InvalidRequestException at the first error
+     */
+    public NewSignal createInternalSignal(String source, String key, SignalBody body) {
+        SourceResolver.validateName(source);
+        var document = bodies.parseJson(body);
+        return new NewSignal(
+                source,
+                SignalKey.explicit(key),
+                document.digest(body.bytes()),
+                keys.orderingKey(document.value()),
+                Optional.of("application/json"),
+                Optional.empty(),
+                Optional.empty(),
+                document.isEmbeddable(),
+                false,
+                body);
+    }
+}

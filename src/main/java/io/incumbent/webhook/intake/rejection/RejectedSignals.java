@@ -1,0 +1,210 @@
+package io.incumbent.webhook.intake.rejection;
+
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.logging.RateLimitedLog;
+import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.intake.IntakeResult;
+import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
+import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.source.Source;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import org.jboss.logging.Logger.Level;
+
+/**
+ * Counts and logs webhooks that were not stored and that their senders are unlikely to retry, because the response
+ * reported a client error or a duplicate. At most one line per minute is logged for each reason. This class also
+ * reports the webhooks that the outage buffer drops.
+ */
+@Singleton
+public class RejectedSignals {
+
+    /** The reason why a webhook was not stored. The lowercase name is used as a metric label value. */
+    public enum Reason {
+        MALFORMED,
+        UNAUTHENTICATED,
+        CLOSED,
+        TOO_SLOW,
+        TOO_LARGE,
+        ENCODED,
+        CONFLICT,
+        EQUAL_BODY,
+        REJECTED,
+        BUFFER_FULL,
+        BUFFER_EXPIRED,
+        BUFFER_SHUTDOWN;
+
+        /** Returns whether this reason means that an authenticated sender's event is not stored anywhere. */
+        private boolean isLoss() {
+            return switch (this) {
+                case UNAUTHENTICATED, CLOSED, EQUAL_BODY, REJECTED -> false;
+                case MALFORMED, TOO_SLOW, TOO_LARGE, ENCODED, CONFLICT, BUFFER_FULL, BUFFER_EXPIRED, BUFFER_SHUTDOWN ->
+                    true;
+            };
+        }
+
+        private String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Describes why a webhook was not stored. The detail is logged, so it must not contain a token or body content. */
+    public record Rejection(Reason reason, String detail) {
+
+        /** Returns the rejection that corresponds to the HTTP status code of an error response. */
+        public static Rejection of(int status, String detail) {
+            return new Rejection(
+                    switch (status) {
+                        case 401 -> Reason.UNAUTHENTICATED;
+                        case 403 -> Reason.CLOSED;
+                        case 408 -> Reason.TOO_SLOW;
+                        case 409 -> Reason.CONFLICT;
+                        case 413 -> Reason.TOO_LARGE;
+                        case 415 -> Reason.ENCODED;
+                        default -> Reason.MALFORMED;
+                    },
+                    detail);
+        }
+
+        /** Returns the rejection for a result, or empty if the signal is stored or the sender is expected to retry. */
+        public static Optional<Rejection> of(IntakeResult result) {
+            return switch (result) {
+                case IntakeResult.Accepted _,
+                        IntakeResult.Overloaded _,
+                        IntakeResult.Unavailable _,
+                        IntakeResult.Challenged _ -> Optional.empty();
+                case IntakeResult.Duplicate(var id, var matchedBy) ->
+                    matchedBy == MatchedBy.KEY
+                            ? Optional.empty()
+                            : rejection(
+                                    Reason.EQUAL_BODY,
+                                    "The request has no idempotency key and the same body as signal " + id
+                                            + ", so it was treated as a duplicate. Send"
+                                            + " idempotency keys if these are separate events.");
+                case IntakeResult.Conflict(var id) ->
+                    rejection(Reason.CONFLICT, "Signal " + id + " has the same idempotency key but a different body.");
+                case IntakeResult.Rejected _ -> rejection(Reason.REJECTED, "This instance is not the leader.");
+                case InvalidRequest.Malformed malformed -> rejection(Reason.MALFORMED, malformed.redactedDetail());
+                case InvalidRequest.Unauthenticated(var detail) -> rejection(Reason.UNAUTHENTICATED, detail);
+                case InvalidRequest.IntakeClosed(var detail) -> rejection(Reason.CLOSED, detail);
+            };
+        }
+
+        private static Optional<Rejection> rejection(Reason reason, String detail) {
+            return Optional.of(new Rejection(reason, detail));
+        }
+    }
+
+    /**
+     * Identifies the sender of a webhook in the log.
+     *
+     * @param sourceNames every source name that the request specified
+     * @param address the remote address of the connection
+     * @param forwardedFor the unverified client address reported by a proxy, or empty if there is none
+     * @param authenticated whether the request had a valid token, secret or signature
+     */
+    public record Sender(
+            List<String> sourceNames, String address, Optional<String> forwardedFor, boolean authenticated) {
+
+        private String source() {
+            return sourceNames.isEmpty() ? "default" : String.join(",", sourceNames);
+        }
+    }
+
+    /** A webhook that the outage buffer has dropped, with its idempotency key and the time since its arrival. */
+    public record Dropped(UUID id, String source, String key, Duration age) {}
+
+    /** Is notified of each webhook that was authenticated and then lost. It must not block. */
+    public interface LossListener {
+        void onLoss(String source, String reason);
+    }
+
+    private static final Log LOG = Log.of(RejectedSignals.class);
+
+    private final RateLimitedLog log;
+    private final MeterRegistry registry;
+    private final LossListener losses;
+
+    public RejectedSignals(MeterRegistry registry, Ticker ticker, LossListener losses) {
+        this.losses = losses;
+        this.registry = registry;
+        this.log = new RateLimitedLog(LOG, ticker::nanos);
+        for (var reason : Reason.values()) {
+            counter(reason); // Register the counter now, so that the first rejection counts as an increase.
+            if (reason.isLoss()) {
+                lossCounter(reason);
+            }
+        }
+    }
+
+    private Counter counter(Reason reason) {
+        return registry.counter("incumbent.signals.refused", "reason", reason.label());
+    }
+
+    private Counter lossCounter(Reason reason) {
+        return registry.counter("incumbent.signals.lost", "reason", reason.label());
+    }
+
+    private void count(Reason reason, String source, boolean authenticated) {
+        counter(reason).increment();
+        if (authenticated && reason.isLoss()) {
+            lossCounter(reason).increment();
+            losses.onLoss(Source.VALID_NAME.matcher(source).matches() ? source : "(invalid)", reason.label());
+        }
+    }
+
+    public void record(Rejection rejection, Sender sender) {
+        var reason = rejection.reason();
+        count(reason, sender.source(), sender.authenticated());
+        // A standby with the reject policy is expected to reject every webhook, so log that at INFO level.
+        var level = reason == Reason.REJECTED ? Level.INFO : Level.WARN;
+        log.log(level, reason.label(), describe(rejection, sender), null);
+    }
+
+    /** Records a webhook that the outage buffer has dropped. Its key is logged, so that it can be requested again. */
+    public void recordDropped(Rejection rejection, Dropped entry, boolean authenticated) {
+        var reason = rejection.reason();
+        count(reason, entry.source(), authenticated);
+        var message = LogMessage.of("signal not taken")
+                .with("reason", reason.label())
+                .withQuoted("source", entry.source())
+                .with("signal", entry.id())
+                .withQuoted("key", sanitize(entry.key()))
+                .with("ageMs", entry.age().toMillis())
+                .withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
+        if (reason == Reason.BUFFER_FULL) { // For all other reasons, the buffer's capacity limits the number of lines.
+            log.log(Level.WARN, reason.label(), message, null);
+        } else {
+            LOG.warn(message);
+        }
+    }
+
+    private static LogMessage describe(Rejection rejection, Sender sender) {
+        var message = LogMessage.of("signal not taken")
+                .with("reason", rejection.reason().label())
+                .withQuoted("source", sanitize(sender.source()))
+                .with("address", sender.address());
+        if (sender.forwardedFor().isPresent()) {
+            message = message.withQuoted(
+                    "forwardedFor", sanitize(sender.forwardedFor().get()));
+        }
+        return message.withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
+    }
+
+    private static String sanitize(String value) {
+        return replaceQuotes(LogText.sanitizeValue(value));
+    }
+
+    /** Replaces double quotes, so that a value cannot close its quoted log field and inject another field. */
+    private static String replaceQuotes(String text) {
+        return text.replace('"', '\'');
+    }
+}

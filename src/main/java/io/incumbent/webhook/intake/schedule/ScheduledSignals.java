@@ -1,0 +1,284 @@
+package io.incumbent.webhook.intake.schedule;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.incumbent.election.FenceException;
+import io.incumbent.election.FencedResult;
+import io.incumbent.election.Leadership;
+import io.incumbent.election.Term;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.PoolExhaustedException;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.loop.BatchQueue;
+import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.intake.IntakeMeters;
+import io.incumbent.webhook.intake.SignalsConfig;
+import io.incumbent.webhook.intake.parse.InvalidRequestException;
+import io.incumbent.webhook.intake.parse.SignalParser;
+import io.incumbent.webhook.intake.row.NewSignal;
+import io.incumbent.webhook.intake.row.SignalKey;
+import io.incumbent.webhook.intake.row.SignalRow;
+import io.incumbent.webhook.intake.schedule.ScheduleTable.UnfinishedRun;
+import io.incumbent.webhook.intake.schedule.SchedulesConfig.Concurrency;
+import io.incumbent.webhook.intake.write.IdempotentInsert;
+import io.incumbent.webhook.signal.LocalWakeup;
+import io.incumbent.webhook.signal.SignalBody;
+import io.incumbent.webhook.signal.SignalIds;
+import io.micrometer.core.instrument.Counter;
+import io.quarkus.runtime.configuration.ConfigurationException;
+import jakarta.inject.Singleton;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Stores a signal each time a schedule is due. This task only does work on the leader.
+ *
+ * <p>The signal and the schedule's last fire time are written in one fenced transaction, so each occurrence fires
+ * exactly once even if the leader changes. The signal's key includes the scheduled time, which preserves this guarantee
+ * if the database clock is set back.
+ *
+ * <p>If a schedule forbids concurrent runs, the same transaction checks the queue for an unfinished run. The decision
+ * therefore survives a failover, and applies to push delivery and pull workers alike.
+ */
+@Singleton
+class ScheduledSignals {
+
+    private static final Log LOG = Log.of(ScheduledSignals.class);
+
+    /** How often a standby checks whether it has become the leader. The check only reads memory, so it is cheap. */
+    private static final Duration LEADERSHIP_POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** Limits the wait for the next occurrence, because the database clock may be adjusted in the meantime. */
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /** A schedule and the template for its signals. Each occurrence appends its time to the template's key. */
+    private record ScheduleEntry(Schedule schedule, NewSignal signal, Counter skippedRuns) {}
+
+    /**
+     * The result of firing a schedule.
+     *
+     * @param state the state of the schedule at the start of the transaction
+     * @param nextCheckDelay how long to wait before the schedule is checked again
+     */
+    private record FireResult(ScheduleTable.State state, Selection selection, Duration nextCheckDelay) {}
+
+    /**
+     * The due occurrences that one transaction handles, oldest first.
+     *
+     * @param unfinished the run that causes the skips, or empty if they give way to a more recent occurrence
+     */
+    private record Selection(List<Instant> skipped, List<Instant> fired, Optional<UnfinishedRun> unfinished) {
+
+        int size() {
+            return skipped.size() + fired.size();
+        }
+    }
+
+    private final List<ScheduleEntry> entries;
+    private final Leadership leadership;
+    private final InstanceIdentity identity;
+    private final ScheduleTable table;
+    private final IdempotentInsert insert;
+    private final SignalIds ids;
+    private final LocalWakeup wakeup;
+    private final IntakeMeters meters;
+    private final Ticker ticker;
+    private final int maxBatchSize;
+
+    private final Map<Schedule, Deadline> nextChecks = new HashMap<>();
+    private Optional<Term> lastSeenTerm = Optional.empty();
+
+    /** @throws ConfigurationException if a schedule is invalid */
+    ScheduledSignals(
+            SchedulesConfig schedules,
+            SignalsConfig signals,
+            SignalParser parser,
+            Leadership leadership,
+            InstanceIdentity identity,
+            ScheduleTable table,
+            IdempotentInsert insert,
+            SignalIds ids,
+            LocalWakeup wakeup,
+            IntakeMeters meters,
+            Ticker ticker) {
+        this.entries = schedules.all().entrySet().stream()
+                .map(entry -> new ScheduleEntry(
+                        Schedule.of(entry.getKey(), entry.getValue()),
+                        createSignal(entry.getKey(), entry.getValue(), signals.maxBodyBytes(), parser),
+                        meters.skippedRuns(entry.getKey())))
+                .toList();
+        this.leadership = leadership;
+        this.identity = identity;
+        this.table = table;
+        this.insert = insert;
+        this.ids = ids;
+        this.wakeup = wakeup;
+        this.meters = meters;
+        this.ticker = ticker;
+        this.maxBatchSize = signals.batchSize();
+    }
+
+    private static NewSignal createSignal(
+            String name, SchedulesConfig.Entry config, long maxBodyBytes, SignalParser parser) {
+        var body = config.body().getBytes(UTF_8);
+        if (body.length > maxBodyBytes) {
+            throw new ConfigurationException(
+                    "incumbent.schedules.%s: the body is %d bytes, which exceeds incumbent.signals.max-body (%d bytes)"
+                            .formatted(name, body.length, maxBodyBytes));
+        }
+        try {
+            var signal = parser.createInternalSignal(config.source().orElse(name), name, new SignalBody(body));
+            return switch (config.concurrency()) {
+                case ALLOW -> signal;
+                // An operator can retry a finished run at any time. The ordering key keeps it from overlapping another.
+                case FORBID -> signal.withDefaultOrderingKey("schedule:" + name);
+            };
+        } catch (InvalidRequestException e) {
+            throw new ConfigurationException("incumbent.schedules." + name + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns how long to wait before the next call to {@link #run}. */
+    Duration timeUntilNextRun() {
+        if (entries.isEmpty()) {
+            return Deadline.MAX_DELAY;
+        }
+        return nextChecks.keySet().stream()
+                .map(this::timeUntilCheck)
+                .min(Comparator.naturalOrder())
+                .filter(remaining -> remaining.compareTo(LEADERSHIP_POLL_INTERVAL) < 0)
+                .orElse(LEADERSHIP_POLL_INTERVAL);
+    }
+
+    /** Fires the schedules that are due, if this instance is the leader. */
+    void run() {
+        var term = leadership.term();
+        if (!term.equals(lastSeenTerm)) {
+            nextChecks.clear();
+            lastSeenTerm = term;
+        }
+        if (term.isPresent() && identity.isRegistered()) {
+            entries.stream()
+                    .filter(entry -> timeUntilCheck(entry.schedule()).isZero())
+                    .forEach(entry -> nextChecks.put(entry.schedule(), Deadline.after(fire(entry), ticker.nanos())));
+        }
+    }
+
+    /** Returns the time until the schedule must be checked, which is zero if it has not been checked in this term. */
+    private Duration timeUntilCheck(Schedule schedule) {
+        long now = ticker.nanos();
+        return nextChecks.getOrDefault(schedule, new Deadline(now)).remaining(now);
+    }
+
+    /** Fires the occurrences of a schedule that are due, and returns how long to wait before checking it again. */
+    private Duration fire(ScheduleEntry scheduled) {
+        try {
+            var result = leadership.runFenced((connection, term) -> fire(connection, term, scheduled));
+            meters.recordStoreSuccess();
+            return switch (result) {
+                case FencedResult.Committed(var outcome, var term) -> {
+                    var state = outcome.state();
+                    state.previousExpression()
+                            .ifPresent(old -> LOG.warn(LogMessage.of("schedule changed")
+                                    .with("name", scheduled.schedule().name())
+                                    .withQuoted("old", old)
+                                    .withQuoted("new", scheduled.schedule().expression())
+                                    .with("from", state.now())
+                                    .append(": missed runs of the old schedule are skipped")));
+                    reportSkipped(scheduled, outcome.selection());
+                    outcome.selection()
+                            .fired()
+                            .forEach(time -> LOG.debug(LogMessage.of("schedule fired")
+                                    .with("key", occurrenceKey(scheduled, time))
+                                    .with("term", term)));
+                    if (!outcome.selection().fired().isEmpty()) {
+                        wakeup.notifySignalsDue();
+                    }
+                    yield outcome.nextCheckDelay();
+                }
+                case FencedResult.NotLeader<FireResult> _, FencedResult.LostLeadership<FireResult> _ ->
+                    LEADERSHIP_POLL_INTERVAL;
+            };
+        } catch (FenceException | PoolExhaustedException e) {
+            meters.recordStoreFailure(e);
+            return RETRY_DELAY;
+        }
+    }
+
+    private FireResult fire(Connection connection, Term term, ScheduleEntry scheduled) throws SQLException {
+        var schedule = scheduled.schedule();
+        var state = table.read(connection, schedule);
+        if (state.firedUntil().isEmpty()) {
+            table.write(connection, schedule, state.now());
+        }
+        var dueTimes = state.firedUntil()
+                .map(until -> schedule.dueTimes(until, state.electedAt(), state.now()))
+                .orElse(List.of());
+        var selection = select(connection, scheduled, dueTimes);
+        if (!selection.fired().isEmpty()) {
+            var rows = selection.fired().stream()
+                    .map(time -> createRow(scheduled, time))
+                    .toList();
+            insert.store(connection, rows, Optional.of(term));
+        }
+        if (selection.size() > 0) {
+            table.write(connection, schedule, dueTimes.get(selection.size() - 1));
+        }
+
+        var untilNext = schedule.timeUntilNext(state.now());
+        if (selection.size() < dueTimes.size()) {
+            return new FireResult(state, selection, Duration.ZERO); // Continue with the backlog immediately.
+        }
+        return new FireResult(state, selection, untilNext.compareTo(MAX_WAIT) < 0 ? untilNext : MAX_WAIT);
+    }
+
+    private Selection select(Connection connection, ScheduleEntry scheduled, List<Instant> dueTimes)
+            throws SQLException {
+        if (dueTimes.isEmpty() || scheduled.schedule().concurrency() == Concurrency.ALLOW) {
+            var batch = dueTimes.subList(0, Math.min(dueTimes.size(), batchSize(scheduled)));
+            return new Selection(List.of(), batch, Optional.empty());
+        }
+        var unfinished = table.findUnfinishedRun(
+                connection, scheduled.schedule(), scheduled.signal().source());
+        return unfinished.isPresent()
+                ? new Selection(dueTimes, List.of(), unfinished)
+                : new Selection(dueTimes.subList(0, dueTimes.size() - 1), List.of(dueTimes.getLast()), unfinished);
+    }
+
+    private static void reportSkipped(ScheduleEntry scheduled, Selection selection) {
+        scheduled.skippedRuns().increment(selection.skipped().size());
+        for (var time : selection.skipped()) {
+            var message = LogMessage.of("scheduled run skipped").with("key", occurrenceKey(scheduled, time));
+            LOG.warn(selection
+                    .unfinished()
+                    .map(run -> message.with("signal", run.signal())
+                            .with("status", run.status())
+                            .append(": an earlier run has not finished"))
+                    .orElseGet(() -> message.append(": a more recent run is also due")));
+        }
+    }
+
+    private int batchSize(ScheduleEntry scheduled) {
+        return Math.clamp(BatchQueue.MAX_BATCH_BYTES / scheduled.signal().body().bytes().length, 1, maxBatchSize);
+    }
+
+    private SignalRow createRow(ScheduleEntry scheduled, Instant time) {
+        return new SignalRow(
+                ids.next(), scheduled.signal().withKey(SignalKey.explicit(occurrenceKey(scheduled, time))));
+    }
+
+    private static String occurrenceKey(ScheduleEntry scheduled, Instant time) {
+        return new OccurrenceKey(scheduled.schedule().name(), time).text();
+    }
+}

@@ -1,0 +1,76 @@
+package io.incumbent.webhook.intake.write;
+
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.webhook.intake.row.SignalArrival;
+import io.incumbent.webhook.intake.row.SignalColumns;
+import io.incumbent.webhook.intake.row.SignalRow;
+import jakarta.inject.Singleton;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Restores the order of arrival of signals that several outage buffers have stored in another order. */
+@Singleton
+class ArrivalOrder {
+    private static final String FILE = "webhook/arrival_order.sql";
+    private static final SqlStatement LOCK_SOURCE = SqlStatement.load(FILE, "lock_source");
+    private static final SqlStatement BACKDATE = SqlStatement.load(FILE, "backdate");
+    private static final SqlStatement DELAY = SqlStatement.load(FILE, "delay");
+    private static final SqlStatement REORDER = SqlStatement.load(FILE, "reorder");
+
+    private final String group;
+
+    ArrivalOrder(InstanceIdentity identity) {
+        this.group = identity.group();
+    }
+
+    /**
+     * Serializes the transactions that store a source's ordered signals, so that each one sees those before it. This is
+     * needed even before an outage: if commits stall, another instance's later signal must not commit without a delay.
+     */
+    void lock(Connection connection, String source) throws SQLException {
+        LOCK_SOURCE.with("group_name", group).with("source", source).execute(connection);
+    }
+
+    /** Gives each signal the earliest of its times of arrival, because a resend can be stored before the original. */
+    void backdate(Connection connection, List<SignalArrival> arrivals) throws SQLException {
+        if (arrivals.isEmpty()) {
+            return;
+        }
+        var earliest = List.copyOf(arrivals.stream()
+                .sorted(Comparator.comparing(SignalArrival::time))
+                .collect(Collectors.toMap(SignalArrival::id, arrival -> arrival, (first, _) -> first))
+                .values());
+        BACKDATE.with("signals", Sql.column(earliest, UUID[]::new, SignalArrival::id))
+                .with("arrival_times", Sql.column(earliest, String[]::new, arrival -> arrival.time()
+                        .toString()))
+                .execute(connection);
+    }
+
+    /**
+     * Delays the ordered signals that were inserted for the rows, and sorts the queues of their ordering keys.
+     *
+     * @param rows rows of one source
+     * @param since the earliest time of arrival that this transaction has written
+     */
+    void delayAndReorder(Connection connection, List<SignalRow> rows, Duration delay, Instant since)
+            throws SQLException {
+        var keys = rows.stream()
+                .flatMap(row -> row.signal().orderingKey().stream())
+                .distinct();
+        DELAY.with("signals", SignalColumns.ids(rows))
+                .with("delay_ms", delay)
+                .then(REORDER.with("group_name", group)
+                        .with("source", rows.getFirst().signal().source())
+                        .with("ordering_keys", keys.toArray(String[]::new))
+                        .with("since", since))
+                .execute(connection);
+    }
+}

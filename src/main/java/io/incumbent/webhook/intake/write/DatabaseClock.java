@@ -1,0 +1,76 @@
+package io.incumbent.webhook.intake.write;
+
+import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.time.Ticker;
+import jakarta.inject.Singleton;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Converts this process's monotonic time to the database's clock, so that times of arrival at different instances can
+ * be compared, whatever their wall clocks show.
+ *
+ * <p>Each query gives a lower and an upper bound for the offset between the clocks. The offset changes only if it is
+ * outside these bounds, so a slow query does not distort it, and consecutive webhooks keep their order.
+ */
+@Singleton
+class DatabaseClock {
+    /** The locking clause makes a pooler route the query to the primary. */
+    private static final String QUERY =
+            "SELECT clock_timestamp() AS now, pg_postmaster_start_time() AS started FOR KEY SHARE";
+
+    private static final Duration PRECISION = Duration.ofMillis(1);
+    private static final int MAX_QUERIES = 3;
+
+    /**
+     * The state of the database's clock.
+     *
+     * @param origin the database's time at which the monotonic clock showed zero
+     * @param uptime the time since the server started
+     */
+    record Reading(Instant origin, Duration uptime) {
+        Instant timeAt(long nanos) {
+            return origin.plusNanos(nanos).truncatedTo(ChronoUnit.MICROS);
+        }
+    }
+
+    private record Sample(Instant now, Instant started) {}
+
+    private final Ticker ticker;
+    private final AtomicReference<Instant> origin = new AtomicReference<>(Instant.EPOCH);
+
+    DatabaseClock(Ticker ticker) {
+        this.ticker = ticker;
+    }
+
+    /** Queries the clock, and repeats the query if the offset has changed, in case the response was late. */
+    Reading read(Connection connection) throws SQLException {
+        for (int queries = 1; ; queries++) {
+            var previous = origin.get();
+            var reading = query(connection);
+            if (queries == MAX_QUERIES
+                    || Duration.between(previous, reading.origin()).abs().compareTo(PRECISION) < 0) {
+                return reading;
+            }
+        }
+    }
+
+    private Reading query(Connection connection) throws SQLException {
+        long sentNanos = ticker.nanos();
+        var sample = Sql.queryOne(
+                connection,
+                QUERY,
+                row -> new Sample(
+                        Sql.optionalInstant(row, "now").orElseThrow(),
+                        Sql.optionalInstant(row, "started").orElseThrow()));
+        var earliest = sample.now().minusNanos(ticker.nanos());
+        var latest = sample.now().minusNanos(sentNanos);
+        return new Reading(
+                origin.updateAndGet(known -> known.isBefore(earliest) || known.isAfter(latest) ? earliest : known),
+                Duration.between(sample.started(), sample.now()));
+    }
+}

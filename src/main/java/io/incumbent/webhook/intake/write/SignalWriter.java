@@ -1,0 +1,266 @@
+package io.incumbent.webhook.intake.write;
+
+import io.incumbent.election.FenceException;
+import io.incumbent.election.FenceTimeout;
+import io.incumbent.election.FencedResult;
+import io.incumbent.election.FencedUpload;
+import io.incumbent.election.FencedWork;
+import io.incumbent.election.Leadership;
+import io.incumbent.election.Term;
+import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.database.connection.PoolExhaustedException;
+import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.locks.BodyTransfer;
+import io.incumbent.platform.database.sql.TransactionLimits;
+import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.intake.IntakeMeters;
+import io.incumbent.webhook.intake.IntakeResult;
+import io.incumbent.webhook.intake.IntakeResult.RejectReason;
+import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.SignalsConfig;
+import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
+import io.incumbent.webhook.intake.row.SignalRow;
+import io.incumbent.webhook.intake.write.IdempotentInsert.NewRow;
+import io.incumbent.webhook.intake.write.IdempotentInsert.Stored;
+import io.incumbent.webhook.signal.LocalWakeup;
+import jakarta.inject.Singleton;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores a batch of signals in one transaction and completes their requests. The leader uses a fenced transaction. A
+ * standby uses an unfenced one, for the signals that it is allowed to store.
+ */
+@Singleton
+public class SignalWriter {
+
+    private final Leadership leadership;
+    private final ConnectionPool connections;
+    private final IdempotentInsert insert;
+    private final BatchTransaction transaction;
+    private final LocalWakeup wakeup;
+    private final IntakeMeters meters;
+    private final StoredResults results;
+    private final Ticker ticker;
+    private final SignalsConfig signalsConfig;
+    private final FenceTimeout fenceTimeout;
+
+    SignalWriter(
+            Leadership leadership,
+            ConnectionPool connections,
+            IdempotentInsert insert,
+            BatchTransaction transaction,
+            LocalWakeup wakeup,
+            IntakeMeters meters,
+            StoredResults results,
+            Ticker ticker,
+            SignalsConfig signalsConfig,
+            FenceTimeout fenceTimeout) {
+        this.leadership = leadership;
+        this.connections = connections;
+        this.insert = insert;
+        this.transaction = transaction;
+        this.wakeup = wakeup;
+        this.meters = meters;
+        this.results = results;
+        this.ticker = ticker;
+        this.signalsConfig = signalsConfig;
+        this.fenceTimeout = fenceTimeout;
+    }
+
+    /**
+     * Stores a batch and blocks until each of its requests has a response. This method never throws. An unexpected
+     * exception completes the requests exceptionally instead.
+     */
+    public void write(List<PendingSignal> batch) {
+        try {
+            var toStore = new ArrayList<PendingSignal>(batch.size());
+            for (var pending : batch) {
+                // Skip requests that have timed out, because their senders will retry. Signals that any instance may
+                // store are kept, since their senders may never retry.
+                if (pending.completion().isDone() && !pending.row().signal().standbyMayStore()) {
+                    pending.completion().complete(new IntakeResult.Unavailable());
+                } else {
+                    toStore.add(pending);
+                }
+            }
+            if (!toStore.isEmpty()) {
+                store(toStore);
+            }
+        } catch (RuntimeException | Error e) {
+            batch.forEach(pending -> pending.completion().fail(e));
+        }
+    }
+
+    /**
+     * Stores a batch. It first tries a plain insert, which takes one round trip and succeeds for new signals, and then
+     * deduplicates the rest.
+     *
+     * @return false if the database was unavailable
+     */
+    private boolean store(List<PendingSignal> batch) {
+        var remaining = batch;
+        try {
+            if (leadership.term().isPresent()
+                    && !SignalRow.areLarge(rows(batch))
+                    && batch.stream().allMatch(pending -> pending.row().allowsPlainInsert())) {
+                remaining = insertNew(batch);
+            }
+            if (!remaining.isEmpty()) {
+                storeWithDeduplication(remaining);
+            }
+            return true;
+        } catch (FenceException | PoolExhaustedException | SQLException e) {
+            return handleFailure(remaining, e);
+        }
+    }
+
+    /** Inserts the new signals and completes their requests, and returns the signals that were not inserted. */
+    private List<PendingSignal> insertNew(List<PendingSignal> batch) {
+        long startNanos = ticker.nanos();
+        FencedResult<List<NewRow>> result;
+        try {
+            result = leadership.runFenced(insert.insertNewStatement(rows(batch)));
+        } finally {
+            meters.recordTransaction(batch.size(), ticker.nanos() - startNanos);
+        }
+        if (!(result instanceof FencedResult.Committed(var inserted, var term))) {
+            return batch;
+        }
+
+        var remaining = new ArrayList<PendingSignal>();
+        for (var pending : batch) {
+            if (inserted.size() == batch.size()
+                    || inserted.stream()
+                            .anyMatch(row -> row.id().equals(pending.row().id()))) {
+                complete(pending, new Stored.Inserted(pending.row().id()), Optional.of(term));
+            } else {
+                remaining.add(pending);
+            }
+        }
+        recordSuccess(inserted.stream().anyMatch(row -> !row.blocked()));
+        if (inserted.stream().anyMatch(NewRow::blocked)) {
+            wakeup.notifySignalsBlocked();
+        }
+        return remaining;
+    }
+
+    /**
+     * Stores the new signals and resolves duplicates and conflicts. If this instance is no longer the leader, it stores
+     * only the signals that do not require a term and rejects the others. During a handover, no signal requires a term.
+     */
+    private void storeWithDeduplication(List<PendingSignal> batch) throws SQLException {
+        var storable = batch;
+        var term = Optional.<Term>empty();
+        List<Stored> stored = List.of();
+        long startNanos = ticker.nanos();
+        try {
+            switch (leadership.runFenced(fencedStore(rows(batch)))) {
+                case FencedResult.Committed(var outcomes, var currentTerm) -> {
+                    stored = outcomes;
+                    term = Optional.of(currentTerm);
+                }
+                case FencedResult.NotLeader<List<Stored>> _, FencedResult.LostLeadership<List<Stored>> _ -> {
+                    boolean storesAll =
+                            signalsConfig.standbyPolicy() == StandbyPolicy.RETRY && leadership.isHandingOver();
+                    storable = new ArrayList<>();
+                    for (var pending : batch) {
+                        if (storesAll || pending.row().signal().standbyMayStore()) {
+                            storable.add(pending);
+                        } else {
+                            pending.completion().complete(new IntakeResult.Rejected(RejectReason.LOST_LEADERSHIP));
+                        }
+                    }
+                    var rows = rows(storable);
+                    if (!rows.isEmpty()) {
+                        stored = connections.withConnection(connection -> storeUnfenced(connection, rows));
+                    }
+                }
+            }
+        } finally {
+            meters.recordTransaction(batch.size(), ticker.nanos() - startNanos);
+        }
+
+        recordSuccess(stored.stream()
+                .anyMatch(row -> row instanceof Stored.Inserted || row instanceof Stored.InsertedVariant));
+        for (int i = 0; i < storable.size(); i++) {
+            complete(storable.get(i), stored.get(i), term);
+        }
+    }
+
+    private FencedWork<List<Stored>> fencedStore(List<SignalRow> rows) {
+        FencedWork<List<Stored>> work = (connection, term) -> transaction.store(connection, rows, Optional.of(term));
+        return SignalRow.areLarge(rows) ? new FencedUpload<>(work) : work;
+    }
+
+    private static List<SignalRow> rows(List<PendingSignal> batch) {
+        return batch.stream().map(PendingSignal::row).toList();
+    }
+
+    /**
+     * Stores signals without the fence. The fence's timeouts still apply, so that a paused instance cannot block other
+     * transactions on the same key for longer than a leader could.
+     */
+    private List<Stored> storeUnfenced(Connection connection, List<SignalRow> rows) throws SQLException {
+        if (SignalRow.areLarge(rows)) {
+            BodyTransfer.beginUpload(connection, fenceTimeout.limit());
+        } else {
+            new TransactionLimits(fenceTimeout.limit()).begin(connection);
+        }
+        var stored = transaction.store(connection, rows, Optional.empty());
+        connection.commit();
+        return stored;
+    }
+
+    /** Handles a failed write. Usually nothing was stored, but the outcome of a commit can be unknown. */
+    private boolean handleFailure(List<PendingSignal> batch, Exception error) {
+        var cause = error instanceof FenceException ? error.getCause() : error;
+        if (cause instanceof SQLException sqlException
+                && SqlStates.isDataError(sqlException)
+                && !(error instanceof FenceException.OutcomeUnknown)) {
+            return bisect(batch, sqlException);
+        }
+        meters.recordStoreFailure(error);
+        completeAll(batch, new IntakeResult.Unavailable());
+        return false;
+    }
+
+    /** Stores each half of a rejected batch separately, to isolate the invalid signal and store all the others. */
+    private boolean bisect(List<PendingSignal> batch, SQLException error) {
+        int size = batch.size();
+        if (size == 1) {
+            // If the ID is taken, an earlier attempt to store this signal has committed.
+            completeAll(
+                    batch,
+                    SqlStates.isUniqueViolation(error, "signals_pk")
+                            ? new IntakeResult.Accepted(batch.getFirst().row().id(), Optional.empty())
+                            : new InvalidRequest.Malformed("The database rejected a value in this signal (SQLSTATE "
+                                    + error.getSQLState() + ")."));
+            return true;
+        }
+        var secondHalf = batch.subList(size / 2, size);
+        if (store(batch.subList(0, size / 2))) {
+            return store(secondHalf);
+        }
+        completeAll(secondHalf, new IntakeResult.Unavailable()); // These signals must not overtake the first half.
+        return false;
+    }
+
+    private void complete(PendingSignal pending, Stored stored, Optional<Term> term) {
+        pending.completion().complete(results.resolve(pending.row().signal(), stored, term));
+    }
+
+    private void recordSuccess(boolean anyDue) {
+        meters.recordStoreSuccess();
+        if (anyDue) {
+            wakeup.notifySignalsDue();
+        }
+    }
+
+    private static void completeAll(List<PendingSignal> batch, IntakeResult result) {
+        batch.forEach(pending -> pending.completion().complete(result));
+    }
+}

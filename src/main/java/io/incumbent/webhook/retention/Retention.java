@@ -1,0 +1,145 @@
+package io.incumbent.webhook.retention;
+
+import io.incumbent.election.FenceException;
+import io.incumbent.election.Leadership;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.PoolExhaustedException;
+import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.loop.RetentionJob;
+import io.incumbent.platform.loop.StopCheck;
+import io.incumbent.webhook.intake.SignalsConfig;
+import io.incumbent.webhook.signal.SignalIds;
+import jakarta.inject.Singleton;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Deletes completed signals after {@code incumbent.signals.retention}, and dead-lettered signals after
+ * {@code incumbent.signals.dead-retention} if that is set. Only the leader deletes rows.
+ *
+ * <p>The job deletes in small batches. After each batch it sleeps for as long as the batch took, so it occupies a
+ * connection at most half of the time.
+ */
+@Singleton
+final class Retention implements RetentionJob {
+
+    private static final Log LOG = Log.of(Retention.class);
+
+    static final int MAX_BATCH_SIZE = 500;
+    private static final Batch EMPTY_FINAL_BATCH = new Batch(0, 0, Optional.empty());
+    private static final Duration MIN_PAUSE = Duration.ofMillis(20);
+
+    private static final SqlStatement DELETE_BATCH =
+            SqlStatement.load("webhook/maintenance.sql", "delete_expired_signals");
+
+    private final Leadership leadership;
+    private final InstanceIdentity identity;
+    private final SignalsConfig config;
+
+    /**
+     * The result of one statement.
+     *
+     * @param next the ID after which to continue, or empty if no rows remain
+     */
+    record Batch(int completed, int dead, Optional<UUID> next) {}
+
+    Retention(Leadership leadership, InstanceIdentity identity, SignalsConfig config) {
+        this.leadership = leadership;
+        this.identity = identity;
+        this.config = config;
+    }
+
+    @Override
+    public String name() {
+        return "Retention";
+    }
+
+    @Override
+    public Duration shortestRetention() {
+        return config.deadRetention()
+                .filter(dead -> dead.compareTo(config.retention()) < 0)
+                .orElse(config.retention());
+    }
+
+    @Override
+    public void run(StopCheck stopCheck) throws InterruptedException {
+        sweep(stopCheck);
+    }
+
+    /** Deletes all expired signals and returns their number. */
+    int sweep(StopCheck stopCheck) throws InterruptedException {
+        // The database clock decides which rows have expired. The local clock only limits the range to scan.
+        var before = SignalIds.lowerBound(Clock.systemUTC().instant().minus(shortestRetention()));
+        var after = Optional.of(SignalIds.lowerBound(Instant.EPOCH));
+        int batchSize = MAX_BATCH_SIZE;
+        int completed = 0;
+        int dead = 0;
+        while (after.isPresent() && leadership.term().isPresent()) {
+            long startedAt = System.nanoTime();
+            var result = deleteBatch(after.get(), before, batchSize);
+            if (result.isPresent()) {
+                completed += result.get().completed();
+                dead += result.get().dead();
+                after = result.get().next();
+            } else if (batchSize == 1) {
+                break; // The next sweep retries.
+            }
+            batchSize = result.isPresent() ? Math.min(MAX_BATCH_SIZE, batchSize * 2) : Math.max(1, batchSize / 4);
+            var pause = Duration.ofNanos(Math.max(MIN_PAUSE.toNanos(), System.nanoTime() - startedAt));
+            if (after.isPresent() && stopCheck.awaitStop(pause)) {
+                break;
+            }
+        }
+        if (completed + dead > 0) {
+            LOG.info(LogMessage.of("deleted signals past their retention period")
+                    .with("completed", completed)
+                    .with("dead", dead));
+        }
+        return completed + dead;
+    }
+
+    /** Deletes one batch. Returns empty if the transaction failed, for example by exceeding the fence timeout. */
+    private Optional<Batch> deleteBatch(UUID after, UUID before, int batchSize) {
+        try {
+            var result = leadership.runFenced((connection, _) -> deleteBatch(connection, after, before, batchSize));
+            return Optional.of(result.committed().orElse(EMPTY_FINAL_BATCH));
+        } catch (FenceException | PoolExhaustedException e) {
+            LOG.debug(
+                    LogMessage.of("failed to delete signals past their retention period")
+                            .with("batch", batchSize),
+                    e);
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Scans up to {@code batchSize} signals with IDs between {@code after} and {@code before}, exclusive, and deletes
+     * those that have outlived the retention period for their status.
+     */
+    private Batch deleteBatch(Connection connection, UUID after, UUID before, int batchSize) throws SQLException {
+        return DELETE_BATCH
+                .with("group_name", identity.group())
+                .with("after", after)
+                .with("before", before)
+                .with("limit", batchSize)
+                .with("retention_ms", config.retention())
+                .with("dead_retention_ms", config.deadRetention())
+                .queryOne(connection, row -> readBatch(row, batchSize));
+    }
+
+    private static Batch readBatch(ResultSet row, int batchSize) throws SQLException {
+        boolean mayHaveMore = row.getInt("scanned") == batchSize;
+        return new Batch(
+                row.getInt("completed"),
+                row.getInt("dead"),
+                mayHaveMore ? Optional.of(row.getObject("last_scanned", UUID.class)) : Optional.empty());
+    }
+}
