@@ -1,12 +1,13 @@
 /**
- * Receives webhooks and stores them as signals. Start with {@link io.incumbent.webhook.intake.pipeline.IntakePipeline}.
+ * Receives webhooks and stores them as signals. This package has the types that all steps share. Start with
+ * {@code pipeline.IntakePipeline}, which runs the steps:
  *
- * <p>A request is first read, authenticated and parsed. The instance then checks in memory whether it is the leader, so
- * that requests that a standby rejects put no load on the database. The leader stores the signal in a transaction that
- * also verifies in PostgreSQL that its term is still current. As a result, no signal is accepted in a term that has
- * ended, no matter how long the process was paused after the first check.
+ * <ul>
+ *   <li>{@code parse} authenticates a request and turns it into a signal, using the settings in {@code source}.
+ *   <li>{@code write} stores batches of signals, and {@code resend} recognizes resends that have no event ID.
+ *   <li>{@code buffer} keeps webhooks during a database outage, and {@code rejection} reports lost ones.
+ * </ul>
  *
- * <p>A unique key detects duplicates in the same transaction. A sender that did not receive the response can therefore
- * retry and gets the same signal ID.
+ * <p>The {@code schedule} package creates signals without a webhook.
  */
 package io.incumbent.webhook.intake;

@@ -1,5 +1,2 @@
-/**
- * Computes when cron schedules are due and records when each last fired. Start with
- * {@link io.incumbent.webhook.intake.schedule.Schedule}.
- */
+/** Stores a signal whenever a cron schedule is due. Start with {@code ScheduledSignals}. */
 package io.incumbent.webhook.intake.schedule;
