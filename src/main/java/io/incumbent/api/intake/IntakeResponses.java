@@ -2,9 +2,9 @@ package io.incumbent.api.intake;
 
 import io.incumbent.api.http.Problem;
 import io.incumbent.webhook.intake.IntakeResult;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.IntakeResult.MatchedBy;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
-import io.incumbent.webhook.intake.InvalidRequest;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
 import java.util.Locale;
 import java.util.Map;

@@ -6,15 +6,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** The result of a request to store a signal. */
-public sealed interface IntakeResult
-        permits IntakeResult.Accepted,
-                IntakeResult.Duplicate,
-                IntakeResult.Conflict,
-                IntakeResult.Rejected,
-                IntakeResult.Overloaded,
-                IntakeResult.Unavailable,
-                IntakeResult.Challenged,
-                InvalidRequest {
+public sealed interface IntakeResult {
 
     /**
      * The signal has been stored durably.
@@ -40,6 +32,32 @@ public sealed interface IntakeResult
 
     /** The request was a provider's verification challenge rather than an event, and expects this reply. */
     record Challenged(Reply reply) implements IntakeResult {}
+
+    /** Every instance would reject the request, because it is malformed or its sender is not authorized. */
+    sealed interface InvalidRequest extends IntakeResult {
+
+        /** Returns a description of what is wrong with the request and what is expected instead. */
+        String detail();
+
+        /**
+         * The body is not valid JSON, or a key or the source name is invalid (HTTP 400).
+         *
+         * @param detail what is wrong and where
+         * @param redactedDetail the same message without any excerpt from the body, which makes it safe to log
+         */
+        record Malformed(String detail, String redactedDetail) implements InvalidRequest {
+
+            public Malformed(String detail) {
+                this(detail, detail);
+            }
+        }
+
+        /** The signature or token is missing or invalid (HTTP 401). */
+        record Unauthenticated(String detail) implements InvalidRequest {}
+
+        /** The operator has not configured how senders are authenticated (HTTP 403). */
+        record IntakeClosed(String detail) implements InvalidRequest {}
+    }
 
     /** How a duplicate was detected. */
     enum MatchedBy {

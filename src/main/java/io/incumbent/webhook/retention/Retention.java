@@ -34,7 +34,10 @@ final class Retention implements RetentionJob {
     private static final Log LOG = Log.of(Retention.class);
 
     static final int MAX_BATCH_SIZE = 500;
+
+    /** Ends the sweep if this instance is no longer the leader. */
     private static final Batch EMPTY_FINAL_BATCH = new Batch(0, 0, Optional.empty());
+
     private static final Duration MIN_PAUSE = Duration.ofMillis(20);
 
     private static final SqlStatement DELETE_BATCH =
@@ -92,8 +95,10 @@ final class Retention implements RetentionJob {
             } else if (batchSize == 1) {
                 break; // The next sweep retries.
             }
+            // A batch may have failed because it took too long, so shrink it quickly and let it grow again.
             batchSize = result.isPresent() ? Math.min(MAX_BATCH_SIZE, batchSize * 2) : Math.max(1, batchSize / 4);
-            var pause = Duration.ofNanos(Math.max(MIN_PAUSE.toNanos(), System.nanoTime() - startedAt));
+            long batchNanos = System.nanoTime() - startedAt;
+            var pause = Duration.ofNanos(Math.max(MIN_PAUSE.toNanos(), batchNanos));
             if (after.isPresent() && stopCheck.awaitStop(pause)) {
                 break;
             }

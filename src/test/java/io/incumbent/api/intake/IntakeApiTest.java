@@ -19,7 +19,7 @@ import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.IntakeResult;
-import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.parse.TestParser;
 import io.incumbent.webhook.intake.rejection.RejectedSignals;

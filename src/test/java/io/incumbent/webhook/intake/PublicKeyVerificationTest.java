@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.parse.SignalRequests;
 import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import java.security.KeyPairGenerator;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.webhook.intake.IntakeRequest;
-import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.signal.SignalBody;

@@ -46,6 +46,7 @@ final class OutageBuffer<T> {
     /** Appends an entry, or returns false if the buffer is full or closed. An empty buffer accepts any size. */
     synchronized boolean offer(BufferEntry<T> entry) {
         boolean full = !retained.isEmpty() && retainedBytes + entry.bytes() > capacityBytes;
+        // A copy of a retained entry needs no capacity, because it is never retained itself.
         if (closed || (full && !retained.containsKey(identityOf(entry)))) {
             return false;
         }
@@ -122,7 +123,8 @@ final class OutageBuffer<T> {
         long bytes = 0;
         for (var entry : entries.values()) {
             if (entry.source().equals(source)) {
-                // Identical bodies in one batch would be duplicates, no matter how far apart they arrived.
+                // End the batch at a repeated key. Within one batch, identical bodies would count as duplicates, no
+                // matter how far apart they arrived.
                 if (batch.size() == maxSize || bytes >= BatchQueue.MAX_BATCH_BYTES || !keys.add(entry.key())) {
                     break;
                 }

@@ -22,7 +22,8 @@ final class CanonicalNumber {
         if (exponentIndex < 0 && text.indexOf('.') < 0 && text.length() <= MAX_PLAIN_DIGITS) {
             return text.equals("-0") ? "0" : text;
         }
-        // BigDecimal.stripTrailingZeros takes quadratic time, and some bodies are parsed before authentication.
+        // Remove the leading and trailing zeros by hand. BigDecimal.stripTrailingZeros takes quadratic time, and some
+        // bodies are parsed before authentication.
         var sign = text.charAt(0) == '-' ? "-" : "";
         var mantissa = text.substring(sign.length(), exponentIndex < 0 ? text.length() : exponentIndex);
         int point = mantissa.indexOf('.');
@@ -40,10 +41,11 @@ final class CanonicalNumber {
             end--;
         }
         var exponent = exponentIndex < 0 ? BigInteger.ZERO : new BigInteger(text.substring(exponentIndex + 1));
-        return sign
-                + format(digits.substring(start, end), exponent.add(BigInteger.valueOf((long) integerLength - end)));
+        long lastDigitPower = (long) integerLength - end;
+        return sign + format(digits.substring(start, end), exponent.add(BigInteger.valueOf(lastDigitPower)));
     }
 
+    /** Formats {@code digits} times ten to the power of {@code exponent}, as in 1200, 0.012 or 12E99. */
     private static String format(String digits, BigInteger exponent) {
         if (exponent.bitLength() > MAX_EXPONENT_BITS) {
             return digits + "E" + exponent;
@@ -53,8 +55,9 @@ final class CanonicalNumber {
             return digits + "0".repeat(shift);
         }
         if (shift < 0 && digits.length() <= MAX_PLAIN_DIGITS && -shift <= MAX_PLAIN_DIGITS) {
-            var padded = "0".repeat(Math.max(0, 1 - shift - digits.length())) + digits;
-            int point = padded.length() + shift;
+            int decimals = -shift;
+            var padded = "0".repeat(Math.max(0, decimals + 1 - digits.length())) + digits;
+            int point = padded.length() - decimals;
             return padded.substring(0, point) + "." + padded.substring(point);
         }
         return digits + "E" + exponent;

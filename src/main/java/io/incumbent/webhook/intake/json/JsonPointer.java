@@ -21,7 +21,9 @@ public record JsonPointer(String text, List<String> tokens) {
     /** Limits the memory for one result. It is far more than providers send in a batch. */
     private static final int MAX_ELEMENTS = 50_000;
 
+    /** Matches tokens that each start with a slash, and contain a tilde only as {@code ~0} or {@code ~1}. */
     private static final Pattern SYNTAX = Pattern.compile("(?:/(?:[^~/]|~[01])*+)*+");
+
     private static final Pattern ARRAY_INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
 
     /**
@@ -79,17 +81,7 @@ public record JsonPointer(String text, List<String> tokens) {
 
     private static Optional<JsonValue> child(JsonValue parent, String token) {
         return switch (parent) {
-            case JsonValue.JsonObject(var fields) -> {
-                int index = Collections.binarySearch(fields, new JsonValue.Field(token, new JsonValue.JsonNull()));
-                while (index >= 0
-                        && index + 1 < fields.size()
-                        && token.contentEquals(fields.get(index + 1).name())) {
-                    index++;
-                }
-                yield index < 0
-                        ? Optional.empty()
-                        : Optional.of(fields.get(index).value());
-            }
+            case JsonValue.JsonObject(var fields) -> lastFieldNamed(token, fields);
             case JsonValue.JsonArray(var values)
             when ARRAY_INDEX.matcher(token).matches() -> {
                 int index = Integer.parseInt(token);
@@ -101,6 +93,18 @@ public record JsonPointer(String text, List<String> tokens) {
                     JsonValue.JsonBoolean _,
                     JsonValue.JsonNull _ -> Optional.empty();
         };
+    }
+
+    private static Optional<JsonValue> lastFieldNamed(String name, List<JsonValue.Field> sortedFields) {
+        int index = Collections.binarySearch(sortedFields, new JsonValue.Field(name, new JsonValue.JsonNull()));
+        if (index < 0) {
+            return Optional.empty();
+        }
+        while (index + 1 < sortedFields.size()
+                && name.contentEquals(sortedFields.get(index + 1).name())) {
+            index++;
+        }
+        return Optional.of(sortedFields.get(index).value());
     }
 
     @Override

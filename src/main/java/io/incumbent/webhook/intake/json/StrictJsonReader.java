@@ -40,6 +40,7 @@ public final class StrictJsonReader {
     /** The longest number that is converted to its canonical form. Longer ones can take quadratic time to parse. */
     static final int MAX_NUMBER_LENGTH = 1000;
 
+    /** Matches a location in a Jackson message, such as {@code [Source: REDACTED; line: 1, column: 2]}. */
     private static final Pattern JACKSON_LOCATION = Pattern.compile("\\[Source: [^;\\]]*; ([^\\]]*)]");
 
     /** Matches Jackson's error for NaN and Infinity, which many programs write for a missing number. */
@@ -57,14 +58,7 @@ public final class StrictJsonReader {
      */
     private final LongSupplier maxTokens;
 
-    /**
-     * The parser factory. Its symbol table and per-thread buffers are disabled, so that requests cannot leave data in
-     * memory.
-     */
-    private final JsonFactory factory = new JsonFactoryBuilder()
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
+    private final JsonFactory factory = factoryBuilder()
             // BodyReader limits the body size. This class checks number length and depth itself, because exceeding
             // them is not an error.
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -85,11 +79,15 @@ public final class StrictJsonReader {
         this.maxTokens = maxTokens;
     }
 
-    /**
-     * Parses a body.
-     *
-     * @throws JsonSyntaxException if the body is not exactly one valid JSON value
-     */
+    /** Disables the symbol table and the per-thread buffers, so that requests cannot leave data in memory. */
+    public static JsonFactoryBuilder factoryBuilder() {
+        return new JsonFactoryBuilder()
+                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .recyclerPool(JsonRecyclerPools.nonRecyclingPool());
+    }
+
+    /** Like {@link #readDocument}, but returns only the value. */
     public JsonValue read(byte[] body) throws JsonSyntaxException {
         return readDocument(body).value();
     }
@@ -101,7 +99,7 @@ public final class StrictJsonReader {
      */
     public JsonDocument readDocument(byte[] body) throws JsonSyntaxException {
         var text = decode(body);
-        boolean hasByteOrderMark = text.get(0) == ' ' && body[0] != ' ';
+        boolean hasByteOrderMark = text.get(0) == ' ' && body[0] != ' '; // Decoding replaces it with a space.
         try {
             return parse(
                     text, maxTokens.getAsLong(), hasByteOrderMark ? Portability.UNSUPPORTED : Portability.PORTABLE);

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.webhook.intake.IntakeRequest;
-import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.json.JsonDocument;
 import io.incumbent.webhook.intake.json.JsonSyntaxException;
 import io.incumbent.webhook.intake.json.JsonValue;

@@ -1,6 +1,6 @@
 package io.incumbent.webhook.intake.parse;
 
-import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 
 /**
  * Aborts the parsing of a request at the first error. Any client can trigger this exception, so it skips the expensive

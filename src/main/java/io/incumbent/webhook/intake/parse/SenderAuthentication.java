@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.incumbent.platform.auth.BearerTokens;
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.webhook.intake.IntakeRequest;
-import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.request.RequestValues;
@@ -102,7 +102,7 @@ sealed interface SenderAuthentication {
         @Override
         public void checkHead(IntakeRequest.Head head) {
             if (!verifier.needsParsedBody()) {
-                verifier.checkPreconditions(head.values(), clock.instant(), tolerance)
+                verifier.findPreconditionError(head.values(), clock.instant(), tolerance)
                         .ifPresent(Signature::reject);
             }
         }
@@ -112,7 +112,7 @@ sealed interface SenderAuthentication {
             var values = verifier.needsParsedBody()
                     ? parsedRequest.get()
                     : request.head().values();
-            verifier.verify(values, request.body().bytes(), clock.instant(), tolerance)
+            verifier.findError(values, request.body().bytes(), clock.instant(), tolerance)
                     .ifPresent(Signature::reject);
             request.head().authenticated().set(true);
         }
@@ -132,10 +132,11 @@ sealed interface SenderAuthentication {
         public void checkHead(IntakeRequest.Head head) {
             var values = head.headers().apply("Authorization");
             if (!tokens.accepts(values)) {
-                throw InvalidRequestException.unauthenticated((values.isEmpty()
-                                ? "The Authorization header is missing."
-                                : "The Authorization header does not contain a valid token.")
-                        + " Send exactly one header of the form 'Authorization: Bearer <token>'.");
+                var problem = values.isEmpty()
+                        ? "The Authorization header is missing."
+                        : "The Authorization header does not contain a valid token.";
+                throw InvalidRequestException.unauthenticated(
+                        problem + " Send exactly one header of the form 'Authorization: Bearer <token>'.");
             }
             head.authenticated().set(true);
         }
@@ -171,6 +172,7 @@ sealed interface SenderAuthentication {
 
         @Override
         public void checkHead(IntakeRequest.Head head) {
+            // Compare every location with every secret, so that the time does not reveal which one matched.
             boolean matched = false;
             for (var location : locations) {
                 var values = head.values().at(location);

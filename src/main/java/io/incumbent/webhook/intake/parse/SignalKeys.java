@@ -1,5 +1,7 @@
 package io.incumbent.webhook.intake.parse;
 
+import static java.util.stream.Collectors.joining;
+
 import io.incumbent.platform.auth.StandardWebhooks;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.intake.IntakeRequest;
@@ -34,7 +36,6 @@ record SignalKeys(
         Optional<JsonPointer> orderingPointer,
         RequestIds requestIds) {
 
-    private static final int MAX_KEY_LENGTH = KeyText.MAX_LENGTH;
     private static final int MAX_REPORTED_VALUES = 3;
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
@@ -78,13 +79,15 @@ record SignalKeys(
         if (id.isPresent()) {
             return Optional.of(SignalKey.explicit(validate(id.get(), StandardWebhooks.ID_HEADER)));
         }
-        // For a provider that resends, the key in the body serves as the event ID.
+        var header = findKeyHeader(request, IDEMPOTENCY_KEY);
+        if (header.isPresent()) {
+            return Optional.of(SignalKey.explicit(validate(unquote(header.get()), IDEMPOTENCY_KEY)));
+        }
+        // For a provider that resends, the key in the body serves as the event ID, so it must not be a placeholder.
         boolean isEventId =
                 source.flatMap(settings -> settings.retryBehavior().resends()).isPresent();
-        return findKeyHeader(request, IDEMPOTENCY_KEY)
-                .map(value -> validate(unquote(value), IDEMPOTENCY_KEY))
-                .or(() -> body.flatMap(value -> findInBody(keyPointer, value))
-                        .filter(key -> !isEventId || !EventId.hasPlaceholder(key)))
+        return body.flatMap(value -> findInBody(keyPointer, value))
+                .filter(key -> !isEventId || !EventId.hasPlaceholder(key))
                 .map(SignalKey::explicit);
     }
 
@@ -132,13 +135,11 @@ record SignalKeys(
     }
 
     private static String quoteAll(List<String> values) {
-        return String.join(
-                ", ",
-                values.stream()
-                        .distinct()
-                        .limit(MAX_REPORTED_VALUES)
-                        .map(LogText::quoted)
-                        .toList());
+        return values.stream()
+                .distinct()
+                .limit(MAX_REPORTED_VALUES)
+                .map(LogText::quoted)
+                .collect(joining(", "));
     }
 
     private static String unquote(String value) {
@@ -150,14 +151,14 @@ record SignalKeys(
             throw InvalidRequestException.malformed("The " + IDEMPOTENCY_KEY + " header is " + LogText.quoted(value)
                     + ", but a quoted value must be a valid RFC 8941 string, for example \"8e03978e-40d5\".");
         }
-        return matcher.group(1).replaceAll("\\\\(.)", "$1");
+        return matcher.group(1).replaceAll("\\\\(.)", "$1"); // Removes the backslash of each escape sequence.
     }
 
     private static String validate(String key, String location) {
-        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || !isPrintable(key, Character.MAX_VALUE)) {
+        if (key.isEmpty() || key.length() > KeyText.MAX_LENGTH || !isPrintable(key, Character.MAX_VALUE)) {
             throw InvalidRequestException.malformed(
                     "The key in " + location + " is invalid (length " + key.length() + "). A key must be 1 to "
-                            + MAX_KEY_LENGTH + " characters long and must not contain control characters.");
+                            + KeyText.MAX_LENGTH + " characters long and must not contain control characters.");
         }
         return key;
     }

@@ -17,7 +17,7 @@ public final class RequestIds {
     /** {@code X-Request-ID} would not do, because senders reuse it to correlate requests. */
     private static final String HEADER = "Incumbent-Request-Id";
 
-    /** A proxy that does not know another proxy's syntax sends it as a constant. */
+    /** Matches a variable that the load balancer has not expanded, usually because it uses another syntax. */
     private static final Pattern PLACEHOLDER = Pattern.compile("""
               \\$[(A-Za-z_]              # $request_id
             | %(?!\\p{XDigit}{2})        # %[uuid] or %REQ(x-request-id)%, but not percent-encoding

@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -60,8 +59,8 @@ public class ResendFilter {
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         var requestsByBody = table.findRelated(connection, rows, span, MAX_RELATED_REQUESTS);
-        for (var identical :
-                rows.stream().collect(Collectors.groupingBy(Body::of)).values()) {
+        var rowsByBody = rows.stream().collect(Collectors.groupingBy(Body::of));
+        for (var identical : rowsByBody.values()) {
             var schedule = scheduleOf(identical.getFirst());
             var related = requestsByBody.getOrDefault(Body.of(identical.getFirst()), List.of());
             if (related.size() < MAX_RELATED_REQUESTS) {
@@ -81,7 +80,12 @@ public class ResendFilter {
         return result;
     }
 
-    /** @param events the event of each related request */
+    /**
+     * Decides which of the identical rows become signals, and adds the decisions to the result.
+     *
+     * @param related all recorded requests with this body, including those of the rows, in order of arrival
+     * @param events the event number of each related request. Events are numbered in the order in which they began.
+     */
     private static void decide(
             List<SignalRow> rows, List<RecordedRequest> related, List<Integer> events, Result result) {
         var firstRequests = new ArrayList<RecordedRequest>();
@@ -89,19 +93,49 @@ public class ResendFilter {
         var signalByRequest = new HashMap<RequestKey, SignalArrival>();
         for (int i = 0; i < related.size(); i++) {
             var request = related.get(i);
-            if (events.get(i) == firstRequests.size()) {
+            boolean beginsEvent = events.get(i) == firstRequests.size();
+            if (beginsEvent) {
                 firstRequests.add(request);
             }
             eventByRequest.put(request.key(), events.get(i));
             request.signal().ifPresent(signal -> signalByRequest.put(request.key(), signal));
         }
+        var duplicates = addMissingSignals(rows, firstRequests, signalByRequest);
 
-        // Store the missing signals, if possible for the requests that began an event.
+        // The n-th signal stands for the n-th event, so it must not count as later than that event's first request.
+        var signals = signalByRequest.values().stream()
+                .sorted(Comparator.comparing(SignalArrival::time))
+                .toList();
+        for (int event = 0; event < Math.min(signals.size(), firstRequests.size()); event++) {
+            var signal = signals.get(event);
+            var began = firstRequests.get(event).arrivedAt();
+            if (began.isBefore(signal.time())) {
+                result.earlierArrivals().add(new SignalArrival(signal.id(), began));
+            }
+        }
+
+        for (var row : duplicates) {
+            var ownSignal = signalByRequest.get(keyOf(row));
+            var event = eventByRequest.get(keyOf(row));
+            if (ownSignal != null) {
+                result.duplicates().put(row.id(), ownSignal.id());
+            } else if (event != null) { // It is null only if the database's clock was set back in this transaction.
+                result.duplicates().put(row.id(), signals.get(event).id());
+            }
+        }
+    }
+
+    /**
+     * Adds rows to {@code signalByRequest} until it has a signal for each event, and returns the other rows. Rows that
+     * began an event are preferred.
+     */
+    private static List<SignalRow> addMissingSignals(
+            List<SignalRow> rows, List<RecordedRequest> firstRequests, Map<RequestKey, SignalArrival> signalByRequest) {
         var firstKeys = firstRequests.stream().map(RecordedRequest::key).collect(Collectors.toSet());
+        var candidates = new ArrayList<>(rows);
+        candidates.sort(Comparator.comparingInt(row -> firstKeys.contains(keyOf(row)) ? 0 : 1));
         var duplicates = new ArrayList<SignalRow>();
-        for (var row : rows.stream()
-                .sorted(Comparator.comparing(row -> !firstKeys.contains(keyOf(row))))
-                .toList()) {
+        for (var row : candidates) {
             if (signalByRequest.size() < firstRequests.size() && !signalByRequest.containsKey(keyOf(row))) {
                 signalByRequest.put(
                         keyOf(row), new SignalArrival(row.id(), row.arrivedAt().orElseThrow()));
@@ -109,24 +143,7 @@ public class ResendFilter {
                 duplicates.add(row);
             }
         }
-
-        var signals = signalByRequest.values().stream()
-                .sorted(Comparator.comparing(SignalArrival::time))
-                .toList();
-        for (int event = 0; event < Math.min(signals.size(), firstRequests.size()); event++) {
-            var began = firstRequests.get(event).arrivedAt();
-            if (began.isBefore(signals.get(event).time())) {
-                result.earlierArrivals()
-                        .add(new SignalArrival(signals.get(event).id(), began));
-            }
-        }
-        for (var row : duplicates) {
-            // A request has no event only if the database's clock was set back during this transaction.
-            Optional.ofNullable(signalByRequest.get(keyOf(row)))
-                    .or(() ->
-                            Optional.ofNullable(eventByRequest.get(keyOf(row))).map(signals::get))
-                    .ifPresent(signal -> result.duplicates().put(row.id(), signal.id()));
-        }
+        return duplicates;
     }
 
     private static Resends scheduleOf(SignalRow row) {

@@ -69,7 +69,9 @@ final class ResendMatcher {
      * @param requests in order of arrival
      */
     List<Integer> match(List<Request> requests) {
-        var best = search(requests, false).or(() -> search(requests, true)).orElseThrow();
+        var best = search(requests, /* allowMissing= */ false)
+                .or(() -> search(requests, /* allowMissing= */ true))
+                .orElseThrow();
         var events = new ArrayList<Integer>();
         for (var assignment = best.assignments(); assignment != null; assignment = assignment.previous()) {
             events.add(assignment.event());
@@ -77,6 +79,7 @@ final class ResendMatcher {
         return events.reversed();
     }
 
+    /** @param allowMissing whether to keep groupings in which an expected resend has not arrived on time */
     private Optional<Grouping> search(List<Request> requests, boolean allowMissing) {
         int size = Math.max(1, requests.size());
         int width = Math.clamp(SEARCH_BUDGET / size / size, 1, MAX_BEAM_WIDTH);
@@ -113,9 +116,10 @@ final class ResendMatcher {
         var open = new ArrayList<>(grouping.open());
         open.removeIf(event -> hasEnded(event, now));
         var extended = new ArrayList<Grouping>();
-        for (int i = 0;
-                i < Math.min(open.size(), maxChoices) && now - open.get(i).lastMillis() >= minGapMillis;
-                i++) {
+        for (int i = 0; i < Math.min(open.size(), maxChoices); i++) {
+            if (now - open.get(i).lastMillis() < minGapMillis) {
+                break; // It is too early for a resend of this event, and the following ones are more recent.
+            }
             var remaining = new ArrayList<>(open);
             var event = remaining.remove(i);
             if (!request.confirmed() && event.resends() + 1 < maxResends) {

@@ -23,10 +23,12 @@ public final class KeyText {
 
     /** Returns the value itself if it is short and printable, and otherwise its SHA-256 hash. */
     public static String of(CharSequence value) {
-        return of(chunks -> {
+        return fromChunks(chunks -> {
             for (int start = 0; start < value.length(); ) {
                 int end = Math.min(value.length(), start + CHUNK_LENGTH);
-                end += end < value.length() && Character.isLowSurrogate(value.charAt(end)) ? 1 : 0;
+                if (end < value.length() && Character.isLowSurrogate(value.charAt(end))) {
+                    end++; // Do not split a surrogate pair.
+                }
                 chunks.accept(value.subSequence(start, end).toString());
                 start = end;
             }
@@ -35,26 +37,32 @@ public final class KeyText {
 
     /** Uses the text of a string, and the canonical form of any other value. */
     public static String of(JsonValue value) {
-        return value instanceof JsonValue.JsonString(var text) ? of(text) : of(value::writeTo);
+        return value instanceof JsonValue.JsonString(var text) ? of(text) : fromChunks(value::writeTo);
     }
 
-    /** @param text produces the text in chunks, because a value can be as large as a body */
-    private static String of(Consumer<Consumer<String>> text) {
-        var start = new StringBuilder();
-        var malformed = new AtomicBoolean();
-        text.accept(chunk -> {
-            if (start.length() <= MAX_LENGTH) {
-                start.append(chunk);
+    /** Text that can be read repeatedly. It is passed in chunks, because a value can be as large as a body. */
+    private interface ChunkedText {
+        void forEachChunk(Consumer<String> action);
+    }
+
+    private static String fromChunks(ChunkedText text) {
+        var prefix = new StringBuilder();
+        var hasLoneSurrogate = new AtomicBoolean();
+        text.forEachChunk(chunk -> {
+            if (prefix.length() <= MAX_LENGTH) {
+                prefix.append(chunk);
             }
             if (chunk.codePoints().anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
-                malformed.set(true);
+                hasLoneSurrogate.set(true);
             }
         });
-        if (!malformed.get() && start.length() <= MAX_LENGTH && start.chars().noneMatch(Character::isISOControl)) {
-            return start.toString();
+        if (!hasLoneSurrogate.get()
+                && prefix.length() <= MAX_LENGTH
+                && prefix.chars().noneMatch(Character::isISOControl)) {
+            return prefix.toString();
         }
         var digest = Sha256.newDigest();
-        text.accept(chunk -> digest.update(malformed.get() ? codeUnits(chunk) : chunk.getBytes(UTF_8)));
+        text.forEachChunk(chunk -> digest.update(hasLoneSurrogate.get() ? codeUnits(chunk) : chunk.getBytes(UTF_8)));
         return "sha256:" + HexFormat.of().formatHex(digest.digest());
     }
 

@@ -169,9 +169,12 @@ class ScheduledSignals {
             lastSeenTerm = term;
         }
         if (term.isPresent() && identity.isRegistered()) {
-            entries.stream()
-                    .filter(entry -> timeUntilCheck(entry.schedule()).isZero())
-                    .forEach(entry -> nextChecks.put(entry.schedule(), Deadline.after(fire(entry), ticker.nanos())));
+            for (var entry : entries) {
+                if (timeUntilCheck(entry.schedule()).isZero()) {
+                    var nextCheckDelay = fire(entry);
+                    nextChecks.put(entry.schedule(), Deadline.after(nextCheckDelay, ticker.nanos()));
+                }
+            }
         }
     }
 
@@ -184,32 +187,15 @@ class ScheduledSignals {
     /** Fires the occurrences of a schedule that are due, and returns how long to wait before checking it again. */
     private Duration fire(ScheduleEntry scheduled) {
         try {
-            var result = leadership.runFenced((connection, term) -> fire(connection, term, scheduled));
+            var result = leadership.runFenced((connection, current) -> fire(connection, current, scheduled));
             meters.recordStoreSuccess();
-            return switch (result) {
-                case FencedResult.Committed(var outcome, var term) -> {
-                    var state = outcome.state();
-                    state.previousExpression()
-                            .ifPresent(old -> LOG.warn(LogMessage.of("schedule changed")
-                                    .with("name", scheduled.schedule().name())
-                                    .withQuoted("old", old)
-                                    .withQuoted("new", scheduled.schedule().expression())
-                                    .with("from", state.now())
-                                    .append(": missed runs of the old schedule are skipped")));
-                    reportSkipped(scheduled, outcome.selection());
-                    outcome.selection()
-                            .fired()
-                            .forEach(time -> LOG.debug(LogMessage.of("schedule fired")
-                                    .with("key", occurrenceKey(scheduled, time))
-                                    .with("term", term)));
-                    if (!outcome.selection().fired().isEmpty()) {
-                        wakeup.notifySignalsDue();
-                    }
-                    yield outcome.nextCheckDelay();
-                }
-                case FencedResult.NotLeader<FireResult> _, FencedResult.LostLeadership<FireResult> _ ->
-                    LEADERSHIP_POLL_INTERVAL;
-            };
+            if (!(result instanceof FencedResult.Committed(var outcome, var term))) {
+                return LEADERSHIP_POLL_INTERVAL;
+            }
+            reportChange(scheduled.schedule(), outcome.state());
+            reportSkipped(scheduled, outcome.selection());
+            reportFired(scheduled, outcome.selection().fired(), term);
+            return outcome.nextCheckDelay();
         } catch (FenceException | PoolExhaustedException e) {
             meters.recordStoreFailure(e);
             return RETRY_DELAY;
@@ -220,7 +206,7 @@ class ScheduledSignals {
         var schedule = scheduled.schedule();
         var state = table.read(connection, schedule);
         if (state.firedUntil().isEmpty()) {
-            table.write(connection, schedule, state.now());
+            table.write(connection, schedule, state.now()); // A new or changed schedule starts now.
         }
         var dueTimes = state.firedUntil()
                 .map(until -> schedule.dueTimes(until, state.electedAt(), state.now()))
@@ -254,6 +240,28 @@ class ScheduledSignals {
         return unfinished.isPresent()
                 ? new Selection(dueTimes, List.of(), unfinished)
                 : new Selection(dueTimes.subList(0, dueTimes.size() - 1), List.of(dueTimes.getLast()), unfinished);
+    }
+
+    private static void reportChange(Schedule schedule, ScheduleTable.State state) {
+        if (state.previousExpression().isPresent()) {
+            LOG.warn(LogMessage.of("schedule changed")
+                    .with("name", schedule.name())
+                    .withQuoted("old", state.previousExpression().get())
+                    .withQuoted("new", schedule.expression())
+                    .with("from", state.now())
+                    .append(": missed runs of the old schedule are skipped"));
+        }
+    }
+
+    private void reportFired(ScheduleEntry scheduled, List<Instant> fired, Term term) {
+        for (var time : fired) {
+            LOG.debug(LogMessage.of("schedule fired")
+                    .with("key", occurrenceKey(scheduled, time))
+                    .with("term", term));
+        }
+        if (!fired.isEmpty()) {
+            wakeup.notifySignalsDue();
+        }
     }
 
     private static void reportSkipped(ScheduleEntry scheduled, Selection selection) {

@@ -23,7 +23,9 @@ import java.util.regex.Pattern;
  */
 public final class SignatureVerifier {
 
+    /** Matches epoch seconds, epoch milliseconds, or a time such as {@code 2026-11-30T05:00:00.123Z}. */
     private static final Pattern VALID_TIMESTAMP = Pattern.compile("[0-9]{1,13}|[-0-9]{10}T[:.0-9]{1,30}Z");
+
     private static final Pattern VALID_ID = Pattern.compile("[!-~]{1,255}");
 
     /** Epoch seconds fit in this many digits for the next 3,000 years, so longer timestamps are in milliseconds. */
@@ -99,17 +101,21 @@ public final class SignatureVerifier {
      * @param tolerance the maximum difference between the signature's timestamp and {@code now}, in either direction
      * @return the reason for rejecting the request, or empty if it is valid
      */
-    public Optional<String> verify(RequestValues request, byte[] body, Instant now, Duration tolerance) {
+    public Optional<String> findError(RequestValues request, byte[] body, Instant now, Duration tolerance) {
         var envelope = readEnvelope(request);
-        return check(envelope, now, tolerance).or(() -> verifySignature(envelope, request, body));
+        var error = findEnvelopeError(envelope, now, tolerance);
+        if (error.isEmpty() && !hasValidSignature(envelope, request, body)) {
+            return Optional.of(SignatureErrors.invalidSignature(format));
+        }
+        return error;
     }
 
     /**
-     * Performs the checks of {@link #verify} that do not need the raw body: the required values must be present, the
+     * Performs the checks of {@link #findError} that do not need the raw body: the required values must be present, the
      * number of signatures must be within the limit, and the timestamp must be within the tolerance.
      */
-    public Optional<String> checkPreconditions(RequestValues request, Instant now, Duration tolerance) {
-        return check(readEnvelope(request), now, tolerance);
+    public Optional<String> findPreconditionError(RequestValues request, Instant now, Duration tolerance) {
+        return findEnvelopeError(readEnvelope(request), now, tolerance);
     }
 
     /** The signatures of a request and the values that accompany them. A malformed value is empty. */
@@ -122,7 +128,7 @@ public final class SignatureVerifier {
                 split(request.atFirstPresent(format.locations())));
     }
 
-    private Optional<String> check(Envelope envelope, Instant now, Duration tolerance) {
+    private Optional<String> findEnvelopeError(Envelope envelope, Instant now, Duration tolerance) {
         if (envelope.signatures().size() > maxSignatures) {
             return Optional.of(SignatureErrors.tooManySignatures(format, maxSignatures));
         }
@@ -143,14 +149,12 @@ public final class SignatureVerifier {
         });
     }
 
-    private Optional<String> verifySignature(Envelope envelope, RequestValues request, byte[] body) {
-        // Without form fields, the signature would not cover the body at all.
+    private boolean hasValidSignature(Envelope envelope, RequestValues request, byte[] body) {
         if (signsForm && request.form().fields().isEmpty()) {
-            return Optional.of(SignatureErrors.invalidSignature(format));
+            return false; // Without form fields, the signature would not cover the body at all.
         }
-        return isSigned(envelope, request, body, false) || (allowsAnyPort && isSigned(envelope, request, body, true))
-                ? Optional.empty()
-                : Optional.of(SignatureErrors.invalidSignature(format));
+        return isSigned(envelope, request, body, /* withPort= */ false)
+                || (allowsAnyPort && isSigned(envelope, request, body, /* withPort= */ true));
     }
 
     private boolean isSigned(Envelope envelope, RequestValues request, byte[] body, boolean withPort) {

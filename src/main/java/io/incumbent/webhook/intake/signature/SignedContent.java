@@ -24,7 +24,9 @@ public record SignedContent(String template, List<Part> parts) {
         /** The webhook URL, which the provider may have signed with or without the port. */
         record UrlWithAnyPort(String withPort, String withoutPort) implements Part {
 
-            private static final Pattern ORIGIN = Pattern.compile("(?i)^(http(s?)://[^/]*?)(:[0-9]+)?(?=/|$)");
+            /** Matches the start of a URL, such as {@code https://example.com:8443}. */
+            private static final Pattern ORIGIN =
+                    Pattern.compile("(?i)^(?<base>http(?<tls>s?)://[^/]*?)(?<port>:[0-9]+)?(?=/|$)");
 
             static UrlWithAnyPort of(String url) {
                 var origin = ORIGIN.matcher(url);
@@ -32,9 +34,9 @@ public record SignedContent(String template, List<Part> parts) {
                     return new UrlWithAnyPort(url, url);
                 }
                 var path = url.substring(origin.end());
-                var port = Objects.requireNonNullElse(
-                        origin.group(3), origin.group(2).isEmpty() ? ":80" : ":443");
-                return new UrlWithAnyPort(origin.group(1) + port + path, origin.group(1) + path);
+                var defaultPort = origin.group("tls").isEmpty() ? ":80" : ":443";
+                var port = Objects.requireNonNullElse(origin.group("port"), defaultPort);
+                return new UrlWithAnyPort(origin.group("base") + port + path, origin.group("base") + path);
             }
         }
 

@@ -3,11 +3,9 @@ package io.incumbent.webhook.intake.source;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.json.JsonPruner;
@@ -37,11 +35,7 @@ public final class BodySecret {
     /** The SHA-256 hash of each secret. Equal-length hashes prevent timing leaks. */
     private final List<byte[]> acceptedHashes;
 
-    /** The symbol table and per-thread buffers are disabled, so that requests cannot leave data in memory. */
-    private final JsonFactory factory = new JsonFactoryBuilder()
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .recyclerPool(JsonRecyclerPools.nonRecyclingPool())
+    private final JsonFactory factory = StrictJsonReader.factoryBuilder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNumberLength(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
@@ -67,9 +61,8 @@ public final class BodySecret {
     public Optional<SignalBody> verifyAndRedact(SignalBody body) {
         try (var parser = parserFor(body)) {
             var redaction = new Redaction(parser, body.bytes());
-            return parser.nextToken() != null && redaction.visit(0) && parser.nextToken() == null
-                    ? Optional.of(redaction.result())
-                    : Optional.empty();
+            boolean verified = parser.nextToken() != null && redaction.visit(0) && parser.nextToken() == null;
+            return verified ? Optional.of(redaction.result()) : Optional.empty();
         } catch (IOException | JsonSyntaxException _) {
             return Optional.empty();
         }
@@ -174,11 +167,15 @@ public final class BodySecret {
 
         private void advanceTo(long charOffset) {
             while (charPosition < charOffset) {
-                // In UTF-8, the leading one bits give the length of a sequence. Four bytes are a surrogate pair.
-                int length = Math.max(1, Integer.numberOfLeadingZeros(~(body[bytePosition] << 24)));
+                int length = utf8SequenceLength(body[bytePosition]);
                 bytePosition += length;
-                charPosition += length == 4 ? 2 : 1;
+                charPosition += length == 4 ? 2 : 1; // Four bytes are a surrogate pair.
             }
+        }
+
+        /** The length of a sequence is the number of leading one bits in its first byte, which has none in ASCII. */
+        private static int utf8SequenceLength(byte firstByte) {
+            return Math.max(1, Integer.numberOfLeadingZeros(~(firstByte << 24)));
         }
 
         SignalBody result() {

@@ -36,9 +36,11 @@ public record EventId(List<List<Location>> alternatives) {
     public Optional<String> find(RequestValues request) {
         for (var locations : alternatives) {
             var values = new ArrayList<String>();
-            locations.forEach(location -> valueAt(location, request)
-                    .filter(value -> !hasPlaceholder(value))
-                    .ifPresent(values::add));
+            for (var location : locations) {
+                valueAt(location, request)
+                        .filter(value -> !hasPlaceholder(value))
+                        .ifPresent(values::add);
+            }
             if (values.size() == locations.size()) {
                 return Optional.of(String.join(" ", values));
             }

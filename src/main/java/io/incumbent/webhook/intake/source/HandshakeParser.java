@@ -56,14 +56,17 @@ record HandshakeParser(SourceSettings settings, String prefix, Optional<AuthMeth
         return new Handshake(method, conditions, authenticated, reply.parse());
     }
 
+    /** Parses a condition of the form {@code location} or {@code location=value}. */
     private Condition parseCondition(Method method, String text) {
-        var parts = text.split("=", 2);
-        var location = parseLocation(prefix + "conditions", parts[0], method);
-        if (parts.length == 1) {
-            return new Condition.Present(location);
+        int equalsSign = text.indexOf('=');
+        if (equalsSign < 0) {
+            return new Condition.Present(parseLocation(prefix + "conditions", text, method));
         }
-        var expected = (parts[1].equals(VERIFY_TOKEN) ? verifyToken() : parts[1]).strip();
-        if (expected.isEmpty() || (parts[1].contains(VERIFY_TOKEN) && !parts[1].equals(VERIFY_TOKEN))) {
+        var location = parseLocation(prefix + "conditions", text.substring(0, equalsSign), method);
+        var value = text.substring(equalsSign + 1);
+        boolean isVerifyToken = value.equals(VERIFY_TOKEN);
+        var expected = (isVerifyToken ? verifyToken() : value).strip();
+        if (expected.isEmpty() || (!isVerifyToken && value.contains(VERIFY_TOKEN))) {
             throw settings.invalid(
                     prefix + "conditions",
                     "contains '" + text + "', but the equals sign must be followed by either a value or " + VERIFY_TOKEN

@@ -56,8 +56,9 @@ public final class ProviderTable {
         }
         var rows = new HashMap<String, Map<String, String>>();
         for (var key : properties.stringPropertyNames()) {
-            var parts = key.split("\\.", 2);
-            rows.computeIfAbsent(parts[0], _ -> new HashMap<>()).put(parts[1], properties.getProperty(key));
+            int dot = key.indexOf('.');
+            var scheme = key.substring(0, dot);
+            rows.computeIfAbsent(scheme, _ -> new HashMap<>()).put(key.substring(dot + 1), properties.getProperty(key));
         }
         return rows;
     }

@@ -25,8 +25,13 @@ import java.util.regex.Pattern;
 record ReplyParser(SourceSettings settings, String prefix, BiFunction<String, String, Part> placeholders) {
 
     private static final String CONTENT_TYPE = "Content-Type";
+
+    /** Matches a placeholder such as <code>{/challenge}</code> or <code>{?token}</code>, but not a JSON object. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([A-Za-z?/][^{}\"]*)}");
+
+    /** Matches the start of a JSON object or array, but not a placeholder. */
     private static final Pattern JSON_START = Pattern.compile("\\s*(\\{\\s*[\"}]|\\[\\s*[\"{\\]])");
+
     private static final Pattern HEADER = Pattern.compile("(" + Location.HEADER_NAME + "): *([ -~]*)");
     private static final Set<String> FRAMING_HEADERS = Set.of("connection", "content-length", "transfer-encoding");
 

@@ -53,21 +53,20 @@ final class SourceParser {
     }
 
     private void rejectUnusedTargetSettings() {
-        if (config.url().isPresent()) {
-            return;
+        if (config.url().isEmpty()) {
+            rejectTargetSetting("authorization", config.authorization().isPresent());
+            rejectTargetSetting("delivery-secrets", config.deliverySecrets().isPresent());
+            rejectTargetSetting("max-in-flight", config.maxInFlight().isPresent());
+            rejectTargetSetting("rate", config.rate().isPresent());
         }
-        var targetSettings = List.of(
-                Map.entry("authorization", config.authorization().isPresent()),
-                Map.entry("delivery-secrets", config.deliverySecrets().isPresent()),
-                Map.entry("max-in-flight", config.maxInFlight().isPresent()),
-                Map.entry("rate", config.rate().isPresent()));
-        for (var setting : targetSettings) {
-            if (setting.getValue()) {
-                throw settings.invalid(
-                        setting.getKey(),
-                        "has no effect, because it applies only to a dedicated delivery target. Set "
-                                + settings.key("url") + ", or remove the setting.");
-            }
+    }
+
+    private void rejectTargetSetting(String name, boolean isSet) {
+        if (isSet) {
+            throw settings.invalid(
+                    name,
+                    "has no effect, because it applies only to a dedicated delivery target. Set " + settings.key("url")
+                            + ", or remove the setting.");
         }
     }
 
@@ -87,9 +86,9 @@ final class SourceParser {
 
     private RetryBehavior parseRetryBehavior(boolean hasEventId) {
         // What a provider guarantees about its own ID does not apply to an ID that the user has chosen.
-        boolean bodyMayDiffer = hasEventId
-                && (settings.isConfigured("retries-may-differ") || !settings.isConfigured("id"))
-                && settings.flag("retries-may-differ").orElse(false);
+        boolean flagApplies = settings.isConfigured("retries-may-differ") || !settings.isConfigured("id");
+        boolean bodyMayDiffer =
+                hasEventId && flagApplies && settings.flag("retries-may-differ").orElse(false);
         settings.rejectUnread("the source has no event ID. Set id, or remove the setting.", "retries-may-differ");
 
         var window = settings.duration("body-window");

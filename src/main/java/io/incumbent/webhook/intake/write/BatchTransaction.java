@@ -10,10 +10,13 @@ import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +47,7 @@ class BatchTransaction {
     /**
      * Returns the outcome for each row, in the same order.
      *
-     * @param batch if one row is from the outage buffer, all are, and they have the same source
+     * @param batch either has no rows from the outage buffer, or only such rows of a single source
      * @param term the term that fences the transaction, or empty if it is not fenced
      */
     List<Stored> store(Connection connection, List<SignalRow> batch, Optional<Term> term) throws SQLException {
@@ -53,50 +56,65 @@ class BatchTransaction {
         }
         var reading = clock.read(connection);
         var rows = batch.stream().map(row -> row.onClock(reading::timeAt)).toList();
-        var delay = Duration.ZERO;
-        var ordered = firstOrderedArrival(rows);
-        if (ordered.isPresent()) {
-            order.lock(connection, rows.getFirst().signal().source());
-            delay = recovery.forBatch(ordered.get().nanos(), reading.uptime());
-        }
-
+        var delay = lockOrderAndGetDelay(connection, rows, reading.uptime());
         var filtered = resends.apply(connection, rows);
-        var toInsert = rows.stream()
-                .filter(row -> !filtered.duplicates().containsKey(row.id()))
-                .toList();
-        var inserted = insert.store(connection, toInsert, term).iterator();
-        var outcomes = new ArrayList<Stored>();
-        var arrivals = new ArrayList<>(filtered.earlierArrivals());
-        for (var row : rows) {
-            var original = filtered.duplicates().get(row.id());
-            var outcome = original == null ? inserted.next() : new Stored.Resent(original);
-            if (outcome instanceof Stored.SameBody(var id)) {
-                row.arrivedAt().ifPresent(time -> arrivals.add(new SignalArrival(id, time)));
-            }
-            outcomes.add(outcome);
-        }
+        var outcomes = insertExceptResends(connection, rows, filtered.duplicates(), term);
 
+        // A duplicate can have arrived before the request that stored its signal.
+        var arrivals = new ArrayList<>(filtered.earlierArrivals());
+        for (int i = 0; i < rows.size(); i++) {
+            if (outcomes.get(i) instanceof Stored.SameBody(var id)) {
+                rows.get(i).arrivedAt().ifPresent(time -> arrivals.add(new SignalArrival(id, time)));
+            }
+        }
         order.backdate(connection, arrivals);
+
         if (delay.isPositive()) {
             if (SignalRow.areLarge(batch)) {
                 BodyTransfer.finish(connection);
             }
-            var times = Stream.concat(
-                    arrivals.stream().map(SignalArrival::time), rows.stream().flatMap(row -> row.arrivedAt().stream()));
-            order.delayAndReorder(
-                    connection,
-                    rows,
-                    delay,
-                    times.min(Comparator.naturalOrder()).orElseThrow());
+            order.delayAndReorder(connection, rows, delay, earliestArrival(rows, arrivals));
         }
         return outcomes;
     }
 
-    private static Optional<SignalRow.Arrival> firstOrderedArrival(List<SignalRow> rows) {
-        return rows.stream()
+    /**
+     * If the batch has buffered signals with an ordering key, locks the order of their source and returns how long they
+     * must wait for the buffers of other instances. Otherwise, returns zero.
+     */
+    private Duration lockOrderAndGetDelay(Connection connection, List<SignalRow> rows, Duration serverUptime)
+            throws SQLException {
+        var firstOrdered = rows.stream()
                 .filter(row -> row.signal().orderingKey().isPresent())
                 .flatMap(row -> row.arrival().stream())
                 .filter(SignalRow.Arrival::buffered)
                 .findFirst();
+        if (firstOrdered.isEmpty()) {
+            return Duration.ZERO;
+        }
+        order.lock(connection, rows.getFirst().signal().source());
+        return recovery.forBatch(firstOrdered.get().nanos(), serverUptime);
+    }
+
+    /** @param originals maps the row ID of each resend to the ID of its signal */
+    private List<Stored> insertExceptResends(
+            Connection connection, List<SignalRow> rows, Map<UUID, UUID> originals, Optional<Term> term)
+            throws SQLException {
+        var toInsert =
+                rows.stream().filter(row -> !originals.containsKey(row.id())).toList();
+        var inserted = insert.store(connection, toInsert, term).iterator();
+        var outcomes = new ArrayList<Stored>();
+        for (var row : rows) {
+            var original = originals.get(row.id());
+            outcomes.add(original == null ? inserted.next() : new Stored.Resent(original));
+        }
+        return outcomes;
+    }
+
+    private static Instant earliestArrival(List<SignalRow> rows, List<SignalArrival> backdated) {
+        var rowTimes = rows.stream().flatMap(row -> row.arrivedAt().stream());
+        return Stream.concat(backdated.stream().map(SignalArrival::time), rowTimes)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 }

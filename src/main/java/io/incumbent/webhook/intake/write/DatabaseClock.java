@@ -52,8 +52,9 @@ class DatabaseClock {
         for (int queries = 1; ; queries++) {
             var previous = origin.get();
             var reading = query(connection);
-            if (queries == MAX_QUERIES
-                    || Duration.between(previous, reading.origin()).abs().compareTo(PRECISION) < 0) {
+            boolean unchanged =
+                    Duration.between(previous, reading.origin()).abs().compareTo(PRECISION) < 0;
+            if (unchanged || queries == MAX_QUERIES) {
                 return reading;
             }
         }
@@ -67,6 +68,7 @@ class DatabaseClock {
                 row -> new Sample(
                         Sql.optionalInstant(row, "now").orElseThrow(),
                         Sql.optionalInstant(row, "started").orElseThrow()));
+        // The server read its clock at some time between the request and the response.
         var earliest = sample.now().minusNanos(ticker.nanos());
         var latest = sample.now().minusNanos(sentNanos);
         return new Reading(

@@ -1,5 +1,7 @@
 package io.incumbent.webhook.intake.write;
 
+import static java.util.Objects.requireNonNull;
+
 import io.incumbent.election.FencedStatement;
 import io.incumbent.election.Term;
 import io.incumbent.platform.config.InstanceIdentity;
@@ -127,13 +129,12 @@ public class IdempotentInsert {
         if (variants.isEmpty()) {
             return;
         }
-        insertOrFind(connection, variants, term)
-                .forEach((id, outcome) -> outcomes.merge(
-                        id,
-                        outcome,
-                        (earlier, current) -> current instanceof Stored.Inserted
-                                ? new Stored.InsertedVariant(id, earlier.id())
-                                : current));
+        for (var variant : insertOrFind(connection, variants, term).entrySet()) {
+            var id = variant.getKey();
+            var earlierId = requireNonNull(outcomes.get(id)).id();
+            boolean inserted = variant.getValue() instanceof Stored.Inserted;
+            outcomes.put(id, inserted ? new Stored.InsertedVariant(id, earlierId) : variant.getValue());
+        }
     }
 
     /** Inserts each row or finds the signal that has its key, and returns the outcomes by row ID. */
@@ -148,7 +149,7 @@ public class IdempotentInsert {
                         SQLSTATE_SERIALIZATION_FAILURE);
             }
             var uses = bodyKeys.findAndLock(connection, remaining);
-            buildInsert(remaining, uses, false)
+            buildInsert(remaining, uses, /* preferGenericPlan= */ false)
                     .run(connection, term)
                     .forEach(row -> outcomes.put(row.id(), new Stored.Inserted(row.id())));
             outcomes.putAll(findExisting(connection, excludeIds(remaining, outcomes.keySet()), uses));
@@ -168,7 +169,7 @@ public class IdempotentInsert {
      * @param batch rows that {@linkplain SignalRow#allowsPlainInsert allow a plain insert}
      */
     FencedStatement<NewRow> insertNewStatement(List<SignalRow> batch) {
-        return buildInsert(batch, Map.of(), true);
+        return buildInsert(batch, Map.of(), /* preferGenericPlan= */ true);
     }
 
     private FencedStatement<NewRow> buildInsert(List<SignalRow> rows, Map<UUID, Use> uses, boolean preferGenericPlan) {
@@ -199,7 +200,8 @@ public class IdempotentInsert {
                 term -> {
                     var bound = insert.with("term", term.map(Term::number));
                     if (SignalRow.areLarge(rows)) {
-                        // The idle timeout runs until the first message is complete, so that must be the short Parse.
+                        // PostgreSQL's idle timeout keeps running until it has received a complete message. An uncached
+                        // statement starts with a short Parse message instead of the Bind message with the bodies.
                         return bound.uncached();
                     }
                     // Without ordering keys and body keys, the insert scans no table, so one plan suits all batches.

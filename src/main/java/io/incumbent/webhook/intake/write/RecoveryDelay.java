@@ -57,16 +57,19 @@ public class RecoveryDelay {
         if (Deadline.after(SLOW_WRITE, arrivalNanos).hasPassed(ticker.nanos())) {
             recordOutage(Duration.ZERO);
         }
-        recordOutage(serverUptime);
-        electionStatus
-                .get()
-                .filter(status -> status.lastError().isPresent())
-                .ifPresent(status -> recordOutage(
-                        status.reachable() ? Duration.between(status.since(), clock.instant()) : Duration.ZERO));
+        recordOutage(serverUptime); // A restart of the server is an outage too.
+        var status = electionStatus.get().orElse(null);
+        if (status != null && status.lastError().isPresent()) {
+            recordOutage(status.reachable() ? Duration.between(status.since(), clock.instant()) : Duration.ZERO);
+        }
         return end.remaining(ticker.nanos());
     }
 
-    /** @param sinceRecovery negative if a wall clock was set back */
+    /**
+     * Extends the delay if the outage ended recently.
+     *
+     * @param sinceRecovery the time since the outage ended, which is negative if a wall clock was set back
+     */
     private synchronized void recordOutage(Duration sinceRecovery) {
         if (!sinceRecovery.isNegative() && sinceRecovery.compareTo(DELAY) < 0) {
             end = end.later(Deadline.after(DELAY.minus(sinceRecovery), ticker.nanos()));

@@ -15,8 +15,8 @@ import io.incumbent.platform.database.sql.TransactionLimits;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeMeters;
 import io.incumbent.webhook.intake.IntakeResult;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.IntakeResult.RejectReason;
-import io.incumbent.webhook.intake.InvalidRequest;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.SignalsConfig.StandbyPolicy;
 import io.incumbent.webhook.intake.row.SignalRow;
@@ -104,9 +104,7 @@ public class SignalWriter {
     private boolean store(List<PendingSignal> batch) {
         var remaining = batch;
         try {
-            if (leadership.term().isPresent()
-                    && !SignalRow.areLarge(rows(batch))
-                    && batch.stream().allMatch(pending -> pending.row().allowsPlainInsert())) {
+            if (leadership.term().isPresent() && allowsPlainInsert(batch)) {
                 remaining = insertNew(batch);
             }
             if (!remaining.isEmpty()) {
@@ -116,6 +114,11 @@ public class SignalWriter {
         } catch (FenceException | PoolExhaustedException | SQLException e) {
             return handleFailure(remaining, e);
         }
+    }
+
+    private static boolean allowsPlainInsert(List<PendingSignal> batch) {
+        return !SignalRow.areLarge(rows(batch))
+                && batch.stream().allMatch(pending -> pending.row().allowsPlainInsert());
     }
 
     /** Inserts the new signals and completes their requests, and returns the signals that were not inserted. */
@@ -132,11 +135,11 @@ public class SignalWriter {
         }
 
         var remaining = new ArrayList<PendingSignal>();
+        boolean allInserted = inserted.size() == batch.size();
         for (var pending : batch) {
-            if (inserted.size() == batch.size()
-                    || inserted.stream()
-                            .anyMatch(row -> row.id().equals(pending.row().id()))) {
-                complete(pending, new Stored.Inserted(pending.row().id()), Optional.of(term));
+            var id = pending.row().id();
+            if (allInserted || inserted.stream().anyMatch(row -> row.id().equals(id))) {
+                complete(pending, new Stored.Inserted(id), Optional.of(term));
             } else {
                 remaining.add(pending);
             }
@@ -164,16 +167,7 @@ public class SignalWriter {
                     term = Optional.of(currentTerm);
                 }
                 case FencedResult.NotLeader<List<Stored>> _, FencedResult.LostLeadership<List<Stored>> _ -> {
-                    boolean storesAll =
-                            signalsConfig.standbyPolicy() == StandbyPolicy.RETRY && leadership.isHandingOver();
-                    storable = new ArrayList<>();
-                    for (var pending : batch) {
-                        if (storesAll || pending.row().signal().standbyMayStore()) {
-                            storable.add(pending);
-                        } else {
-                            pending.completion().complete(new IntakeResult.Rejected(RejectReason.LOST_LEADERSHIP));
-                        }
-                    }
+                    storable = rejectSignalsThatNeedLeader(batch);
                     var rows = rows(storable);
                     if (!rows.isEmpty()) {
                         stored = connections.withConnection(connection -> storeUnfenced(connection, rows));
@@ -189,6 +183,20 @@ public class SignalWriter {
         for (int i = 0; i < storable.size(); i++) {
             complete(storable.get(i), stored.get(i), term);
         }
+    }
+
+    /** Rejects the signals that only the leader may store, and returns the others. */
+    private List<PendingSignal> rejectSignalsThatNeedLeader(List<PendingSignal> batch) {
+        boolean storesAll = signalsConfig.standbyPolicy() == StandbyPolicy.RETRY && leadership.isHandingOver();
+        var storable = new ArrayList<PendingSignal>();
+        for (var pending : batch) {
+            if (storesAll || pending.row().signal().standbyMayStore()) {
+                storable.add(pending);
+            } else {
+                pending.completion().complete(new IntakeResult.Rejected(RejectReason.LOST_LEADERSHIP));
+            }
+        }
+        return storable;
     }
 
     private FencedWork<List<Stored>> fencedStore(List<SignalRow> rows) {
@@ -215,7 +223,11 @@ public class SignalWriter {
         return stored;
     }
 
-    /** Handles a failed write. Usually nothing was stored, but the outcome of a commit can be unknown. */
+    /**
+     * Handles a failed write. Usually nothing was stored, but the outcome of a commit can be unknown.
+     *
+     * @return false if the database was unavailable
+     */
     private boolean handleFailure(List<PendingSignal> batch, Exception error) {
         var cause = error instanceof FenceException ? error.getCause() : error;
         if (cause instanceof SQLException sqlException

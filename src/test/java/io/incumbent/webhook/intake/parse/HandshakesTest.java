@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
-import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.source.Reply;
 import io.incumbent.webhook.intake.source.Source;
 import io.quarkus.runtime.configuration.ConfigurationException;

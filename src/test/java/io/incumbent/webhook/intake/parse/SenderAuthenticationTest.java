@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.platform.auth.StandardWebhooks;
 import io.incumbent.webhook.intake.IntakeRequest;
-import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.webhook.intake.IntakeRequest;
-import io.incumbent.webhook.intake.InvalidRequest;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.signal.SignalBody;
 import java.util.HashMap;
 import java.util.HexFormat;

@@ -52,7 +52,7 @@ class SignatureVerifierTest {
                 "webhook-id", List.of("1"), "webhook-timestamp", List.of("0"), "webhook-signature", signatureHeaders);
         var request = new RequestValues(
                 name -> headers.getOrDefault(name, List.of()), _ -> List.of(), Optional.empty(), FormData.EMPTY);
-        return verifier.verify(request, new byte[0], Instant.EPOCH, Duration.ofMinutes(5))
+        return verifier.findError(request, new byte[0], Instant.EPOCH, Duration.ofMinutes(5))
                 .orElseThrow();
     }
 }
