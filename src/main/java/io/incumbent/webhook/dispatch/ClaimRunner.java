@@ -8,6 +8,7 @@ import io.incumbent.webhook.dispatch.queue.ClaimRequest;
 import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
+import io.incumbent.webhook.dispatch.queue.QueueMaintenance;
 import io.incumbent.webhook.dispatch.queue.SourceSelection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,7 +16,10 @@ import java.util.ArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Runs the claims that the {@link ClaimSchedule} has planned, starts their deliveries, and reports back to it. */
+/**
+ * Runs the claims that the {@link ClaimSchedule} has planned, starts their deliveries, and reports back to it. After a
+ * claim, it also runs {@link QueueMaintenance} if that is due.
+ */
 final class ClaimRunner {
 
     private final ClaimStore claims;
@@ -25,8 +29,9 @@ final class ClaimRunner {
     private final Duration lease;
     private final ClaimSchedule schedule;
     private final ClaimsInProgress inProgress;
-    private final MaintenanceRunner maintenance;
+    private final QueueMaintenance maintenance;
     private final OutageLog outages;
+    private final OutageLog maintenanceOutages;
     private final Ticker ticker;
     private final Executor threads;
     private final Runnable onScheduleChanged;
@@ -38,7 +43,7 @@ final class ClaimRunner {
             Duration lease,
             ClaimSchedule schedule,
             ClaimsInProgress inProgress,
-            MaintenanceRunner maintenance,
+            QueueMaintenance maintenance,
             OutageLogs outageLogs,
             Ticker ticker,
             Executor threads,
@@ -52,6 +57,7 @@ final class ClaimRunner {
         this.inProgress = inProgress;
         this.maintenance = maintenance;
         this.outages = outageLogs.create("claiming signals");
+        this.maintenanceOutages = outageLogs.create("queue maintenance");
         this.ticker = ticker;
         this.threads = threads;
         this.onScheduleChanged = onScheduleChanged;
@@ -73,18 +79,17 @@ final class ClaimRunner {
             outages.recordSuccess();
             switch (result) {
                 case ClaimResult.Claimed(var signals, var hasMore, var _) -> {
-                    int retries = (int)
-                            signals.stream().filter(signal -> !signal.isFresh()).count();
-                    schedule.recordSuccess(plan, signals.size(), retries);
+                    schedule.recordSuccess(plan, signals.size(), ClaimedSignal.countRetries(signals));
                     if (hasMore) {
                         schedule.wake();
                     }
-                    maintenance.startOrSchedule(signals.size() == plan.request().max());
+                    boolean underLoad = signals.size() == plan.request().max();
+                    startOrScheduleMaintenance(underLoad);
                 }
                 case ClaimResult.Busy(var retry) -> {
                     schedule.recordSuccess(plan, 0, 0);
                     var _ = retry.thenRun(this::claimAgain);
-                    maintenance.startOrSchedule(false);
+                    startOrScheduleMaintenance(/* underLoad= */ false);
                 }
                 case ClaimResult.NotLeader _ -> schedule.recordSkipped(plan, ticker.nanos());
             }
@@ -98,11 +103,11 @@ final class ClaimRunner {
         }
     }
 
-    /** Offers the request to the sources whose turn it is, and then offers the rest to all sources. */
+    /** Claims from the sources that {@link SourceRotation} prefers, if any, and fills up the claim from all sources. */
     private ClaimResult claimAndDeliver(ClaimRequest request) throws SQLException {
         var delivered = new ArrayList<ClaimedSignal>();
         var turn = rotation.nextTurn(ticker.nanos());
-        if (turn.isPresent() && startDeliveries(request.withSources(turn.get())) instanceof ClaimResult.Claimed first) {
+        if (turn.isPresent() && claimOnce(request.withSources(turn.get())) instanceof ClaimResult.Claimed first) {
             rotation.recordTurn(first.signals(), request.max());
             if (first.signals().size() == request.max()) {
                 return first;
@@ -111,7 +116,7 @@ final class ClaimRunner {
         }
 
         var rest = request.minus(delivered);
-        var result = startDeliveries(rest);
+        var result = claimOnce(rest);
         if (result instanceof ClaimResult.Claimed(var signals, var hasMore, var requestedAt)) {
             rotation.recordClaim(signals, rest.max());
             delivered.addAll(signals);
@@ -120,7 +125,8 @@ final class ClaimRunner {
         return result;
     }
 
-    private ClaimResult startDeliveries(ClaimRequest request) throws SQLException {
+    /** Claims signals and starts their deliveries. */
+    private ClaimResult claimOnce(ClaimRequest request) throws SQLException {
         var result = claims.claim(owner.get(), request, lease);
         if (result instanceof ClaimResult.Claimed(var signals, var _, var requestedAt)) {
             var deadline = Deadline.after(lease, requestedAt);
@@ -132,5 +138,33 @@ final class ClaimRunner {
     private void claimAgain() {
         schedule.wake();
         onScheduleChanged.run();
+    }
+
+    /**
+     * Runs queue maintenance if it is due. Otherwise, if the queue is not under load, schedules a claim for the time at
+     * which maintenance becomes due.
+     */
+    private void startOrScheduleMaintenance(boolean underLoad) {
+        var delay = maintenance.tryReserveRun(underLoad);
+        if (delay.isZero()) {
+            threads.execute(this::runMaintenance);
+        } else if (!underLoad) {
+            schedule.wakeAfter(delay, ticker.nanos());
+        }
+    }
+
+    private void runMaintenance() {
+        try {
+            var result = maintenance.run();
+            if (result.unblocked() > 0) {
+                schedule.wake();
+            }
+            result.nextDue().ifPresent(due -> schedule.wakeAfter(due, ticker.nanos()));
+            maintenanceOutages.recordSuccess();
+        } catch (SQLException | RuntimeException | Error e) {
+            maintenanceOutages.recordFailure(e);
+        } finally {
+            onScheduleChanged.run();
+        }
     }
 }

@@ -27,8 +27,8 @@ final class ClaimSchedule {
     private static final Duration LINGER = Duration.ofMillis(20);
 
     /**
-     * The same for a claim of a quarter to half of the full size. It lets a fast target free more slots, but does not
-     * leave many slots of a slower target idle. The value was tuned with {@code make bench NAME=delivery}.
+     * Replaces {@link #LINGER} for a claim of a quarter to half of the full size. It lets a fast target free more
+     * slots, but does not leave many slots of a slower target idle. Tuned with {@code make bench NAME=delivery}.
      */
     private static final Duration SHORT_LINGER = Duration.ofMillis(3);
 
@@ -38,7 +38,9 @@ final class ClaimSchedule {
     private final int parallelClaims;
     private final Backoff backoff;
 
+    /** Counts the hints that signals may be due. A claim that is not full handles those that preceded it. */
     private long wakeups;
+
     private long handledWakeups;
     private boolean lastClaimFull;
     private int activeClaims;
@@ -114,10 +116,8 @@ final class ClaimSchedule {
         int max = Math.min(batchSize, capacity.total() - reservedSlots);
         int retries = availableRetrySlots(capacity);
         boolean hasCapacity = max > 0 && lingerDeadline(max).hasPassed(now);
-        if (!hasCapacity
-                || activeClaims >= (lastClaimFull ? parallelClaims : 1)
-                || !backoffDeadline.hasPassed(now)
-                || !shouldClaim(retries, now)) {
+        boolean mayStart = activeClaims < (lastClaimFull ? parallelClaims : 1) && backoffDeadline.hasPassed(now);
+        if (!hasCapacity || !mayStart || !shouldClaim(retries, now)) {
             return Optional.empty();
         }
 
@@ -128,8 +128,8 @@ final class ClaimSchedule {
         nextPoll = Deadline.after(pollInterval, now);
         lastClaimNanos = now;
 
-        int share = Math.clamp(
-                capacity.retryShare() - reservedRetries, 0, Math.min(ClaimRequest.randomlyRoundedHalf(max), retries));
+        int maxShare = Math.min(ClaimRequest.randomlyRoundedHalf(max), retries);
+        int share = Math.clamp(capacity.retryShare() - reservedRetries, 0, maxShare);
         var request = capacity.probing() ? probeRequest(max, retries) : new ClaimRequest(max, retries, share, false);
         activeClaims++;
         reservedSlots += request.max();

@@ -34,8 +34,6 @@ final class DeliveryTask implements DeliveryHandler.SendPermission {
     private volatile boolean isClaimLost;
 
     /**
-     * Creates a task for a signal that has just been claimed.
-     *
      * @param deadline when the claim expires, measured from before the claim statement was sent
      * @param canSendInTerm whether this instance is currently allowed to act under the claim's term
      */

@@ -6,19 +6,12 @@ import io.incumbent.webhook.dispatch.queue.DispatchConfig.Workers;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Decides whether this instance may claim and send signals, based on its leadership and the worker mode. */
-final class DispatchEligibility {
-
-    private final Leadership leadership;
-    private final Workers workers;
-    private final BooleanSupplier ready;
-
-    /** @param ready whether the database is usable, this instance has registered in it, and its work is ready */
-    DispatchEligibility(Leadership leadership, Workers workers, BooleanSupplier ready) {
-        this.leadership = leadership;
-        this.workers = workers;
-        this.ready = ready;
-    }
+/**
+ * Decides whether this instance may claim and send signals, based on its leadership and the worker mode.
+ *
+ * @param ready whether the database is usable, this instance has registered in it, and its work is ready
+ */
+record DispatchEligibility(Leadership leadership, Workers workers, BooleanSupplier ready) {
 
     boolean canClaim() {
         return ready.getAsBoolean()

@@ -65,7 +65,6 @@ public class DispatchService {
     private final Ticker ticker;
     private final Loops loops;
     private final LocalWakeup wakeup;
-    private final String group;
     private final ConnectionPool connections;
     private final ChannelListener listener;
     private final Executor threads = DatabaseCalls.newExecutor();
@@ -128,7 +127,6 @@ public class DispatchService {
         this.ticker = ticker;
         this.loops = loops;
         this.wakeup = wakeup;
-        this.group = identity.group();
         this.connections = connections;
         this.listener = listener;
     }
@@ -197,6 +195,7 @@ public class DispatchService {
     }
 
     private RunningComponents startDispatchers() {
+        var group = identity.group();
         var dispatchers = routes.stream().map(this::createDispatcher).toList();
         Runnable wakeDispatchers = () -> dispatchers.forEach(Dispatcher::wake);
         var notifier = new QueueNotifier(connections, threads, loops);

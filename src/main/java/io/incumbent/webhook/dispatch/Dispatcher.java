@@ -59,8 +59,6 @@ final class Dispatcher {
     private Deadline drainDeadline = new Deadline(0);
 
     /**
-     * Creates a dispatcher for one delivery target.
-     *
      * @param sources the sources whose signals the dispatcher claims
      * @param owner supplies the instance ID, which is recorded as the owner of each claim. The ID no longer changes
      *     once {@code eligibility} allows claims.
@@ -87,8 +85,6 @@ final class Dispatcher {
         this.schedule = createSchedule(config, ticker.nanos());
         this.inProgress = new ClaimsInProgress(
                 claims, handler, eligibility, lease, schedule, outageLogs, ticker, threads, loops, this::onEvent);
-        var maintenanceRunner =
-                new MaintenanceRunner(maintenance, schedule, outageLogs, ticker, threads, this::onEvent);
         this.claimRunner = new ClaimRunner(
                 claims,
                 sources,
@@ -96,7 +92,7 @@ final class Dispatcher {
                 lease,
                 schedule,
                 inProgress,
-                maintenanceRunner,
+                maintenance,
                 outageLogs,
                 ticker,
                 threads,
@@ -189,7 +185,8 @@ final class Dispatcher {
             }
             try {
                 long now = ticker.nanos();
-                // Without claims, an iteration visits every delivery, so the loop handles many events at once.
+                // While claiming is not allowed, an iteration visits every delivery. That is too slow to do for each
+                // event, so it is left to the dispatcher's thread, which handles many events at once.
                 if (!mayClaim() || runIteration(now).compareTo(nextIteration.remaining(now)) < 0) {
                     loop.wake();
                 }
@@ -210,7 +207,7 @@ final class Dispatcher {
 
         schedule.planClaims(this::freeCapacity, now).forEach(claimRunner::start);
         if (schedule.activeClaims() == 0) {
-            // Otherwise, another iteration follows when a claim ends.
+            // If a claim is active, the completions can wait for the iteration that runs when it ends.
             inProgress.orderedCompletions().reportWithoutClaim();
         }
         return min(timeUntilClaim(freeCapacity(), now), untilExtension);

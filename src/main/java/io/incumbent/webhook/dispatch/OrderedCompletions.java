@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * Holds the successful deliveries of signals with an ordering key for the next claim, which records them as
- * {@link Completions}. Whatever no claim records goes to the {@link OutcomeReporter}.
+ * {@link Completions}. Completions that no claim records go to the {@link OutcomeReporter}.
  */
 final class OrderedCompletions {
 

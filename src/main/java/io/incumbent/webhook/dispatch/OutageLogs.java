@@ -6,17 +6,14 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.OutageLog;
 import java.util.function.Function;
 
-/** Creates an {@link OutageLog} for each database operation of a dispatcher. */
-final class OutageLogs {
+/**
+ * Creates an {@link OutageLog} for each database operation of a dispatcher.
+ *
+ * @param describeError describes a database error in one line, without secrets
+ */
+record OutageLogs(Function<Throwable, LogMessage> describeError) {
 
     private static final Log LOG = Log.ofPackage(OutageLogs.class);
-
-    private final Function<Throwable, LogMessage> describeError;
-
-    /** @param describeError describes a database error in one line, without secrets */
-    OutageLogs(Function<Throwable, LogMessage> describeError) {
-        this.describeError = describeError;
-    }
 
     OutageLog create(String operation) {
         return new OutageLog(

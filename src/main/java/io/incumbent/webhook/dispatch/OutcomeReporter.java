@@ -48,8 +48,6 @@ final class OutcomeReporter {
     private record Report(DeliveryTask task, Outcome outcome) {}
 
     /**
-     * Creates a reporter.
-     *
      * @param onTaskFinished called once a task's outcome has been recorded or discarded
      * @param onBatchFinished called after {@code onTaskFinished} has been called for all tasks of a batch
      */

@@ -7,23 +7,14 @@ import java.util.function.BooleanSupplier;
  * Wakes the dispatchers when another instance has stored signals. It is active only while this instance is allowed to
  * claim.
  */
-final class QueueSubscriber implements ChannelListener.Subscriber {
+record QueueSubscriber(String group, BooleanSupplier canClaim, Runnable wakeDispatchers)
+        implements ChannelListener.Subscriber {
 
     /**
      * The notification channel. Channels are database-wide, so the payload contains the election group. If another
      * schema uses the same group name, the only effect is an unnecessary claim.
      */
     static final String CHANNEL = "incumbent_signals";
-
-    private final String group;
-    private final BooleanSupplier canClaim;
-    private final Runnable wakeDispatchers;
-
-    QueueSubscriber(String group, BooleanSupplier canClaim, Runnable wakeDispatchers) {
-        this.group = group;
-        this.canClaim = canClaim;
-        this.wakeDispatchers = wakeDispatchers;
-    }
 
     @Override
     public boolean isActive() {

@@ -59,7 +59,7 @@ final class AuditTrail {
         return id;
     }
 
-    /** Makes other bulk operations wait before they begin, and finds the one that has the command's key. */
+    /** Keeps other bulk operations from beginning, and returns the ID of the one with the same idempotency key. */
     Optional<Long> lockAndFindByKey(Connection connection, String action, QueueCommand command) throws SQLException {
         LOCK_BEGINNINGS.with("group_name", group).execute(connection);
         return SELECT_BY_KEY

@@ -37,7 +37,7 @@ final class BulkReplay {
         var result = connections.withConnection(connection -> {
             connection.setAutoCommit(false);
             var batch = cursor.isPresent()
-                    ? requeue(connection, filter, cursor.get(), false, command)
+                    ? requeue(connection, filter, cursor.get(), /* continued= */ false, command)
                     : begin(connection, filter, name.orElseGet(filter::describe), command);
             connection.commit();
             return batch;
@@ -50,7 +50,12 @@ final class BulkReplay {
             throws SQLException {
         var repeated = audit.lockAndFindByKey(connection, ACTION, command);
         if (repeated.isPresent()) {
-            return requeue(connection, filter, new BatchCursor(repeated.get(), SignalScan.START), false, command);
+            return requeue(
+                    connection,
+                    filter,
+                    new BatchCursor(repeated.get(), SignalScan.START),
+                    /* continued= */ false,
+                    command);
         }
         var interrupted = audit.findInterruptedReplay(connection, name, filter.source());
         long id = interrupted.isPresent()
@@ -60,6 +65,11 @@ final class BulkReplay {
         return requeue(connection, filter, new BatchCursor(id, SignalScan.START), interrupted.isPresent(), command);
     }
 
+    /**
+     * Requeues the batch at the cursor. Returns empty if the cursor does not belong to a replay.
+     *
+     * @param continued whether this is the first step of a command that continues an interrupted replay
+     */
     private Optional<Batch> requeue(
             Connection connection, SignalFilter filter, BatchCursor cursor, boolean continued, QueueCommand command)
             throws SQLException {
@@ -71,6 +81,7 @@ final class BulkReplay {
         if (entry.finished()) {
             return Optional.of(Batch.alreadyFinished(entry.signalCount()));
         }
+        // Use the ranges that the replay began with. A range of completion times ends when the replay began.
         var completed = entry.completed().after().isPresent()
                 ? entry.completed().endingBy(entry.startedAt())
                 : entry.completed();
@@ -88,12 +99,11 @@ final class BulkReplay {
         // therefore not repeat the command.
         boolean finished = cursor.after().equals(SignalScan.END);
         audit.recordProgress(connection, entry.id(), count, finished);
+        var next = new BatchCursor(entry.id(), page.next().orElse(SignalScan.END));
         return Optional.of(new Batch(
                 count,
                 entry.signalCount() + count,
-                finished
-                        ? Optional.empty()
-                        : Optional.of(new BatchCursor(entry.id(), page.next().orElse(SignalScan.END))),
+                finished ? Optional.empty() : Optional.of(next),
                 continued ? Optional.of(entry.startedAt()) : Optional.empty()));
     }
 }

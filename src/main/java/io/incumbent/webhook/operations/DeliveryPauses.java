@@ -41,11 +41,12 @@ final class DeliveryPauses {
 
     Optional<PauseState> resume(Optional<String> source, QueueCommand command) throws SQLException {
         var delete = DELETE_PAUSES.with("group_name", identity.group()).with("source", source);
-        Optional<PauseState> state = connections.withConnection(connection -> source.isPresent()
-                        && pauses(connection).stream()
-                                .anyMatch(pause -> pause.source().isEmpty())
-                ? Optional.empty()
-                : Optional.of(apply(connection, delete, "queue-resume", source, command)));
+        Optional<PauseState> state = connections.withConnection(connection -> {
+            if (source.isPresent() && areAllSourcesPaused(connection)) {
+                return Optional.empty();
+            }
+            return Optional.of(apply(connection, delete, "queue-resume", source, command));
+        });
         wakeup.notifySignalsDue();
         return state;
     }
@@ -62,6 +63,10 @@ final class DeliveryPauses {
                 SELECT_OLDER_INSTANCES.with("group_name", identity.group()).query(connection, row -> row.getString(1)));
         connection.commit();
         return state;
+    }
+
+    private boolean areAllSourcesPaused(Connection connection) throws SQLException {
+        return pauses(connection).stream().anyMatch(pause -> pause.source().isEmpty());
     }
 
     private List<DeliveryPause> pauses(Connection connection) throws SQLException {

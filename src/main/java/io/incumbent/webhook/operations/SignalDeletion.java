@@ -52,7 +52,7 @@ final class SignalDeletion {
                         .orElse(DeleteResult.NOT_FOUND);
             }
             long id = audit.add(connection, ACTION, Optional.empty(), Optional.of("id=" + signal), command);
-            audit.recordProgress(connection, id, 1, true);
+            audit.recordProgress(connection, id, 1, /* finished= */ true);
             connection.commit();
             return DeleteResult.DELETED;
         });

@@ -11,14 +11,16 @@ import java.util.Optional;
  */
 public record TimeRange(Optional<Instant> after, Optional<Instant> before) {
 
-    public static final TimeRange ALWAYS = new TimeRange(Optional.empty(), Optional.empty());
-
     public TimeRange {
-        after = after.map(start -> before.filter(start::isAfter).orElse(start)); // PostgreSQL rejects reversed bounds.
+        after = after.map(start -> earlier(start, before)); // PostgreSQL rejects reversed bounds.
     }
 
     /** Returns the part of this range before the given time. */
     TimeRange endingBy(Instant end) {
-        return new TimeRange(after, Optional.of(before.filter(end::isAfter).orElse(end)));
+        return new TimeRange(after, Optional.of(earlier(end, before)));
+    }
+
+    private static Instant earlier(Instant time, Optional<Instant> bound) {
+        return bound.isPresent() && bound.get().isBefore(time) ? bound.get() : time;
     }
 }

@@ -25,7 +25,7 @@ public record EmbeddedJson(SignalBody body) implements JsonSerializable {
 
     @Override
     public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
-        json.writeRawValue("");
+        json.writeRawValue(""); // Writes the separator that precedes a value, which writeRaw omits.
         var decoder = UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);
         var bytes = ByteBuffer.wrap(body.bytes());
         var chunk = CharBuffer.allocate(CHUNK_LENGTH);

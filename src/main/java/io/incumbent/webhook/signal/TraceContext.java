@@ -19,7 +19,8 @@ public record TraceContext(String traceparent, Optional<String> tracestate) {
     public static final String TRACESTATE = "tracestate";
 
     /**
-     * Matches a valid traceparent header. Versions above 00 may have additional fields after a dash, which are
+     * Matches a traceparent header: the version, trace ID, parent ID and flags in hexadecimal, separated by dashes. The
+     * version must not be ff, and the IDs must not be zero. Versions above 00 may have additional fields, which are
      * forwarded unchanged. This pattern limits their length, although the specification does not.
      */
     private static final Pattern VALID_TRACEPARENT = Pattern.compile(

@@ -1,6 +1,5 @@
 package io.incumbent.webhook.operations;
 
-import static io.incumbent.webhook.operations.TimeRange.ALWAYS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,6 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
 class QueueOperationsTest {
+
+    private static final TimeRange ALWAYS = new TimeRange(Optional.empty(), Optional.empty());
 
     private static final QueueCommand COMMAND = new QueueCommand("tester", Optional.of("bad release"));
     private static final Optional<String> SHOP = Optional.of("shop");

@@ -52,7 +52,7 @@ public final class TestDelivery {
                         .collect(toMap(entry -> "incumbent.delivery." + entry.getKey(), Map.Entry::getValue)));
         return new HttpDelivery(
                 "orders",
-                Target.of(url, maxInFlight, config, DeliveryTimeouts.NONE, Tags.empty()),
+                Target.of(url, maxInFlight, config, new DeliveryTimeouts(Map.of(), Map.of()), Tags.empty()),
                 config,
                 new RetrySchedule(config),
                 _ -> CompletableFuture.completedStage(true),

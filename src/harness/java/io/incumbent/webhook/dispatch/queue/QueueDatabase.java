@@ -76,13 +76,14 @@ public final class QueueDatabase implements AutoCloseable {
             DispatchConfig.Workers workers,
             ClaimStore claims,
             QueueMaintenance maintenance,
+            LowWaterMarks marks,
             SimpleMeterRegistry meters) {
         public String name() {
             return fenced.identity().instance();
         }
 
         public Worker withClaimStore(ClaimStore otherClaims) {
-            return new Worker(fenced, leadership, workers, otherClaims, maintenance, meters);
+            return new Worker(fenced, leadership, workers, otherClaims, maintenance, marks, meters);
         }
     }
 
@@ -139,19 +140,14 @@ public final class QueueDatabase implements AutoCloseable {
                 Map.of("incumbent.dispatch.workers", workers.name().toLowerCase(Locale.ROOT)));
         var meters = new SimpleMeterRegistry();
         var maintenance = new QueueMaintenance(connections, fenced.identity(), System::nanoTime);
-        var claims = new PostgresClaimStore(
-                leadership,
-                connections,
-                fenced.identity(),
-                config,
-                new ClaimStatement(config),
-                new LowWaterMarks(connections, fenced.identity(), new OldestSnapshot(meters, ticker), ticker),
-                new ClaimMemory(claimMemoryBytes),
-                maintenance,
-                expiry,
-                new ClaimMeters(meters, new DeadSignals(meters, System::nanoTime), System::nanoTime),
-                System::nanoTime);
-        return new Worker(fenced, leadership, workers, claims, maintenance, meters);
+        var marks = new LowWaterMarks(connections, fenced.identity(), new OldestSnapshot(meters, ticker), ticker);
+        var claimMeters = new ClaimMeters(meters, new DeadSignals(meters, System::nanoTime), System::nanoTime);
+        var transactions = new ClaimTransactions(
+                leadership, connections, fenced.identity(), config, new ClaimStatement(config), marks, claimMeters);
+        var limited =
+                new MemoryLimitedClaims(transactions, new ClaimMemory(claimMemoryBytes), expiry, System::nanoTime);
+        var claims = new PostgresClaimStore(transactions, limited, maintenance, System::nanoTime);
+        return new Worker(fenced, leadership, workers, claims, maintenance, marks, meters);
     }
 
     public ManualRetry manualRetry(Worker worker) {

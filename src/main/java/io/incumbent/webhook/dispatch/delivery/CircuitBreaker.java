@@ -1,5 +1,6 @@
 package io.incumbent.webhook.dispatch.delivery;
 
+import io.incumbent.platform.time.Backoff;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -148,7 +149,7 @@ final class CircuitBreaker {
     }
 
     private long delayBoundNanos(int openCount) {
-        return (long) Math.min((double) maxDelay.toNanos(), initialDelay.toNanos() * Math.pow(2, openCount - 1));
+        return Backoff.doubled(initialDelay, openCount - 1, maxDelay).toNanos();
     }
 
     /**

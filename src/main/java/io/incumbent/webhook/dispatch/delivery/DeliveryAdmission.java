@@ -60,15 +60,14 @@ final class DeliveryAdmission {
     private long openedAt;
 
     /**
-     * Creates the admission control for one target.
-     *
      * @param maxInFlight the maximum number of concurrent deliveries, at least 1. If it is 1, retries may use that
      *     slot.
      * @param targetName the name of the target in log messages
      */
     DeliveryAdmission(int maxInFlight, TargetLimits limits, TenantHolds tenantHolds, String targetName, Ticker ticker) {
         this.maxInFlight = maxInFlight;
-        this.maxRetriesInFlight = Math.max(1, maxInFlight - Math.max(1, maxInFlight / 4));
+        int slotsForFreshSignals = Math.max(1, maxInFlight / 4);
+        this.maxRetriesInFlight = Math.max(1, maxInFlight - slotsForFreshSignals);
         this.limits = limits;
         this.tenantHolds = tenantHolds;
         this.targetName = targetName;
@@ -180,7 +179,8 @@ final class DeliveryAdmission {
         long now = ticker.nanos();
         int total = limits.availablePermits(maxInFlight - inFlight, now);
         int retries = Math.min(total, limits.availableRetryPermits(maxRetriesInFlight - retriesInFlight, now));
-        int share = limits.isProbing() ? 0 : Math.clamp(Math.max(1, maxInFlight / 2) - retriesInFlight, 0, retries);
+        int halfOfSlots = Math.max(1, maxInFlight / 2);
+        int share = limits.isProbing() ? 0 : Math.clamp(halfOfSlots - retriesInFlight, 0, retries);
         return new Capacity(total, retries, share, limits.isProbing());
     }
 

@@ -72,10 +72,13 @@ record DeliveryHeaders(
 
     /** Returns the content type. Unconfigured sources accept only JSON, so their declared content type is ignored. */
     private static String contentType(ClaimedSignal signal) {
-        return signal.headers()
-                .flatMap(_ -> signal.contentType())
+        boolean sourceConfigured = signal.headers().isPresent();
+        if (!sourceConfigured) {
+            return "application/json";
+        }
+        return signal.contentType()
                 .filter(DeliveryHeaders::isPrintableAscii)
-                .orElse(signal.json() || signal.headers().isEmpty() ? "application/json" : "application/octet-stream");
+                .orElse(signal.json() ? "application/json" : "application/octet-stream");
     }
 
     private static void putIfPrintable(Map<String, String> headers, String name, String value) {

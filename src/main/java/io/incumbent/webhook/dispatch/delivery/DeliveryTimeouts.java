@@ -18,9 +18,6 @@ import java.util.Optional;
  */
 public record DeliveryTimeouts(Map<String, Duration> bySource, Map<String, String> sourcesBySchedule) {
 
-    /** Uses the default timeout for all signals. */
-    public static final DeliveryTimeouts NONE = new DeliveryTimeouts(Map.of(), Map.of());
-
     /** The timeout for scheduled jobs. It is long because a job that is still running must not be started again. */
     private static final Duration MAX_JOB_DURATION = Duration.ofDays(1);
 

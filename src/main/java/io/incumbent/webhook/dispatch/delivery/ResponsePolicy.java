@@ -95,8 +95,8 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
      */
     Verdict verdict(SendResult result) {
         return switch (result) {
-            case SendResult.NoResponse _ -> new Verdict.Failing(false);
-            case SendResult.NotConnected _ -> new Verdict.Failing(true);
+            case SendResult.NoResponse _ -> new Verdict.Failing(/* unreachable= */ false);
+            case SendResult.NotConnected _ -> new Verdict.Failing(/* unreachable= */ true);
             case SendResult.NotPermitted _ -> new Verdict.Inconclusive();
             case Response response -> verdict(response);
         };
@@ -113,8 +113,11 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
         }
         return switch (HttpStatusClass.valueOf(status)) {
             case SUCCESS -> new Verdict.Healthy();
-            case CLIENT_ERROR -> status == TOO_MANY_REQUESTS ? new Verdict.Failing(false) : new Verdict.Inconclusive();
-            default -> new Verdict.Failing(false);
+            case CLIENT_ERROR ->
+                status == TOO_MANY_REQUESTS
+                        ? new Verdict.Failing(/* unreachable= */ false)
+                        : new Verdict.Inconclusive();
+            default -> new Verdict.Failing(/* unreachable= */ false);
         };
     }
 
@@ -127,11 +130,12 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
     /** Parses a number of seconds or an HTTP date. Returns zero for anything else. */
     private Duration parseRetryAfter(String value) {
         try {
-            return value.matches("\\d+")
-                    ? Duration.ofSeconds(Long.parseLong(value))
-                    : parseDate(value)
-                            .map(date -> Duration.between(clock.instant(), date))
-                            .orElse(Duration.ZERO);
+            if (value.matches("\\d+")) {
+                return Duration.ofSeconds(Long.parseLong(value));
+            }
+            return parseDate(value)
+                    .map(date -> Duration.between(clock.instant(), date))
+                    .orElse(Duration.ZERO);
         } catch (NumberFormatException _) {
             return Duration.ZERO;
         }

@@ -65,8 +65,6 @@ final class TargetLimits {
     private Optional<Deadline> successWindowEnd = Optional.empty();
 
     /**
-     * Creates the limits for one target.
-     *
      * @param throttleThreshold how many different signals in a row must be throttled before all deliveries are paused
      * @param perSecond the maximum number of requests per second, or empty for no limit
      */
@@ -172,7 +170,12 @@ final class TargetLimits {
      * @return the resulting change, which is {@link BreakerChange#OPENED} only if the breaker was previously closed
      */
     BreakerChange recordFailure(Permit permit, boolean unreachable, long now) {
-        if (!isCurrent(permit) || !breaker(permit.fresh()).recordFailure(unreachable || !succeededRecently(now), now)) {
+        if (!isCurrent(permit)) {
+            return BreakerChange.NONE;
+        }
+        boolean canOpen = unreachable || !succeededRecently(now);
+        boolean opened = breaker(permit.fresh()).recordFailure(canOpen, now);
+        if (!opened) {
             return BreakerChange.NONE;
         }
         if (!permit.fresh()) {
@@ -191,7 +194,9 @@ final class TargetLimits {
         var limits = permit.fresh() ? overallLimits : retryLimits;
         recordInconclusive(permit, now);
         limits.rate().recordThrottled(now);
-        return limits.hold().recordThrottled(retryAfter, !succeededRecently(now), now) && permit.fresh();
+        boolean canHold = !succeededRecently(now);
+        boolean holdStarted = limits.hold().recordThrottled(retryAfter, canHold, now);
+        return holdStarted && permit.fresh();
     }
 
     boolean isBreakerClosed() {

@@ -35,7 +35,8 @@ final class ThrottleHold {
     boolean recordThrottled(Duration retryAfter, boolean canHold, long now) {
         boolean onHold = remaining(now).isPositive();
         consecutiveThrottles = Math.min(consecutiveThrottles + 1, threshold);
-        if (!onHold && !(canHold && consecutiveThrottles == threshold)) {
+        boolean startsHold = canHold && consecutiveThrottles == threshold;
+        if (!onHold && !startsHold) {
             return false;
         }
         holdDeadline = Deadline.after(retryAfter.compareTo(MAX_HOLD) < 0 ? retryAfter : MAX_HOLD, now);

@@ -29,12 +29,12 @@ record ClaimHandles(List<ClaimHandle> list) {
         return Sql.column(list, UUID[]::new, ClaimHandle::signal);
     }
 
-    Object owners() {
-        return Sql.column(list, String[]::new, ClaimHandle::owner);
-    }
-
-    Object attempts() {
-        return Sql.column(list, Integer[]::new, ClaimHandle::attempt);
+    SqlStatement bindTo(SqlStatement statement, String group) {
+        return statement
+                .with("group_name", group)
+                .with("signals", signals())
+                .with("owners", Sql.column(list, String[]::new, ClaimHandle::owner))
+                .with("attempts", Sql.column(list, Integer[]::new, ClaimHandle::attempt));
     }
 
     /** Returns the handle that a result row refers to by its ordinal {@code n}. */

@@ -55,8 +55,7 @@ public record ClaimRequest(
 
     /** Returns the part of this request that remains after the given signals were claimed for it. */
     public ClaimRequest minus(List<ClaimedSignal> claimed) {
-        int claimedRetries =
-                (int) claimed.stream().filter(signal -> !signal.isFresh()).count();
+        int claimedRetries = ClaimedSignal.countRetries(claimed);
         int remaining = max - claimed.size();
         int remainingRetries = Math.clamp(retries - claimedRetries, 0, remaining);
         int remainingShare = Math.clamp(retryShare - claimedRetries, 0, remainingRetries);

@@ -13,6 +13,7 @@ import io.incumbent.webhook.dispatch.queue.ClaimStatement.Claimed;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.Extension;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.Settlement;
 import io.incumbent.webhook.signal.SignalBody;
+import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,8 @@ import java.util.stream.Collectors;
  * outcomes except completion are fenced writes. If all instances process signals, the writes are not fenced and rely on
  * row locks.
  */
-final class ClaimTransactions {
+@Singleton
+class ClaimTransactions {
 
     private static final String FILE = "webhook/claimed_signals.sql";
     private static final SqlStatement SELECT_HELD_CLAIMS = SqlStatement.load(FILE, "select_held_claims");
@@ -87,7 +89,8 @@ final class ClaimTransactions {
             var sources = paused.removeFrom(request.sources());
             var completions = request.completions();
             if (!completions.areRecorded() && marks.markFor(sources).isPresent()) {
-                // The signals that they unblock can be below the mark, which must be lowered before the claim.
+                // A completion can unblock a signal that was due before the low-water mark. Record the completions
+                // separately, so that the mark is lowered before the claim reads it.
                 settle(completions.unrecorded());
                 completions.markRecorded();
             }
@@ -108,6 +111,7 @@ final class ClaimTransactions {
                 });
                 return result;
             }
+            // Nothing was claimed, because the pauses have changed. Repeat the claim with the current ones.
             paused = changedPauses.get();
             lastSeenPauses = paused;
         }
@@ -144,7 +148,7 @@ final class ClaimTransactions {
             if (!SqlStates.isLockTimeout(e)) {
                 throw e;
             }
-            return runRetryingConflicts(claim);
+            return runRetryingConflicts(claim); // A row is locked. The caller records the completions later.
         }
     }
 
@@ -228,8 +232,8 @@ final class ClaimTransactions {
     /** Extends one claim, waiting for its row lock if necessary. Returns whether the claim is still held. */
     boolean extend(ClaimHandle claim, Duration lease) throws SQLException {
         var handles = ClaimHandles.of(Set.of(claim));
-        var extended = connections.withConnection(connection ->
-                handles.query(connection, withHandles(EXTEND, handles).with("lease_ms", lease)));
+        var extended = connections.withConnection(connection -> handles.query(
+                connection, handles.bindTo(EXTEND, identity.group()).with("lease_ms", lease)));
         return !extended.isEmpty();
     }
 
@@ -241,23 +245,12 @@ final class ClaimTransactions {
         return connections.withConnection(connection -> {
             var handles = ClaimHandles.of(claims);
             var extended = handles.query(
-                    connection, withHandles(EXTEND_UNLOCKED, handles).with("lease_ms", lease));
+                    connection,
+                    handles.bindTo(EXTEND_UNLOCKED, identity.group()).with("lease_ms", lease));
             var others = handles.filter(handle -> !extended.contains(handle));
             var lost = new HashSet<>(others.list());
-            lost.removeAll(others.query(connection, withHandles(SELECT_HELD_CLAIMS, others)));
+            lost.removeAll(others.query(connection, others.bindTo(SELECT_HELD_CLAIMS, identity.group())));
             return new Extension(extended, lost);
         });
-    }
-
-    private SqlStatement withHandles(SqlStatement statement, ClaimHandles handles) {
-        return statement
-                .with("group_name", identity.group())
-                .with("signals", handles.signals())
-                .with("owners", handles.owners())
-                .with("attempts", handles.attempts());
-    }
-
-    LowWaterMarks marks() {
-        return marks;
     }
 }

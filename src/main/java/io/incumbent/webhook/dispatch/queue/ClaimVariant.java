@@ -10,11 +10,14 @@ import java.util.regex.Pattern;
 /**
  * One form of the statement in {@code claim.sql}, which explains why it varies. Each form is parsed only once.
  *
- * @param limit an upper bound on the rows of each kind
+ * @param limit an upper bound on the number of fresh signals, and on the number of retries
+ * @param sources the number of source names in the request
  */
 record ClaimVariant(Set<Option> options, boolean newestFirst, int limit, int sources) {
 
     private static final String TEMPLATE = SqlStatement.source("webhook/claim.sql", "claim");
+
+    /** Matches a line that ends with a comment such as {@code -- if ONE_SCAN}, which names an {@link Option}. */
     private static final Pattern OPTIONAL_LINE = Pattern.compile("(?m)^.* -- if (\\w+)\\R");
 
     /** Pull workers choose the limit and the number of sources, so the cache must be bounded. */

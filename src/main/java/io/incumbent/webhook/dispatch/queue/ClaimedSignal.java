@@ -6,6 +6,7 @@ import io.incumbent.webhook.signal.StoredHeaders;
 import io.incumbent.webhook.signal.TraceContext;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -54,6 +55,10 @@ public record ClaimedSignal(
                 age.plus(readTime),
                 retryAge.plus(readTime),
                 term);
+    }
+
+    public static int countRetries(List<ClaimedSignal> signals) {
+        return (int) signals.stream().filter(signal -> !signal.isFresh()).count();
     }
 
     /** Returns whether this is the signal's first attempt. */

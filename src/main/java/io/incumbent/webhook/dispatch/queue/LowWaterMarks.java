@@ -64,8 +64,13 @@ class LowWaterMarks {
     private final Ticker ticker;
     private final Map<SourceSelection, TrackedMark> marks = new HashMap<>();
     private Deadline nextSnapshotCheck;
+
+    /** Estimates the number of dead index entries, because each claimed signal leaves some behind. */
     private long claimedDuringSnapshot;
+
     private boolean refreshing;
+
+    /** The earliest time passed to {@link #lowerTo} since the refresh began. The new mark must not be later. */
     private Instant pendingMarkCap = Instant.MAX;
 
     LowWaterMarks(ConnectionPool connections, InstanceIdentity identity, OldestSnapshot snapshot, Ticker ticker) {
@@ -98,13 +103,12 @@ class LowWaterMarks {
         }
 
         var current = Optional.ofNullable(marks.get(sources));
-        boolean refreshDue = marksNeeded
-                ? current.map(tracked -> tracked.nextAdvance().hasPassed(now)).orElse(true)
-                : (signals > 0 || snapshotAge.isPositive()) && nextSnapshotCheck.hasPassed(now);
+        boolean advanceDue = current.isEmpty() || current.get().nextAdvance().hasPassed(now);
+        boolean snapshotCheckDue = (signals > 0 || snapshotAge.isPositive()) && nextSnapshotCheck.hasPassed(now);
+        boolean refreshDue = marksNeeded ? advanceDue : snapshotCheckDue;
         if (!refreshDue || refreshing) {
             return;
         }
-
         long lagMillis = lagMillis(snapshotAge);
         var start = current.filter(tracked -> !tracked.nextFullScan().hasPassed(now));
         ConnectionPool.Work<Optional<TrackedMark>> findMark =

@@ -46,9 +46,9 @@ final class OutcomeStatement {
             Consumer<Instant> onDue) {
         var handles = ClaimHandles.of(outcomes.keySet());
         var details = Sql.column(handles.list().stream().map(outcomes::get).toList(), String[]::new, Outcome::detail);
-        return withHandles(COMPLETE, group, handles)
+        return handles.bindTo(COMPLETE, group)
                 .with("details", details)
-                .then(withHandles(UNBLOCK_AFTER_COMPLETED, group, handles))
+                .then(handles.bindTo(UNBLOCK_AFTER_COMPLETED, group))
                 .withGenericPlan()
                 .onEachRow(row -> {
                     onSettled.accept(handles.handleForRow(row));
@@ -75,7 +75,7 @@ final class OutcomeStatement {
         var handles = ClaimHandles.of(outcomes.keySet());
         var ordered = handles.list().stream().map(outcomes::get).toList();
         var finishedKeys = new TreeSet<>(comparing(OrderingKey::source).thenComparing(OrderingKey::name));
-        var settled = new HashSet<>(withHandles(SETTLE, group, handles)
+        var settled = new HashSet<>(handles.bindTo(SETTLE, group)
                 .with("term", term.map(Term::number))
                 .with("instance", identity.instance())
                 .with("outcomes", Sql.column(ordered, String[]::new, Outcome::code))
@@ -87,19 +87,12 @@ final class OutcomeStatement {
             unblockNext(connection, group, List.copyOf(finishedKeys), onDue);
         }
 
+        // An earlier call may have recorded an outcome, and then lost the response.
         var unmatched = handles.filter(handle -> !settled.contains(handle));
         var codes = Sql.column(unmatched.list().stream().map(outcomes::get).toList(), String[]::new, Outcome::code);
         settled.addAll(unmatched.query(
-                connection, withHandles(ALREADY_SETTLED, group, unmatched).with("outcomes", codes)));
+                connection, unmatched.bindTo(ALREADY_SETTLED, group).with("outcomes", codes)));
         return settled;
-    }
-
-    private static SqlStatement withHandles(SqlStatement statement, String group, ClaimHandles handles) {
-        return statement
-                .with("group_name", group)
-                .with("signals", handles.signals())
-                .with("owners", handles.owners())
-                .with("attempts", handles.attempts());
     }
 
     private static void unblockNext(

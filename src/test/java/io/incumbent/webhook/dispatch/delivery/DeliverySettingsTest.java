@@ -123,7 +123,7 @@ class DeliverySettingsTest {
     }
 
     private static Target target(String url) {
-        return Target.of(URI.create(url), 4, config(Map.of()), DeliveryTimeouts.NONE, Tags.empty());
+        return Target.of(URI.create(url), 4, config(Map.of()), new DeliveryTimeouts(Map.of(), Map.of()), Tags.empty());
     }
 
     private static void assertRejected(Map<String, String> settings, String... expectedFragments) {

@@ -103,7 +103,7 @@ class FailureLogTest {
         var config = DeliverySettingsTest.config(Map.of());
         return new HttpDelivery(
                 "orders",
-                Target.of(url, 4, config, DeliveryTimeouts.NONE, Tags.empty()),
+                Target.of(url, 4, config, new DeliveryTimeouts(Map.of(), Map.of()), Tags.empty()),
                 config,
                 new RetrySchedule(config),
                 _ -> CompletableFuture.completedStage(true),

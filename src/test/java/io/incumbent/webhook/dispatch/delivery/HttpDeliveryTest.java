@@ -522,7 +522,7 @@ class HttpDeliveryTest {
         var config = DeliverySettingsTest.config(values);
         return new HttpDelivery(
                 "orders",
-                Target.of(url, maxInFlight, config, DeliveryTimeouts.NONE, Tags.empty()),
+                Target.of(url, maxInFlight, config, new DeliveryTimeouts(Map.of(), Map.of()), Tags.empty()),
                 config,
                 new RetrySchedule(config),
                 term -> {

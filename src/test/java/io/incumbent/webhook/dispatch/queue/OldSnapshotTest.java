@@ -212,7 +212,7 @@ class OldSnapshotTest {
     }
 
     private LowWaterMarks marks() {
-        return ((PostgresClaimStore) worker.claims()).marks();
+        return worker.marks();
     }
 
     private long countIndexEntriesRead(SourceSelection sources, Optional<Mark> mark) throws SQLException {

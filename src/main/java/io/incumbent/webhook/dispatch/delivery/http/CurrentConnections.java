@@ -78,7 +78,7 @@ final class CurrentConnections {
     /** Obtains a connection for one request. If there is none, the future fails with an {@link IOException}. */
     Future<PendingRequest> open() {
         var deadline = Deadline.after(connectTimeout, ticker.nanos());
-        var cached = current.filter(pool -> !pool.deadline().hasPassed(ticker.nanos()));
+        var cached = unexpiredPool();
         if (cached.isEmpty()) {
             return openAfterLookup(deadline);
         }
@@ -88,10 +88,13 @@ final class CurrentConnections {
                         deadline.hasPassed(ticker.nanos()) ? Future.failedFuture(failure) : openAfterLookup(deadline));
     }
 
+    private Optional<Pool> unexpiredPool() {
+        return current.filter(pool -> !pool.deadline().hasPassed(ticker.nanos()));
+    }
+
     private Future<PendingRequest> open(Connections connections, Deadline deadline) {
         return connections.open(deadline).andThen(result -> {
-            if (result.failed()
-                    && current.filter(pool -> pool.connections() == connections).isPresent()) {
+            if (result.failed() && current.isPresent() && current.get().connections() == connections) {
                 retireCurrent();
             }
         });
@@ -100,8 +103,7 @@ final class CurrentConnections {
     private Future<PendingRequest> openAfterLookup(Deadline deadline) {
         return lookUp(deadline).compose(lookup -> {
             // Another request may have replaced the pool during the lookup.
-            if (current.filter(pool -> !pool.deadline().hasPassed(ticker.nanos()))
-                    .isEmpty()) {
+            if (unexpiredPool().isEmpty()) {
                 retireCurrent();
                 var connections = new Connections(
                         route,
@@ -122,20 +124,25 @@ final class CurrentConnections {
         current = Optional.empty();
     }
 
-    /** Joins a lookup in progress, so that a burst of requests does not start a thread each. */
     private Future<Lookup> lookUp(Deadline deadline) {
-        return lastLookup
-                .filter(lookup -> !lookup.isComplete())
-                .map(lookup -> lookup.timeout(SHARED_LOOKUP_MILLIS, TimeUnit.MILLISECONDS)
-                        .recover(failure ->
-                                failure instanceof TimeoutException ? startLookup() : Future.failedFuture(failure)))
-                .orElseGet(this::startLookup)
+        return joinOrStartLookup()
                 .timeout(Math.max(1, deadline.remaining(ticker.nanos()).toMillis()), TimeUnit.MILLISECONDS)
                 .recover(failure -> Future.failedFuture(
                         failure instanceof TimeoutException
                                 ? new IOException("DNS lookup of " + route.firstHop() + " timed out after "
                                         + DurationText.of(connectTimeout))
                                 : failure));
+    }
+
+    /** Joins a lookup in progress, so that a burst of requests does not start a thread each. */
+    private Future<Lookup> joinOrStartLookup() {
+        if (lastLookup.isEmpty() || lastLookup.get().isComplete()) {
+            return startLookup();
+        }
+        return lastLookup
+                .get()
+                .timeout(SHARED_LOOKUP_MILLIS, TimeUnit.MILLISECONDS)
+                .recover(failure -> failure instanceof TimeoutException ? startLookup() : Future.failedFuture(failure));
     }
 
     private Future<Lookup> startLookup() {

@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
  */
 final class PaddedChunkDecoder extends HttpResponseDecoder {
 
+    /** Matches the hexadecimal size at the start of a chunk, with its padding, up to an extension or the line end. */
     private static final Pattern CHUNK_SIZE = Pattern.compile("[ \\t]*+0*(\\p{XDigit}{1,8})[ \\t]*+(?=[;\\r])");
+
     private static final int CRLF_LENGTH = 2;
 
     private enum Position {

@@ -16,6 +16,8 @@ record ProxyBypass(String noProxy) {
 
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
     private static final Pattern NETWORK = Pattern.compile("(.+)/(\\d{1,3})");
+
+    /** Matches {@code example.com:8080} or {@code [::1]:8080}. */
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.+]|[^:]+):(\\d{1,5})");
 
     boolean matches(String host, int port) {
@@ -34,10 +36,12 @@ record ProxyBypass(String noProxy) {
         var network = NETWORK.matcher(entry);
         if (network.matches()) {
             int prefixLength = Integer.parseInt(network.group(2));
-            return ServerAddress.parseIpAddress(host)
-                    .flatMap(address -> ServerAddress.parseIpAddress(network.group(1))
-                            .filter(base -> sharePrefix(address, base, prefixLength)))
-                    .isPresent();
+            var address = ServerAddress.parseIpAddress(host);
+            if (address.isEmpty()) {
+                return false;
+            }
+            var base = ServerAddress.parseIpAddress(network.group(1));
+            return base.isPresent() && sharePrefix(address.get(), base.get(), prefixLength);
         }
         var withPort = HOST_AND_PORT.matcher(entry);
         return withPort.matches()
@@ -50,9 +54,11 @@ record ProxyBypass(String noProxy) {
             return true;
         }
         var address = ServerAddress.parseIpAddress(host);
-        return address.isPresent()
-                ? address.equals(ServerAddress.parseIpAddress(pattern))
-                : isInDomain(host, normalize(pattern).replaceFirst("^\\*?\\.", ""));
+        if (address.isPresent()) {
+            return address.equals(ServerAddress.parseIpAddress(pattern));
+        }
+        var domain = normalize(pattern).replaceFirst("^\\*?\\.", ""); // A leading "." or "*." makes no difference.
+        return isInDomain(host, domain);
     }
 
     private static boolean isInDomain(String host, String domain) {

@@ -87,7 +87,9 @@ public final class TargetClient {
         var result = new CompletableFuture<SendResult>();
         eventLoop.runOnContext(_ -> {
             try {
-                send(request, false).map(route::attribute).onComplete(result::complete, result::completeExceptionally);
+                send(request, connections.open())
+                        .map(route::attribute)
+                        .onComplete(result::complete, result::completeExceptionally);
             } catch (RuntimeException | Error e) {
                 result.completeExceptionally(e);
             }
@@ -96,16 +98,14 @@ public final class TargetClient {
     }
 
     /**
-     * Sends a request, and resends it once on a new connection if a pooled connection turns out to be closed.
-     *
-     * @param resending whether the request is being resent. A resend does not count as a separate attempt.
+     * Sends a request, and resends it once on a new connection if a pooled connection turns out to be closed. A resend
+     * does not count as a separate attempt.
      */
-    private Future<SendResult> send(Request request, boolean resending) {
-        return (resending ? openNewConnection() : connections.open())
-                .compose(pending -> sendOn(pending, request), onIoException(this::notConnected));
+    private Future<SendResult> send(Request request, Future<PendingRequest> connection) {
+        return connection.compose(pending -> sendOn(pending, request), onIoException(this::notConnected));
     }
 
-    /** When one pooled connection was closed, the target has probably closed the others too. */
+    /** Discards pooled connections until it gets a new one, because the target has probably closed all of them. */
     private Future<PendingRequest> openNewConnection() {
         return connections.open().compose(pending -> {
             if (!pending.reused()) {
@@ -133,7 +133,7 @@ public final class TargetClient {
                 .compose(open -> exchange(open, request))
                 .andThen(_ -> pending.close())
                 .recover(onIoException(closed -> pending.reused()
-                        ? send(request, true).map(TargetClient::afterResend)
+                        ? send(request, openNewConnection()).map(TargetClient::afterResend)
                         : Future.succeededFuture(new NoResponse("no response: " + FailureText.of(closed)))));
     }
 

@@ -1,0 +1,188 @@
+package io.incumbent.webhook.dispatch.queue;
+
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.platform.logging.LogRateLimiter;
+import io.incumbent.platform.time.Ticker;
+import io.incumbent.webhook.dispatch.queue.ClaimMemory.Reservation;
+import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
+import jakarta.inject.Singleton;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+
+/**
+ * Claims as many signals as fit in the {@link ClaimMemory}. Signals that have expired are dead-lettered instead of
+ * being returned.
+ */
+@Singleton
+class MemoryLimitedClaims {
+
+    /** Operators know these messages under the store's category. */
+    private static final Log LOG = Log.of(PostgresClaimStore.class);
+
+    /** How long a claim waits for other claims to finish. */
+    private static final Duration MAX_PERMIT_WAIT = Duration.ofSeconds(10);
+
+    private final Semaphore claimPermits = new Semaphore(ClaimMemory.CONCURRENT_CLAIMS, true);
+    private final LogRateLimiter logLimit;
+    private final ClaimTransactions transactions;
+    private final ClaimMemory memory;
+    private final Expiry expiry;
+    private final Ticker ticker;
+
+    MemoryLimitedClaims(ClaimTransactions transactions, ClaimMemory memory, Expiry expiry, Ticker ticker) {
+        this.transactions = transactions;
+        this.memory = memory;
+        this.expiry = expiry;
+        this.ticker = ticker;
+        this.logLimit = new LogRateLimiter(Duration.ofMinutes(1), ticker::nanos);
+    }
+
+    MemoryLimitedClaims withMemoryPartition(int parts) {
+        return new MemoryLimitedClaims(transactions, memory.partition(parts), expiry, ticker);
+    }
+
+    void release(Collection<ClaimedSignal> signals) {
+        memory.release(signals);
+    }
+
+    /** Repeats the claim until it returns an unexpired signal or no more signals can be claimed. */
+    ClaimResult claim(String owner, ClaimRequest request, Duration lease) throws SQLException {
+        if (!acquireClaimPermit()) {
+            return new ClaimResult.Busy(CompletableFuture.completedStage(null));
+        }
+        try {
+            while (true) {
+                var result = claimOnce(owner, request, lease);
+                boolean mayClaimOthers = result instanceof ClaimResult.Claimed(var signals, var more, var _)
+                        && signals.isEmpty()
+                        && more;
+                if (!mayClaimOthers) {
+                    return result;
+                }
+            }
+        } finally {
+            claimPermits.release();
+        }
+    }
+
+    private boolean acquireClaimPermit() {
+        try {
+            return claimPermits.tryAcquire(MAX_PERMIT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /**
+     * Claims the signals at the head of the queue. If the first body is too large for a batch, it is claimed alone. If
+     * there is no memory for it, the smaller signals behind it are claimed instead. Every claim starts at the head, so
+     * the large body is claimed as soon as it fits.
+     */
+    private ClaimResult claimOnce(String owner, ClaimRequest request, Duration lease) throws SQLException {
+        var nextRelease = memory.nextRelease();
+        var head = claimBatch(owner, request, lease, memory.reserveBatch(), SizeLimit.InOrder::new);
+        if (head.blockingBodyBytes().isEmpty()) {
+            return head.result();
+        }
+
+        int bodyBytes = head.blockingBodyBytes().getAsInt();
+        var reservation = memory.reserveBody(bodyBytes);
+        if (reservation.isPresent()) {
+            return withMore(claimBatch(owner, request, lease, reservation.get(), SizeLimit.SingleBody::new)
+                    .result());
+        }
+
+        logWaitingForMemory(bodyBytes);
+        var rest = claimBatch(owner, request, lease, memory.reserveBatch(), SizeLimit.SkipLarger::new)
+                .result();
+        boolean nothingElseDue =
+                rest instanceof ClaimResult.Claimed(var signals, var more, var _) && signals.isEmpty() && !more;
+        return nothingElseDue ? new ClaimResult.Busy(nextRelease) : withMore(rest);
+    }
+
+    private static ClaimResult withMore(ClaimResult result) {
+        return result instanceof ClaimResult.Claimed(var signals, var _, var requestedAt)
+                ? new ClaimResult.Claimed(signals, true, requestedAt)
+                : result;
+    }
+
+    /**
+     * The result of one claim statement.
+     *
+     * @param blockingBodyBytes the size of the first due body, if nothing was claimed because that body did not fit
+     */
+    private record Batch(ClaimResult result, OptionalInt blockingBodyBytes) {}
+
+    /** Runs one claim statement, and then frees the unused part of the reservation. */
+    private Batch claimBatch(
+            String owner, ClaimRequest request, Duration lease, Reservation reservation, IntFunction<SizeLimit> limit)
+            throws SQLException {
+        List<ClaimedSignal> signals = List.of();
+        try {
+            long requestedAt = ticker.nanos();
+            var result = transactions.claim(owner, request, lease, limit.apply(reservation.bytes()));
+            if (result.isEmpty()) {
+                return new Batch(new ClaimResult.NotLeader(), OptionalInt.empty());
+            }
+
+            var claimed = result.get();
+            var complete = claimed.signals();
+            if (claimed.bodiesOmitted()) {
+                var bodies = new LargeBodies(transactions, ticker, lease, requestedAt);
+                complete = bodies.read(complete);
+                requestedAt = bodies.leaseStart();
+            }
+            signals = deadLetterExpired(complete);
+            boolean hasMore = claimed.nextBodyBytes().isPresent()
+                    || claimed.foundOrphans()
+                    || signals.size() < claimed.signals().size();
+            return new Batch(
+                    new ClaimResult.Claimed(signals, hasMore, requestedAt),
+                    claimed.signals().isEmpty() ? claimed.nextBodyBytes() : OptionalInt.empty());
+        } finally {
+            memory.commit(reservation, signals);
+        }
+    }
+
+    private void logWaitingForMemory(int bodyBytes) {
+        if (logLimit.shouldLog("memory")) {
+            LOG.warn(LogMessage.of("a signal is waiting for memory that deliveries in progress are using;"
+                            + " increase the heap size to deliver more large signals at the same time")
+                    .with("bodyBytes", bodyBytes)
+                    .with("limitBytes", memory.totalBytes()));
+        }
+    }
+
+    /**
+     * Dead-letters the signals that are too old, and returns the others. If the update fails, the claims on the expired
+     * signals simply time out.
+     */
+    private List<ClaimedSignal> deadLetterExpired(List<ClaimedSignal> signals) {
+        var expired = new HashMap<ClaimHandle, Outcome>();
+        for (var signal : signals) {
+            expiry.outcomeIfExpired(signal).ifPresent(outcome -> expired.put(signal.handle(), outcome));
+        }
+        if (expired.isEmpty()) {
+            return signals;
+        }
+
+        try {
+            transactions.settle(expired);
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug(LogMessage.of("failed to dead-letter expired signals").with("count", expired.size()), e);
+        }
+        return signals.stream()
+                .filter(signal -> !expired.containsKey(signal.handle()))
+                .toList();
+    }
+}
