@@ -19,10 +19,10 @@ import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.webhook.intake.IntakeResult;
-import io.incumbent.webhook.intake.InvalidRequest;
-import io.incumbent.webhook.intake.RejectedSignals;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
 import io.incumbent.webhook.intake.SignalsConfig;
-import io.incumbent.webhook.intake.source.SourcesConfig;
+import io.incumbent.webhook.intake.parse.TestParser;
+import io.incumbent.webhook.intake.rejection.RejectedSignals;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.test.common.http.TestHTTPResource;
@@ -42,6 +42,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -189,7 +190,7 @@ class IntakeApiTest {
                         vertx,
                         intake,
                         rejectPolicy,
-                        TestConfig.of(SourcesConfig.class, Map.of()),
+                        new TestParser(rejectPolicy, Map.of(), false, InstantSource.system()).resolver,
                         rejectedSignals,
                         meters,
                         bodyBudget,

@@ -12,6 +12,7 @@ import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import io.incumbent.webhook.intake.ProviderTraffic.Event;
 import io.incumbent.webhook.intake.ProviderTraffic.Webhook;
+import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import io.incumbent.webhook.intake.source.ProviderTable;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -111,16 +112,15 @@ class NoEventIsLostTest {
         });
     }
 
-    private static Intake newIntake(ProviderModel model) {
+    private static IntakeFixture newIntake(ProviderModel model) {
         var settings = new HashMap<String, String>();
         settings.put(ProviderTraffic.SOURCE + ".scheme", model.scheme());
         model.signer().settings().forEach((name, value) -> settings.put(ProviderTraffic.SOURCE + "." + name, value));
-        return IntakeFixture.ofSources(leader.fenced(), Map.of(), settings, InstantSource.fixed(ProviderSigner.NOW))
-                .intake;
+        return IntakeFixture.ofSources(leader.fenced(), Map.of(), settings, InstantSource.fixed(ProviderSigner.NOW));
     }
 
     /** Sends the webhooks concurrently, and records the signal that each response names for the request's events. */
-    private static void send(Intake intake, List<Webhook> webhooks, Map<Event, Set<String>> signalsByEvent) {
+    private static void send(IntakeFixture intake, List<Webhook> webhooks, Map<Event, Set<String>> signalsByEvent) {
         var responses = new ArrayDeque<>(webhooks.stream()
                 .map(webhook -> Map.entry(webhook, intake.submit(webhook.request())))
                 .toList());

@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.incumbent.election.FencedTestLeadership;
 import io.incumbent.election.postgres.LeadershipStoreFixture;
 import io.incumbent.stores.NeedsServers;
+import io.incumbent.webhook.intake.IntakeResult.InvalidRequest;
+import io.incumbent.webhook.intake.parse.SignalRequests;
+import io.incumbent.webhook.intake.pipeline.IntakeFixture;
 import java.security.KeyPairGenerator;
 import java.time.InstantSource;
 import java.util.HexFormat;
@@ -47,18 +50,17 @@ class PublicKeyVerificationTest {
                     IntakeFixture.ofSources(leader, Map.of("max-waiting", "" + MAX_WAITING), sources, blockingClock);
             List<CompletableFuture<IntakeResult>> flood;
             try {
-                flood = Stream.generate(
-                                () -> fixture.intake.submit(forgedRequest()).toCompletableFuture())
+                flood = Stream.generate(() -> fixture.submit(forgedRequest()).toCompletableFuture())
                         .limit(MAX_WAITING)
                         .toList();
 
                 assertThat(flood.getLast()).isCompletedWithValue(new IntakeResult.Overloaded());
                 // Retry, because the first write can time out on a busy machine.
-                await().pollInSameThread().untilAsserted(() -> assertThat(fixture.intake
-                                .submit(SignalRequests.withSources(List.of("open")))
-                                .toCompletableFuture()
-                                .get())
-                        .isInstanceOfAny(IntakeResult.Accepted.class, IntakeResult.Duplicate.class));
+                await().pollInSameThread()
+                        .untilAsserted(() -> assertThat(fixture.submit(SignalRequests.withSources(List.of("open")))
+                                        .toCompletableFuture()
+                                        .get())
+                                .isInstanceOfAny(IntakeResult.Accepted.class, IntakeResult.Duplicate.class));
             } finally {
                 resume.complete(true);
             }
