@@ -12,14 +12,11 @@ import io.incumbent.platform.database.connection.MonitoredPool;
 import io.incumbent.platform.database.connection.PoolState;
 import io.incumbent.platform.database.connection.PoolStates;
 import io.incumbent.platform.database.connection.SearchPath;
-import io.incumbent.platform.database.waits.ReplicationWaits;
 import io.quarkus.agroal.DataSource;
 import io.smallrye.faulttolerance.api.Guard;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -61,34 +58,7 @@ public final class ElectionConnections implements PoolStates {
         // abandoned one, and the pool would never open a connection.
         var pool = coordination.getConfiguration().connectionPoolConfiguration();
         pool.setAcquisitionTimeout(onePercent.multipliedBy(ACQUISITION_TIMEOUT_PERCENT));
-        this.retryGuard = createRetryGuard(timing.callTimeout(), pool.maxSize(), this::validateConnections);
-    }
-
-    /**
-     * Creates the policy for idempotent calls. It retries immediately, once per pooled connection, because a server
-     * restart breaks every connection and each attempt may evict only one.
-     *
-     * @param timeout the timeout of each attempt, and also the time after which no new attempt starts
-     */
-    private static Guard createRetryGuard(Duration timeout, int poolSize, Runnable beforeRetry) {
-        preloadGuardClasses();
-        var withTimeout = Guard.create()
-                .withDescription("call to PostgreSQL")
-                .withTimeout()
-                .duration(timeout.toMillis(), ChronoUnit.MILLIS);
-        var withRetry = withTimeout.done().withRetry().maxRetries(poolSize).jitter(0, ChronoUnit.MILLIS);
-        withRetry.maxDuration(timeout.toMillis(), ChronoUnit.MILLIS).beforeRetry(beforeRetry);
-        withRetry.abortOn(ReplicationWaits.StalledException.class);
-        return withRetry.done().build();
-    }
-
-    /**
-     * Loads the fault tolerance classes up front. Virtual threads that load them concurrently can deadlock, and on a
-     * busy machine, loading takes longer than the call timeout.
-     */
-    private static void preloadGuardClasses() {
-        var builder = Guard.create().withTimeout().duration(1, ChronoUnit.HOURS).done();
-        var _ = builder.withRetry().done().withCircuitBreaker().done().build().get(() -> true, Boolean.class);
+        this.retryGuard = StoreRetryPolicy.of(timing.callTimeout(), pool.maxSize(), this::validateConnections);
     }
 
     @Override
@@ -135,10 +105,7 @@ public final class ElectionConnections implements PoolStates {
 
     /** Like {@link #runWithRetry}, but records each attempt in the metrics. */
     void updateWithRetry(Operation operation, Update update) {
-        retry(metered(operation, pooled(connection -> {
-            update.run(connection);
-            return true;
-        })));
+        retry(metered(operation, pooledUpdate(update)));
     }
 
     /** Runs a call that manages its own connection and records it in the metrics. */
@@ -170,6 +137,13 @@ public final class ElectionConnections implements PoolStates {
 
     private <T> Callable<T> pooled(ConnectionPool.Work<T> work) {
         return () -> electionPool.withConnection(work);
+    }
+
+    private Callable<Boolean> pooledUpdate(Update update) {
+        return pooled(connection -> {
+            update.run(connection);
+            return true;
+        });
     }
 
     /** Evicts invalid connections. This is the only way for the pool to detect that its server has become a replica. */
