@@ -7,11 +7,11 @@ import io.incumbent.check.Report;
 import io.incumbent.check.Result;
 import io.incumbent.check.Setting;
 import io.incumbent.check.StartupWarnings;
+import io.incumbent.cli.Action;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.config.file.ConfigFiles;
-import io.quarkus.runtime.Quarkus;
-import io.quarkus.runtime.QuarkusApplication;
+import io.quarkus.arc.Unremovable;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +23,8 @@ import org.eclipse.microprofile.config.ConfigProvider;
  * process does not listen on a port, migrate the schema or join the election.
  */
 @Singleton
-public class CheckCommand implements QuarkusApplication {
+@Unremovable
+public class CheckCommand {
 
     private final Checklist checklist;
     private final Timing timing;
@@ -33,52 +34,45 @@ public class CheckCommand implements QuarkusApplication {
         this.timing = timing;
     }
 
-    /**
-     * Runs the command and exits. A configuration with which Quarkus cannot start is reported as a failed check.
-     *
-     * @param disableHttp prevents Quarkus from listening, by overriding the settings that enable its servers
-     */
-    static void launch(boolean json, boolean allSettings, Runnable disableHttp) {
-        var parameters = new ArrayList<>(List.of(Boolean.toString(json), Boolean.toString(allSettings)));
+    /** Runs the command and exits. A configuration with which Quarkus cannot start is reported as a failed check. */
+    public static void launch(Action.Check options) {
         if (ConfigChecks.files(CheckCommand::loadFiles).getFirst().status() == Result.Status.FAILED) {
             // The other checks would test stores and a group that the user did not mean.
-            System.exit(printInvalidConfig(List.of(), RunMode.CHECK.toArguments(parameters)));
+            System.exit(printInvalidConfig(List.of(), options));
         }
-        parameters.addAll(PortChecks.enabledServers(loadFiles().config()));
-        var arguments = RunMode.CHECK.toArguments(parameters);
-        disableHttp.run();
+        // Read this now, because the launcher disables the servers for this process.
+        var enabledServers = PortChecks.enabledServers(loadFiles().config());
         // The report is the only output. Opening a log file could also rotate the file of a running instance.
         System.setProperty("quarkus.log.console.level", "OFF");
         for (var handler : List.of("file", "syslog", "socket")) {
             System.setProperty("quarkus.log." + handler + ".enabled", "false");
         }
         StartupWarnings.install();
-        Quarkus.run(
+        Launcher.runCommand(
+                RunMode.CHECK,
                 CheckCommand.class,
-                (code, cause) -> System.exit(cause == null ? code : printStartupFailure(cause, arguments)),
-                arguments);
+                bean -> bean.run(options, enabledServers),
+                (code, cause) -> System.exit(cause == null ? code : printStartupFailure(cause, options)));
     }
 
-    @Override
-    public int run(String... arguments) {
+    private int run(Action.Check options, List<String> enabledServers) {
         var results = new ArrayList<>(ConfigChecks.validSettings(StartupWarnings.collected()));
-        var enabledServers = RunMode.parameters(arguments).stream().skip(2).toList();
         results.addAll(checklist.run(enabledServers));
         var settings = Setting.listAll(ConfigProvider.getConfig()).stream()
                 .map(setting -> setting.withDerivedValue(timing))
                 .toList();
-        return print(settings, results, arguments);
+        return print(settings, results, options);
     }
 
-    private static int printStartupFailure(Throwable cause, String... arguments) {
+    private static int printStartupFailure(Throwable cause, Action.Check options) {
         var error = StartupErrorMessage.explain(cause).orElseGet(() -> StartupErrorMessage.rootCause(cause));
-        return printInvalidConfig(List.of(ConfigChecks.invalidSettings(error)), arguments);
+        return printInvalidConfig(List.of(ConfigChecks.invalidSettings(error)), options);
     }
 
-    private static int printInvalidConfig(List<Result> failures, String... arguments) {
+    private static int printInvalidConfig(List<Result> failures, Action.Check options) {
         var results = new ArrayList<>(failures);
         results.addAll(ConfigChecks.skippedChecks());
-        return print(explicitSettings(), results, arguments);
+        return print(explicitSettings(), results, options);
     }
 
     /** Lists the settings without Quarkus, and therefore without their defaults. */
@@ -93,10 +87,7 @@ public class CheckCommand implements QuarkusApplication {
     }
 
     /** Prints the report, which starts with the checks of the environment and the files, and returns the exit code. */
-    private static int print(List<Setting> settings, List<Result> otherResults, String... arguments) {
-        var parameters = RunMode.parameters(arguments);
-        boolean json = Boolean.parseBoolean(parameters.get(0));
-        boolean allSettings = Boolean.parseBoolean(parameters.get(1));
+    private static int print(List<Setting> settings, List<Result> otherResults, Action.Check options) {
         var environment = System.getenv();
         var results = new ArrayList<>(ConfigChecks.environment(
                 environment,
@@ -105,10 +96,10 @@ public class CheckCommand implements QuarkusApplication {
         results.addAll(ConfigChecks.files(CheckCommand::loadFiles));
         results.addAll(otherResults);
         var shown = settings.stream()
-                .filter(setting -> allSettings || !setting.isDefault())
+                .filter(setting -> options.allSettings() || !setting.isDefault())
                 .toList();
         var report = new Report(shown, results);
-        System.out.print(json ? report.toJson().encodePrettily() + "\n" : report.toText());
+        System.out.print(options.json() ? report.toJson().encodePrettily() + "\n" : report.toText());
         System.out.flush();
         return report.exitCode();
     }

@@ -51,8 +51,10 @@ final class EnvironmentCheck {
         return names(environment)
                 .filter(name -> name.startsWith("INCUMBENT_"))
                 .filter(name -> !SET_BY_RUN_COMMAND.contains(name))
-                .filter(name -> !known.contains(LIST_INDEX.matcher(name).replaceFirst("")) && !known.contains(name))
-                .filter(name -> !known.contains(withWildcard(name)))
+                .filter(name -> !known.contains(name))
+                .filter(name -> !known.contains(LIST_INDEX.matcher(name).replaceFirst("")))
+                .filter(name ->
+                        !known.contains(SCHEDULE_OR_SOURCE_NAME.matcher(name).replaceFirst("*")))
                 .findFirst()
                 .map(name -> "unknown setting " + name + " (value redacted). " + hint(name));
     }
@@ -76,9 +78,9 @@ final class EnvironmentCheck {
         }
         var variable = SettingNames.toVariable(SettingNames.baseName(name));
         var words = variable.split("_", 2);
-        return !name.startsWith("INCUMBENT_")
-                && words.length == 2
-                && Spelling.distance(words[0], "INCUMBENT") <= 1
+        boolean resemblesPrefix = words.length == 2 && Spelling.distance(words[0], "INCUMBENT") <= 1;
+        return resemblesPrefix
+                && !name.startsWith("INCUMBENT_")
                 && !SettingNames.isKey(name)
                 && !SettingNames.isVariable(variable);
     }
@@ -104,9 +106,5 @@ final class EnvironmentCheck {
 
     private static Set<String> toVariableNames(Set<String> keys) {
         return keys.stream().map(SettingNames::toVariable).collect(Collectors.toSet());
-    }
-
-    private static String withWildcard(String variable) {
-        return SCHEDULE_OR_SOURCE_NAME.matcher(variable).replaceFirst("*");
     }
 }

@@ -21,22 +21,27 @@ final class ExitMessage {
         return format(environment, "FATAL", message);
     }
 
-    /** Formats a warning that is printed before logging is configured. */
-    static String formatWarning(Map<String, String> environment, String message) {
-        return format(environment, "WARN", "incumbent: warning: " + message);
+    static void printStartupError(String message) {
+        System.err.println(format(System.getenv(), "incumbent cannot start: " + message));
+    }
+
+    /** Prints a warning that does not depend on the configuration of the log. */
+    static void printWarning(String message) {
+        System.err.println(format(System.getenv(), "WARN", "incumbent: warning: " + message));
     }
 
     private static String format(Map<String, String> environment, String level, String text) {
         var message = Redaction.text(text);
-        return Boolean.parseBoolean(
-                        System.getProperty(JSON_LOG_PROPERTY, environment.getOrDefault(JSON_LOG_VARIABLE, "false")))
-                ? new JsonObject()
-                        .put("timestamp", Instant.now().toString())
-                        .put("loggerName", Main.class.getName())
-                        .put("level", level)
-                        .put("message", message)
-                        .put("fields", new JsonObject())
-                        .encode()
-                : message;
+        var json = System.getProperty(JSON_LOG_PROPERTY, environment.getOrDefault(JSON_LOG_VARIABLE, "false"));
+        if (!Boolean.parseBoolean(json)) {
+            return message;
+        }
+        return new JsonObject()
+                .put("timestamp", Instant.now().toString())
+                .put("loggerName", "io.incumbent.app.Main")
+                .put("level", level)
+                .put("message", message)
+                .put("fields", new JsonObject())
+                .encode();
     }
 }

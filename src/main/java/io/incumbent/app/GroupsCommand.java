@@ -5,18 +5,17 @@ import io.incumbent.api.observer.GroupList;
 import io.incumbent.cli.Action;
 import io.incumbent.cli.ExitCode;
 import io.incumbent.cli.GroupsReport;
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
-import io.quarkus.runtime.QuarkusApplication;
+import io.quarkus.arc.Unremovable;
 import jakarta.inject.Singleton;
-import java.util.List;
 
 /** Implements {@code incumbent groups}. */
 @Singleton
-public class GroupsCommand implements QuarkusApplication {
+@Unremovable
+public class GroupsCommand {
 
     private final QueryRunner runner;
     private final DatabaseErrorMessage errors;
@@ -28,15 +27,7 @@ public class GroupsCommand implements QuarkusApplication {
         this.json = json;
     }
 
-    static List<String> toParameters(Action.ListGroups options) {
-        return List.of(String.valueOf(options.json()), String.valueOf(options.check()));
-    }
-
-    @Override
-    public int run(String... arguments) {
-        var parameters = RunMode.parameters(arguments);
-        var options =
-                new Action.ListGroups(Boolean.parseBoolean(parameters.get(0)), Boolean.parseBoolean(parameters.get(1)));
+    public int run(Action.ListGroups options) {
         try {
             return GroupsReport.print(json.valueToTree(GroupList.read(runner)), options, System.out);
         } catch (DatabaseUnavailableException | PoolExhaustedException e) {

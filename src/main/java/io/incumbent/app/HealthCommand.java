@@ -4,9 +4,8 @@ import io.incumbent.api.status.DatabaseOnlyStatus;
 import io.incumbent.cli.ExitCode;
 import io.incumbent.election.status.InstanceStatus.Role;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
-import io.quarkus.runtime.QuarkusApplication;
+import io.quarkus.arc.Unremovable;
 import jakarta.inject.Singleton;
 import java.util.Locale;
 import java.util.Optional;
@@ -17,7 +16,8 @@ import java.util.Optional;
  * If there is no such instance, the command checks the local observer instead.
  */
 @Singleton
-public class HealthCommand implements QuarkusApplication {
+@Unremovable
+public class HealthCommand {
 
     private final DatabaseOnlyStatus database;
     private final InstanceIdentity identity;
@@ -27,10 +27,7 @@ public class HealthCommand implements QuarkusApplication {
         this.identity = identity;
     }
 
-    @Override
-    public int run(String... arguments) {
-        boolean observerResponds =
-                Boolean.parseBoolean(RunMode.parameters(arguments).getFirst());
+    public int run(boolean observerResponds) {
         try {
             var roles = database.instances(Optional.empty())
                     .valueStream()

@@ -26,7 +26,9 @@ record LeaderWork(DispatchService dispatch, ProxyService proxy, Optional<Program
     public Optional<CompletionStage<?>> drainWithoutLimit() throws InterruptedException {
         drainTrafficAndProgram();
         var overdue = sessions.drainWithoutLimit();
-        overdue.ifPresent(_ -> resumeTraffic());
+        if (overdue.isPresent()) {
+            resumeTraffic();
+        }
         return overdue;
     }
 

@@ -5,38 +5,29 @@ import io.incumbent.cli.Action;
 import io.incumbent.cli.Commands;
 import io.incumbent.platform.config.RenamedKeys;
 import io.incumbent.platform.config.RunMode;
-import io.incumbent.platform.config.file.ConfigFiles;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.logging.ConsoleOutput;
 import io.incumbent.platform.logging.ConsoleOutput.LogStream;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.NameService;
-import io.incumbent.platform.os.ProcessTitle;
-import io.incumbent.run.CommandLineException;
-import io.incumbent.run.InheritedState;
-import io.incumbent.run.JobOptions;
 import io.incumbent.run.ProgramOptions;
-import io.incumbent.run.ProgramSignals;
 import io.incumbent.run.Supervisor;
 import io.incumbent.run.process.PortableLayout;
 import io.incumbent.run.process.ProcessAge;
 import io.quarkus.runtime.LaunchMode;
-import io.quarkus.runtime.Quarkus;
-import io.quarkus.runtime.QuarkusApplication;
 import io.quarkus.runtime.annotations.QuarkusMain;
-import io.quarkus.runtime.configuration.ConfigurationException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.NoSuchElementException;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /** The entry point. Selects the command to run, and reports startup failures in a single line. */
 @QuarkusMain
 public final class Main {
+
+    private static final String POLLER_MODE = "jdk.pollerMode";
 
     private Main() {}
 
@@ -47,10 +38,24 @@ public final class Main {
         if (List.of(args).contains("run")) {
             ProcessAge.start();
         }
+        configureRuntime();
+        if (isRun(args)) {
+            ConsoleSetup.queueOutput(LogStream.STDERR); // A usage error must not block a cron job either.
+        }
+        // Run CLI commands before validating the environment, so that an unknown variable does not fail a container
+        // health check.
+        perform(Commands.run(readArguments(args), System.getenv(), System.out, System.err), args);
+    }
+
+    private static void configureRuntime() {
         // Set the default locale first, so that text formatted for SQL, HTTP, or commands never uses the digits and
         // case rules of the host's locale.
         Locale.setDefault(Locale.ROOT);
-        SocketPollers.configure();
+        // By default, virtual threads that wait for a socket are woken by pollers that are virtual threads themselves.
+        // In a native binary, such a poller occasionally misses its wakeup and never runs again. Every PostgreSQL call
+        // on the affected sockets then times out until a restart, although the response has arrived. See
+        // https://github.com/oracle/graal/issues/13787 for the same symptom. Set the mode before any socket is used.
+        System.setProperty(POLLER_MODE, System.getProperty(POLLER_MODE, "SYSTEM_THREADS"));
         DnsCache.configure();
         if (PortableLayout.current().isPresent()) {
             NameService.useHostsFileThenDns();
@@ -58,100 +63,82 @@ public final class Main {
             System.setProperty("io.netty.tmpdir", "/");
         }
         AcceptedConnections.enable();
-        if (args.length > 0 && args[0].equals("run")) {
-            ConsoleSetup.queueOutput(LogStream.STDERR); // A usage error must not block a cron job either.
-        }
-        // Run CLI commands before validating the environment, so that an unknown variable does not fail a container
-        // health check.
-        switch (Commands.run(readArguments(args), System.getenv(), System.out, System.err)) {
+    }
+
+    private static void perform(Action action, String... args) {
+        switch (action) {
             case Action.Exit(int code) -> System.exit(code);
             case Action.Serve() -> {
                 ConsoleSetup.queueOutput(LogStream.STDOUT);
-                prepareToStart();
-                checkInstanceSettings();
-                Quarkus.run(null, Main::exit);
+                StartupSettings.prepareToStart();
+                StartupSettings.checkInstanceSettings();
+                Launcher.serve(RunMode.SERVE, Optional.empty(), Main::exit);
             }
             case Action.Run(var options, boolean quiet) -> {
                 ConsoleSetup.queueOutput(LogStream.STDERR);
                 ConsoleSetup.setVerbosity(quiet);
-                prepareToStart();
-                runProgram(options, args);
+                StartupSettings.prepareToStart();
+                RunCommand.launch(options, args);
             }
             case Action.Observe() -> {
                 ConsoleSetup.queueOutput(LogStream.STDOUT);
-                prepareToStart();
+                StartupSettings.prepareToStart();
                 System.setProperty("quarkus.config.profile.parent", "observe");
-                checkInstanceSettings();
-                allowReadOnlySessions();
-                Quarkus.run(null, Main::exit, RunMode.OBSERVE.toArguments(List.of()));
+                StartupSettings.checkInstanceSettings();
+                StartupSettings.allowReadOnlySessions();
+                Launcher.serve(RunMode.OBSERVE, Optional.empty(), Main::exit);
             }
             case Action.ListGroups options -> {
-                prepareToStart();
-                useRunProfile();
-                checkInstanceSettings();
-                allowReadOnlySessions();
-                queryDatabase(GroupsCommand.class, GroupsCommand.toParameters(options));
+                StartupSettings.prepareToStart();
+                StartupSettings.useRunProfile();
+                StartupSettings.checkInstanceSettings();
+                StartupSettings.allowReadOnlySessions();
+                queryDatabase(GroupsCommand.class, bean -> bean.run(options));
             }
             case Action.Retire(var reason) -> {
-                prepareToStart();
-                useRunProfile();
-                checkInstanceSettings();
-                queryDatabase(RetireCommand.class, List.of(reason));
+                StartupSettings.prepareToStart();
+                StartupSettings.useRunProfile();
+                StartupSettings.checkInstanceSettings();
+                queryDatabase(RetireCommand.class, bean -> bean.run(reason));
             }
             case Action.Migrate() -> {
-                prepareToStart();
-                checkInstanceSettings();
-                disableHttp();
-                Quarkus.run(MigrateCommand.class, Main::exit, RunMode.MIGRATE.toArguments(List.of()));
+                StartupSettings.prepareToStart();
+                StartupSettings.checkInstanceSettings();
+                Launcher.runCommand(RunMode.MIGRATE, MigrateCommand.class, MigrateCommand::run, Main::exit);
             }
-            case Action.Check(boolean json, boolean allSettings) ->
-                CheckCommand.launch(json, allSettings, Main::disableHttp);
-            case Action.QueryDatabase(var arguments) -> {
-                prepareToStart();
-                useRunSettings();
-                queryDatabase(StatusCommand.class, arguments);
+            case Action.Check options -> CheckCommand.launch(options);
+            case Action.QueryDatabase(var command) -> {
+                StartupSettings.prepareToStart();
+                StartupSettings.useRunSettings();
+                queryDatabase(DatabaseElectionSource.class, command);
             }
-            case Action.VerifyInstance(var arguments) -> {
-                useRunProfile();
-                queryDatabase(VerifyInstanceCommand.class, arguments);
+            case Action.VerifyInstance(var command) -> {
+                StartupSettings.useRunProfile();
+                queryDatabase(DatabaseElectionSource.class, command);
             }
             case Action.QueryHealth(boolean observerResponds) -> {
                 ConsoleSetup.discardOutput();
-                useRunSettings();
+                StartupSettings.useRunSettings();
                 if (observerResponds) {
-                    allowReadOnlySessions();
+                    StartupSettings.allowReadOnlySessions();
                 }
-                queryDatabase(HealthCommand.class, List.of(Boolean.toString(observerResponds)));
+                queryDatabase(HealthCommand.class, bean -> bean.run(observerResponds));
             }
         }
     }
 
-    private static void queryDatabase(Class<? extends QuarkusApplication> command, List<String> arguments) {
+    private static <T> void queryDatabase(Class<T> bean, ToIntFunction<? super T> command) {
         RenamedKeys.override("incumbent.query.timeout", "10s"); // The first query of a new process is slow.
-        disableHttp();
-        Quarkus.run(command, Main::exit, RunMode.STATUS.toArguments(arguments));
+        Launcher.runCommand(RunMode.STATUS, bean, command, Main::exit);
     }
 
-    /** The driver takes a session with default_transaction_read_only for a standby. The queries detect a real one. */
-    private static void allowReadOnlySessions() {
-        System.setProperty("quarkus.datasource.jdbc.additional-jdbc-properties.targetServerType", "preferPrimary");
-    }
-
-    private static void prepareToStart() {
-        if (Kernel.isAvailable()) {
-            var _ = InheritedState.capture(); // This also raises the limit on open files, which every mode needs.
-        }
-        var unknownKeyError = EnvironmentCheck.findUnknownVariable(System.getenv());
-        if (unknownKeyError.isPresent()) {
-            printStartupError(unknownKeyError.get());
-            System.exit(1);
-        }
-        EnvironmentCheck.findIgnoredVariables(System.getenv()).forEach(Main::printWarning);
+    private static boolean isRun(String... args) {
+        return args.length > 0 && args[0].equals("run");
     }
 
     /** Returns all arguments as text. A native binary does not pass the arguments of {@code run} to {@code main}. */
     private static List<String> readArguments(String... args) {
-        if (args.length > 0 && args[0].equals("run") && Kernel.isAvailable()) {
+        if (isRun(args) && Kernel.isAvailable()) {
             return ProgramOptions.rawArguments(args).stream()
                     .map(raw -> new String(raw.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
                     .toList();
@@ -167,105 +154,20 @@ public final class Main {
         return decoded.subList(decoded.size() - arguments.size(), decoded.size());
     }
 
-    private static void runProgram(ProgramOptions decoded, String... args) {
-        if (!Kernel.isAvailable()) {
-            printStartupError(
-                    "incumbent run needs Linux with /proc mounted. On other systems, run it in a Linux container.");
-            System.exit(1);
-        }
-        var raw = ProgramOptions.rawArguments(args);
-        var options = decoded.withRawCommand(raw);
-        if (PortableLayout.current().isPresent()) {
-            // An image's scripts and probes may look for their program with pgrep -f, and must not find this process.
-            ProcessTitle.erase(raw.subList(1, raw.size()));
-        }
-        try {
-            options.validate();
-            if (!options.http()) {
-                disableHttp();
-            }
-        } catch (CommandLineException e) {
-            printStartupError(String.valueOf(e.getMessage()));
-            options.job().ifPresent(job -> recordStartFailure(job, e.exitCode()));
-            System.exit(e.exitCode());
-        }
-        if (options.once()) {
-            System.setProperty("incumbent.election.failback-delay", ""); // A failback would interrupt the job.
-        }
-        ProgramSignals.ignoreForwardedSignals();
-        useRunSettings();
-        Quarkus.run(null, Main::exit, RunMode.RUN.toArguments(options.encode()));
-    }
-
-    /** The error has been printed, and a failure to record it changes neither the output nor the exit code. */
-    private static void recordStartFailure(JobOptions job, int exitCode) {
-        useRunSettings();
-        ConsoleSetup.discardOutput();
-        disableHttp();
-        Quarkus.run(
-                StartFailureCommand.class,
-                (_, _) -> System.exit(exitCode),
-                StartFailureCommand.toArguments(job, exitCode));
-    }
-
-    /** Activates the {@code run} profile of application.properties, which keeps the log out of standard output. */
-    private static void useRunProfile() {
-        System.setProperty("quarkus.config.profile.parent", "run");
-    }
-
-    /** Uses the settings of {@code incumbent run}, whose working directory belongs to the supervised program. */
-    private static void useRunSettings() {
-        // A native binary resolves the working directory lazily. Resolve it now, before user.dir is changed.
-        var workingDirectory = Path.of("").toAbsolutePath();
-        useRunProfile();
-        // Quarkus looks for .env and config/application.properties in this directory.
-        System.setProperty("user.dir", ConfigFiles.NO_DIRECTORY);
-        checkConfigFiles(() -> {
-            var files = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());
-            return Stream.concat(files.check().stream(), files.checkIgnoredDirectory(workingDirectory).stream())
-                    .toList();
-        });
-    }
-
-    private static void checkInstanceSettings() {
-        checkConfigFiles(() -> new ConfigFiles(Path.of(""), System.getenv()).check());
-    }
-
-    /** Runs a check and prints its warnings. Exits if the check fails. */
-    private static void checkConfigFiles(Supplier<List<String>> check) {
-        try {
-            check.get().forEach(Main::printWarning);
-        } catch (IllegalArgumentException | NoSuchElementException | ConfigurationException e) {
-            if (isDevelopmentMode()) {
-                throw e; // Quarkus shows the error, and restarts when the file has been corrected.
-            }
-            printStartupError(String.valueOf(e.getMessage()));
-            System.exit(1);
-        }
-    }
-
-    private static void disableHttp() {
-        System.setProperty("quarkus.http.host-enabled", "false");
-        System.setProperty("quarkus.management.host-enabled", "false");
-    }
-
-    private static void exit(int code, Throwable cause) {
+    /** Runs when Quarkus has stopped. The cause is null unless it has failed. */
+    static void exit(int code, Throwable cause) {
         ConsoleOutput.beginExit();
         if (cause != null && !isCausedByShutdown(cause)) {
             var explanation = StartupErrorMessage.explain(cause);
             if (explanation.isEmpty()) {
                 Log.of(Main.class).fatal("startup failed", cause);
             }
-            printStartupError(explanation.orElseGet(() -> StartupErrorMessage.rootCause(cause)));
+            ExitMessage.printStartupError(explanation.orElseGet(() -> StartupErrorMessage.rootCause(cause)));
         }
         // In development mode, the JVM outlives the application, which stops at every live reload.
-        if (!isDevelopmentMode()) {
+        if (LaunchMode.current() != LaunchMode.DEVELOPMENT) {
             System.exit(code);
         }
-    }
-
-    private static boolean isDevelopmentMode() {
-        return LaunchMode.current() == LaunchMode.DEVELOPMENT;
     }
 
     /** If SIGTERM arrives during startup, whatever registers a shutdown hook next fails. That is not an error. */
@@ -273,13 +175,5 @@ public final class Main {
         return Causes.of(error)
                 .anyMatch(cause ->
                         cause instanceof IllegalStateException && "Shutdown in progress".equals(cause.getMessage()));
-    }
-
-    private static void printWarning(String message) {
-        System.err.println(ExitMessage.formatWarning(System.getenv(), message));
-    }
-
-    private static void printStartupError(String message) {
-        System.err.println(ExitMessage.format(System.getenv(), "incumbent cannot start: " + message));
     }
 }

@@ -1,12 +1,13 @@
 package io.incumbent.app;
 
 import io.incumbent.platform.database.schema.DatabaseSetup;
-import io.quarkus.runtime.QuarkusApplication;
+import io.quarkus.arc.Unremovable;
 import jakarta.inject.Singleton;
 
 /** Implements {@code incumbent migrate}, which exits once the schema is up to date or the migration has failed. */
 @Singleton
-public class MigrateCommand implements QuarkusApplication {
+@Unremovable
+public class MigrateCommand {
 
     private final DatabaseSetup database;
 
@@ -14,8 +15,7 @@ public class MigrateCommand implements QuarkusApplication {
         this.database = database;
     }
 
-    @Override
-    public int run(String... arguments) {
+    public int run() {
         database.start(() -> {}); // No failure callback is needed, because the result is awaited below.
         if (database.awaitReady()) {
             return 0;

@@ -4,19 +4,19 @@ import io.incumbent.cli.ExitCode;
 import io.incumbent.election.history.Retirement;
 import io.incumbent.election.wiring.ElectionConfig;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
-import io.quarkus.runtime.QuarkusApplication;
+import io.quarkus.arc.Unremovable;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 
-/** Implements {@code incumbent retire}. Its only parameter is the reason. */
+/** Implements {@code incumbent retire}. */
 @Singleton
-public class RetireCommand implements QuarkusApplication {
+@Unremovable
+public class RetireCommand {
 
     private final ConnectionPool connections;
     private final InstanceIdentity identity;
@@ -34,12 +34,11 @@ public class RetireCommand implements QuarkusApplication {
         this.errors = errors;
     }
 
-    @Override
-    public int run(String... arguments) {
+    public int run(String reason) {
         var retirement = new Retirement(
                 identity.group(),
                 identity.hostname(),
-                LogText.oneLine(RunMode.parameters(arguments).getFirst()),
+                LogText.oneLine(reason),
                 election.databaseOutage() == ElectionConfig.DatabaseOutage.RIDE_THROUGH,
                 election.databaseOutageLimit());
         try {

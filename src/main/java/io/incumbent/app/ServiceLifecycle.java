@@ -182,26 +182,27 @@ class ServiceLifecycle {
      * that cannot bind its port never joins the election.
      */
     private synchronized void startServices() {
-        if (runMode.joinsElection() && !started && !stopping) {
-            started = true;
-            if (!httpEnabled && !dispatch.hasTargets()) {
-                trafficPool.expectNoTraffic();
-            }
-            routing.start();
-            handover.initialize(
-                    new LeaderWork(dispatch, proxy, program, sessions),
-                    routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay());
-            coordinator.start();
-            locks.start();
-            redisCheck.start();
-            dispatch.start();
-            program.ifPresent(ProgramLoop::start);
-            schedules.start();
-            if (httpEnabled || managementEnabled) { // Otherwise, the metrics cannot be scraped.
-                sampler.start();
-            }
-            var _ = coordinator.joined().thenRun(this::startHousekeeping);
+        if (!runMode.joinsElection() || started || stopping) {
+            return;
         }
+        started = true;
+        if (!httpEnabled && !dispatch.hasTargets()) {
+            trafficPool.expectNoTraffic();
+        }
+        routing.start();
+        // Only routing by readiness has to wait until the successor passes its probe.
+        var readinessTimeout = routing.writesRouting() ? Duration.ZERO : shutdown.drainDelay();
+        handover.initialize(new LeaderWork(dispatch, proxy, program, sessions), readinessTimeout);
+        coordinator.start();
+        locks.start();
+        redisCheck.start();
+        dispatch.start();
+        program.ifPresent(ProgramLoop::start);
+        schedules.start();
+        if (httpEnabled || managementEnabled) { // Otherwise, the metrics cannot be scraped.
+            sampler.start();
+        }
+        var _ = coordinator.joined().thenRun(this::startHousekeeping);
     }
 
     private void startHousekeeping() {

@@ -9,6 +9,8 @@ import io.quarkus.runtime.QuarkusBindException;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.smallrye.config.ConfigValidationException;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,19 +20,22 @@ import java.util.stream.Stream;
 /** Turns a startup failure that an operator can fix into a one-line message without a stack trace. */
 final class StartupErrorMessage {
 
+    /** Matches error codes and class names, such as "SRCFG00039: " and "java.lang.IllegalArgumentException: ". */
     private static final Pattern FRAMEWORK_BOILERPLATE =
             Pattern.compile("SRCFG\\d+: | to enum class [^ ,]+|[a-z]+(?:\\.[a-zA-Z$]+)+(?:Exception|Error): ");
-    private static final Pattern INVALID_VALUE = Pattern.compile(
-            "The config property (\\S+) with the config value \"(.*)\" threw an Exception whilst being converted (.*)",
-            Pattern.DOTALL);
 
+    private static final Pattern INVALID_VALUE = Pattern.compile(
+            "The config property (?<key>\\S+) with the config value \"(?<value>.*)\""
+                    + " threw an Exception whilst being converted (?<problem>.*)",
+            Pattern.DOTALL);
     private static final Pattern EMPTY_VALUE =
-            Pattern.compile("The config property (\\S+) is defined as the empty String.*");
-    private static final Pattern UNKNOWN_KEY = Pattern.compile("(\\S+) in (.*) does not map to any root.*");
+            Pattern.compile("The config property (?<key>\\S+) is defined as the empty String.*");
+    private static final Pattern UNKNOWN_KEY =
+            Pattern.compile("(?<key>\\S+) in (?<source>.*) does not map to any root.*");
 
     /** Quarkus throws a specific exception if the HTTP port is in use, but not if the management port is. */
     private static final Pattern MANAGEMENT_BIND_FAILURE =
-            Pattern.compile("Unable to start the management interface on .*:(\\d+)");
+            Pattern.compile("Unable to start the management interface on .*:(?<port>\\d+)");
 
     private StartupErrorMessage() {}
 
@@ -54,12 +59,14 @@ final class StartupErrorMessage {
             case ConfigValidationException e -> Optional.of(describeProblems(e));
             case ConfigurationException e -> Optional.of(simplify(String.valueOf(e.getMessage())));
             case QuarkusBindException e -> Optional.of(portInUse(e.getPort()));
-            case IllegalStateException e
-            when MANAGEMENT_BIND_FAILURE.matcher(String.valueOf(e.getMessage())).matches() ->
-                Optional.of(portInUse(Integer.parseInt(
-                        MANAGEMENT_BIND_FAILURE.matcher(e.getMessage()).replaceFirst("$1"))));
+            case IllegalStateException e -> describeManagementBindFailure(e);
             default -> Optional.empty();
         };
+    }
+
+    private static Optional<String> describeManagementBindFailure(IllegalStateException e) {
+        var failure = MANAGEMENT_BIND_FAILURE.matcher(String.valueOf(e.getMessage()));
+        return failure.matches() ? Optional.of(portInUse(Integer.parseInt(failure.group("port")))) : Optional.empty();
     }
 
     private static String describeProblems(ConfigValidationException e) {
@@ -73,29 +80,39 @@ final class StartupErrorMessage {
                 + " (or quarkus.management.port) to a free port";
     }
 
+    /** Rewords the messages of SmallRye Config that operators commonly see. */
     private static String simplify(String message) {
-        var line = INVALID_VALUE
-                .matcher(FRAMEWORK_BOILERPLATE.matcher(message).replaceAll(""))
-                .replaceFirst(match ->
-                        Matcher.quoteReplacement(invalidValue(match.group(1), match.group(2), match.group(3))));
-        line = LogText.oneLine(LogText.withoutCredentials(line));
-        line = EMPTY_VALUE
-                .matcher(line)
-                .replaceFirst("$1 is empty. Set a value, or remove the setting to use the default");
-        line = UNKNOWN_KEY
-                .matcher(line)
-                .replaceFirst(match -> Matcher.quoteReplacement(unknownSetting(match.group(1), match.group(2))));
-        return line.replaceFirst("(Invalid duration): (.*)", "$1. Specify a number and a unit, such as 10s or 500ms");
+        var text = FRAMEWORK_BOILERPLATE.matcher(message).replaceAll("");
+        text = reword(text, INVALID_VALUE, StartupErrorMessage::invalidValue);
+        text = LogText.oneLine(LogText.withoutCredentials(text));
+        text = reword(text, EMPTY_VALUE, StartupErrorMessage::emptyValue);
+        text = reword(text, UNKNOWN_KEY, StartupErrorMessage::unknownSetting);
+        return text.replaceFirst(
+                "Invalid duration: .*", "Invalid duration. Specify a number and a unit, such as 10s or 500ms");
     }
 
-    /** The message of a {@link java.net.URISyntaxException} ends with the value, or with one element of a list. */
-    private static String invalidValue(String key, String value, String problem) {
+    private static String reword(String text, Pattern pattern, Function<MatchResult, String> wording) {
+        return pattern.matcher(text).replaceFirst(match -> Matcher.quoteReplacement(wording.apply(match)));
+    }
+
+    private static String invalidValue(MatchResult match) {
+        var key = match.group("key");
+        var value = match.group("value");
+        var problem = match.group("problem");
         var shown = SecretRecorder.isUrl(key) ? Redaction.value(key, value) : value;
-        var reason = shown.equals(value) ? problem : problem.replaceFirst("(?s) at index \\d+: .*", "");
-        return key + " is '" + shown + "': " + reason;
+        if (!shown.equals(value)) {
+            // The message of a URISyntaxException ends with the unredacted value, or with one element of a list.
+            problem = problem.replaceFirst("(?s) at index \\d+: .*", "");
+        }
+        return key + " is '" + shown + "': " + problem;
     }
 
-    private static String unknownSetting(String key, String source) {
-        return "unknown setting " + key + " in " + source + ". " + SettingNames.hint(key, false);
+    private static String emptyValue(MatchResult match) {
+        return match.group("key") + " is empty. Set a value, or remove the setting to use the default";
+    }
+
+    private static String unknownSetting(MatchResult match) {
+        var key = match.group("key");
+        return "unknown setting " + key + " in " + match.group("source") + ". " + SettingNames.hint(key, false);
     }
 }

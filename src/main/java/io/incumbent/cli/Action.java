@@ -1,7 +1,7 @@
 package io.incumbent.cli;
 
 import io.incumbent.run.ProgramOptions;
-import java.util.List;
+import java.util.function.ToIntFunction;
 
 /** What the process does after {@link Commands#run} has handled the command line. */
 public sealed interface Action {
@@ -42,19 +42,11 @@ public sealed interface Action {
      */
     record Check(boolean json, boolean allSettings) implements Action {}
 
-    /**
-     * Calls {@link Commands#query} with data from PostgreSQL, because no local instance of the group serves HTTP.
-     *
-     * @param arguments the original command line
-     */
-    record QueryDatabase(List<String> arguments) implements Action {}
+    /** Runs a command through PostgreSQL, because no local instance of the group serves HTTP. */
+    record QueryDatabase(ToIntFunction<ElectionSource> command) implements Action {}
 
-    /**
-     * Calls {@link Commands#verifyAndRun}, because the local instance may use another database than the settings name.
-     *
-     * @param arguments the original command line
-     */
-    record VerifyInstance(List<String> arguments) implements Action {}
+    /** Runs a command that first looks up in PostgreSQL whether the local instance uses the same database. */
+    record VerifyInstance(ToIntFunction<ElectionSource> command) implements Action {}
 
     /** Looks up the health of the local instance in PostgreSQL, because it does not serve the health probes. */
     record QueryHealth(boolean observerResponds) implements Action {}

@@ -240,29 +240,40 @@ final class ApiClient implements ElectionSource {
 
     /** Without {@code --token-file}, uses the local instance's token file if that is readable, as it is in the pod. */
     private static Optional<String> readToken(Invocation invocation) {
-        var specifiedFile = invocation.option(Options.TOKEN_FILE, Path.class);
-        var file = specifiedFile.or(() -> LocalInstance.setting("incumbent.access.operators-file")
+        var specified = invocation.option(Options.TOKEN_FILE, Path.class);
+        if (specified.isPresent()) {
+            return Optional.of(requireFirstToken(invocation, specified.get()));
+        }
+        // Like a running instance, skip the invalid lines in the instance's own file.
+        return LocalInstance.setting("incumbent.access.operators-file")
                 .map(Path::of)
-                .filter(Files::isReadable));
-        if (file.isEmpty()) {
-            return Optional.empty();
+                .filter(Files::isReadable)
+                .flatMap(file -> readLines(invocation, file).stream()
+                        .filter(line -> line.problem().isEmpty())
+                        .findFirst())
+                .map(TokenLine::token);
+    }
+
+    private static String requireFirstToken(Invocation invocation, Path file) {
+        var lines = readLines(invocation, file);
+        var problem = lines.isEmpty()
+                ? Optional.of("the file contains no tokens")
+                : lines.getFirst().problem();
+        if (problem.isPresent()) {
+            throw unreadable(invocation, file, problem.get());
         }
-        String problem;
+        return lines.getFirst().token();
+    }
+
+    private static List<TokenLine> readLines(Invocation invocation, Path file) {
         try {
-            // Like a running instance, skip the invalid lines in the instance's own file.
-            var first = TokenLine.readAll(file.get()).stream()
-                    .filter(line -> specifiedFile.isPresent() || line.problem().isEmpty())
-                    .findFirst();
-            if (first.isPresent() && first.get().problem().isEmpty()) {
-                return Optional.of(first.get().token());
-            }
-            if (specifiedFile.isEmpty()) {
-                return Optional.empty();
-            }
-            problem = first.flatMap(TokenLine::problem).orElse("the file contains no tokens");
+            return TokenLine.readAll(file);
         } catch (IOException e) {
-            problem = TextFile.describe(e);
+            throw unreadable(invocation, file, TextFile.describe(e));
         }
-        throw invocation.usageError("Cannot read the token file %s (%s)".formatted(file.get(), problem));
+    }
+
+    private static RuntimeException unreadable(Invocation invocation, Path file, String problem) {
+        return invocation.usageError("Cannot read the token file %s (%s)".formatted(file, problem));
     }
 }

@@ -46,13 +46,15 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
                     body.set("changedBefore", batch.path("changedBefore"));
                 }
                 long previous = total;
+                // The total of a replay includes earlier commands. Without a total, add up the batches.
                 total = batch.has("total") ? batch.path("total").asLong() - doneByEarlierCommands : total + count;
                 if (!batch.hasNonNull("next")) {
                     return new Result(
                             total,
                             Optional.ofNullable(body.path("changedBefore").textValue()));
                 }
-                if (total / SIGNALS_PER_PROGRESS_LINE > previous / SIGNALS_PER_PROGRESS_LINE) {
+                boolean isProgressDue = total / SIGNALS_PER_PROGRESS_LINE > previous / SIGNALS_PER_PROGRESS_LINE;
+                if (isProgressDue) {
                     invocation.warn("%s %s so far.".formatted(count(total), verb));
                 }
                 body.set("cursor", batch.path("next"));
@@ -95,8 +97,10 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
                 }
                 return batch;
             } catch (CommandFailure e) {
-                // A later rejection does not show that the lost request had no effect.
-                lost = e.exitCode() == ExitCode.IN_PROGRESS ? Optional.of(e) : lost;
+                // Remember a lost response, because a later rejection does not show that its request had no effect.
+                if (e.exitCode() == ExitCode.IN_PROGRESS) {
+                    lost = Optional.of(e);
+                }
                 if (lost.isEmpty() || attempt == MAX_ATTEMPTS) {
                     throw lost.orElse(e);
                 }

@@ -1,16 +1,7 @@
 package io.incumbent.cli;
 
-import static io.incumbent.cli.ExitCode.FAILURE;
-import static io.incumbent.cli.ExitCode.IN_PROGRESS;
-import static io.incumbent.cli.ExitCode.NO_LEADER;
-import static io.incumbent.cli.ExitCode.SUCCESS;
-import static io.incumbent.cli.ExitCode.UNREACHABLE;
-
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -238,73 +229,5 @@ enum Command {
     /** Returns the text between the usage line and the options in the help. */
     String description() {
         return summary + "\n\n" + details + (group == Group.MANAGE ? "\n\n" + DATABASE_FALLBACK : "");
-    }
-
-    int usageErrorCode() {
-        return List.of(RUN, SMOKE_TEST, COMPLETION).contains(this) ? ExitCode.SHELL_USAGE_ERROR : ExitCode.USAGE_ERROR;
-    }
-
-    /** Returns the meaning of each exit code, in ascending order. */
-    Map<Integer, String> exitCodes() {
-        var codes = new TreeMap<>(resultCodes());
-        codes.put(
-                usageErrorCode(),
-                this == SMOKE_TEST
-                        ? "Invalid command line, or a missing or invalid setting."
-                        : "Invalid command line.");
-        if (this == STEP_DOWN || this == TRANSFER) {
-            codes.put(IN_PROGRESS, "The handover is still in progress, or its outcome is unknown.");
-        } else if (group == Group.MANAGE || this == QUEUE || this == RETRY) {
-            codes.put(IN_PROGRESS, "The outcome is unknown: the change may have been made.");
-        }
-        return codes;
-    }
-
-    private Map<Integer, String> resultCodes() {
-        return switch (this) {
-            case RUN ->
-                Map.ofEntries(
-                        Map.entry(FAILURE, "Incumbent could not start, for example because of an invalid setting."),
-                        Map.entry(69, "An outage prevented or interrupted the job (--once only)."),
-                        Map.entry(70, "Incumbent stopped because of an unrecoverable error."),
-                        Map.entry(75, "The job was skipped because of another run (--once only)."),
-                        Map.entry(124, "The job exceeded --timeout."),
-                        Map.entry(126, "The program is not executable."),
-                        Map.entry(127, "The program or its interpreter was not found."),
-                        Map.entry(143, "Incumbent was stopped with SIGTERM."));
-            case CHECK -> Map.of(SUCCESS, "No check failed.", FAILURE, "A check failed.");
-            case MIGRATE ->
-                Map.of(SUCCESS, "The schema is up to date.", FAILURE, "The migration failed, or a setting is invalid.");
-            case RETIRE ->
-                Map.of(
-                        SUCCESS, "The group is retired.",
-                        FAILURE, "The group is unknown or may still be running, or a setting is invalid.",
-                        UNREACHABLE, "PostgreSQL did not confirm the command. It is safe to repeat.");
-            case STATUS ->
-                Map.of(
-                        SUCCESS, "There is a leader.",
-                        FAILURE, "The instances report different leaders or the wrong group, or a setting is invalid.",
-                        NO_LEADER, "There is no leader.",
-                        UNREACHABLE, "No instance could be reached or returned its status. The reason is printed.");
-            case INSTANCES, HISTORY, STEP_DOWN, TRANSFER, PAUSE, RESUME, CORDON, UNCORDON, SIGNALS, QUEUE, RETRY ->
-                Map.of(
-                        SUCCESS, "Success.",
-                        FAILURE, "The request failed or was rejected. The reason is printed.",
-                        UNREACHABLE, "The instance could not be reached.");
-            case GROUPS ->
-                Map.of(
-                        SUCCESS,
-                        "Success.",
-                        FAILURE,
-                        "A setting is invalid.",
-                        ExitCode.NEEDS_ATTENTION,
-                        "A group needs attention (--check only).",
-                        UNREACHABLE,
-                        "PostgreSQL could not be queried.");
-            case OBSERVE -> Map.of(FAILURE, "The observer could not start.");
-            case SMOKE_TEST -> Map.of(SUCCESS, "The test passed.", FAILURE, "The test failed.");
-            case COPY_TO -> Map.of(SUCCESS, "Success.", FAILURE, "The copy failed. The reason is printed.");
-            case COMPLETION, VERSION, HELP -> Map.of(SUCCESS, "Success.");
-        };
     }
 }

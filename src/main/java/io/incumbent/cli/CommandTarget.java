@@ -4,9 +4,11 @@ import io.incumbent.cli.http.Listener;
 import io.incumbent.platform.logging.LogText;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
+import picocli.CommandLine.ParameterException;
 
 /** Chooses the instance or the database on which a command acts, and runs the command there. */
-record CommandTarget(Invocation invocation, List<String> arguments) {
+record CommandTarget(Invocation invocation) {
 
     /** Runs the command over HTTP, unless it needs PostgreSQL. */
     Action choose() {
@@ -17,10 +19,10 @@ record CommandTarget(Invocation invocation, List<String> arguments) {
             }
             var listener = clients.getFirst().listener();
             if (listener instanceof Listener.Instance instance && !LocalInstance.hasSameDatabaseSettings(instance)) {
-                return new Action.VerifyInstance(arguments);
+                return new Action.VerifyInstance(reportingErrors(this::verifyAndRun));
             }
             if (listener instanceof Listener.Unusable unusable && isNoInstance(unusable) && canUseDatabase()) {
-                return new Action.QueryDatabase(arguments);
+                return new Action.QueryDatabase(reportingErrors(this::query));
             }
         }
         return new Action.Exit(runOverHttp(clients));
@@ -39,16 +41,29 @@ record CommandTarget(Invocation invocation, List<String> arguments) {
         return invocation.command().group != Command.Group.QUEUE && !invocation.has(Options.CA_FILE);
     }
 
-    /** Completes an {@link Action.QueryDatabase}. */
-    int query(ElectionSource database) {
+    /** Wraps a command that runs after Quarkus has started, and therefore outside the {@link Dispatcher}. */
+    private ToIntFunction<ElectionSource> reportingErrors(ToIntFunction<ElectionSource> command) {
+        return database -> {
+            try {
+                return command.applyAsInt(database);
+            } catch (ParameterException e) {
+                return CommandTree.reportUsageError(e, invocation.err());
+            } catch (CommandFailure e) {
+                invocation.warn(ApiClient.withCommandNames(e.reason()));
+                return e.exitCode();
+            }
+        };
+    }
+
+    private int query(ElectionSource database) {
         if (invocation.command().group == Command.Group.MANAGE) {
             LocalInstance.requireIndependenceOfWorkingDirectory(database.group());
         }
         return runThrough(database);
     }
 
-    /** Completes an {@link Action.VerifyInstance}. In a copy of the database, the instance has no heartbeat. */
-    int verifyAndRun(ElectionSource database) {
+    /** Uses the local instance only if it has a heartbeat in the database. In a copy of its database, it has none. */
+    private int verifyAndRun(ElectionSource database) {
         var clients = ApiClient.all(invocation);
         var id = clients.getFirst().leadership().path("instance").asText();
         if (new InstanceNames(database.instances(Map.of())).hasHeartbeat(id)) {

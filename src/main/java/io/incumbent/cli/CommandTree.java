@@ -3,10 +3,14 @@ package io.incumbent.cli;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 
 import io.incumbent.platform.config.Resources;
+import io.incumbent.platform.logging.LogText;
+import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * Builds the parser and the help. It uses picocli's programmatic API, because annotations would have to be processed on
@@ -51,16 +55,29 @@ final class CommandTree {
 
     /** Builds a tree that can parse the arguments. If they start with a command, the other commands are left out. */
     static CommandLine forArguments(List<String> arguments) {
-        return arguments.stream()
-                .limit(1)
-                .flatMap(name -> Command.named(name).stream())
-                .findFirst()
-                .map(command -> of(List.of(command)))
-                .orElseGet(CommandTree::complete);
+        var first = arguments.stream().findFirst().flatMap(Command::named);
+        return first.isPresent() ? of(List.of(first.get())) : complete();
     }
 
     static String version() {
         return "incumbent " + Resources.readString("/incumbent-version").strip();
+    }
+
+    /** Prints an error in the command line, with suggestions for a typo, and returns the exit code. */
+    static int reportUsageError(ParameterException error, PrintStream err) {
+        var command = error.getCommandLine().getCommandSpec();
+        var message = String.valueOf(error.getMessage());
+        if (error instanceof UnmatchedArgumentException unmatched) {
+            if (command.parent() == null && !unmatched.isUnknownOption()) {
+                message = "Unknown command: '%s'"
+                        .formatted(unmatched.getUnmatched().getFirst());
+            }
+            var suggestions = unmatched.getSuggestions().stream().limit(3).toList();
+            message += suggestions.isEmpty() ? "" : ". Did you mean " + String.join(" or ", suggestions) + "?";
+        }
+        err.println("incumbent: " + LogText.oneLine(LogText.withoutCredentials(message)));
+        err.printf("Run '%s --help' for usage.%n", command.qualifiedName());
+        return command.exitCodeOnInvalidInput();
     }
 
     private static CommandLine of(List<Command> commands) {
@@ -83,10 +100,10 @@ final class CommandTree {
     }
 
     private static CommandSpec specOf(Command command) {
-        var spec = CommandSpec.create().exitCodeOnInvalidInput(command.usageErrorCode());
+        var spec = CommandSpec.create().exitCodeOnInvalidInput(ExitCode.ofUsageError(command));
         Options.of(command).forEach(spec::add);
         var exitCodes = new LinkedHashMap<String, String>();
-        command.exitCodes().forEach((code, meaning) -> exitCodes.put(code.toString(), meaning));
+        ExitCode.meanings(command).forEach((code, meaning) -> exitCodes.put(code.toString(), meaning));
         spec.usageMessage()
                 .descriptionHeading("%n")
                 .description(lines(command.description()))

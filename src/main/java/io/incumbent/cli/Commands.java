@@ -32,14 +32,4 @@ public final class Commands {
         }
         return new Dispatcher(arguments, environment, out, err).dispatch();
     }
-
-    /** Completes an {@link Action.QueryDatabase} and returns the exit code. */
-    public static int query(List<String> arguments, ElectionSource source, PrintStream out, PrintStream err) {
-        return new Dispatcher(arguments, Map.of(), out, err).query(source);
-    }
-
-    /** Completes an {@link Action.VerifyInstance} and returns the exit code. */
-    public static int verifyAndRun(List<String> arguments, ElectionSource database, PrintStream out, PrintStream err) {
-        return new Dispatcher(arguments, Map.of(), out, err).verifyAndRun(database);
-    }
 }

@@ -6,7 +6,6 @@ import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.cli.smoke.SmokeTestCommand;
 import io.incumbent.platform.config.file.ConfigOption;
 import io.incumbent.platform.kubernetes.ServiceAccount;
-import io.incumbent.platform.logging.LogText;
 import io.incumbent.run.portable.PortableCopy;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -41,7 +39,7 @@ final class Dispatcher {
 
     Action dispatch() {
         try {
-            var root = parse();
+            var root = CommandTree.forArguments(arguments).parseArgs(arguments.toArray(String[]::new));
             var last = root.hasSubcommand() ? root.subcommand() : root;
             if (root.isUsageHelpRequested() || last.isUsageHelpRequested()) {
                 return printHelp(last.commandSpec().commandLine());
@@ -56,37 +54,13 @@ final class Dispatcher {
             group(root).ifPresent(name -> System.setProperty(LocalInstance.GROUP_KEY, name));
             return root.hasSubcommand() ? execute(invocation(root)) : withPort(root, new Action.Serve());
         } catch (ParameterException e) {
-            return new Action.Exit(reportUsageError(e));
+            return new Action.Exit(CommandTree.reportUsageError(e, err));
         } catch (CommandFailure e) {
             return fail(e.exitCode(), e.reason());
         } catch (ConfigurationException e) {
             boolean isSmokeTest = arguments.getFirst().equals(Command.SMOKE_TEST.commandName());
             return fail(isSmokeTest ? ExitCode.SHELL_USAGE_ERROR : ExitCode.FAILURE, InstanceTls.explain(e));
         }
-    }
-
-    /** Executes a command line for which {@link #dispatch} returned {@link Action.QueryDatabase}. */
-    int query(ElectionSource database) {
-        return resume(target -> target.query(database));
-    }
-
-    /** Executes a command line for which {@link #dispatch} returned {@link Action.VerifyInstance}. */
-    int verifyAndRun(ElectionSource database) {
-        return resume(target -> target.verifyAndRun(database));
-    }
-
-    private int resume(ToIntFunction<CommandTarget> command) {
-        try {
-            return command.applyAsInt(new CommandTarget(invocation(parse()), arguments));
-        } catch (ParameterException e) {
-            return reportUsageError(e);
-        } catch (CommandFailure e) {
-            return fail(e.exitCode(), ApiClient.withCommandNames(e.reason())).code();
-        }
-    }
-
-    private ParseResult parse() {
-        return CommandTree.forArguments(arguments).parseArgs(arguments.toArray(String[]::new));
     }
 
     private Invocation invocation(ParseResult root) {
@@ -150,9 +124,7 @@ final class Dispatcher {
                     SIGNALS,
                     QUEUE,
                     RETRY ->
-                invocation.has(Options.QUIET)
-                        ? checkHealth(invocation)
-                        : new CommandTarget(invocation, arguments).choose();
+                invocation.has(Options.QUIET) ? checkHealth(invocation) : new CommandTarget(invocation).choose();
             case SMOKE_TEST -> smokeTest(invocation);
             case COPY_TO -> copyTo(invocation);
             case COMPLETION -> print(AutoComplete.bash("incumbent", CommandTree.complete()));
@@ -213,11 +185,12 @@ final class Dispatcher {
 
     private Action help(Invocation invocation) {
         var tree = CommandTree.complete();
-        return printHelp(invocation
-                .argument()
-                .map(name -> Optional.ofNullable(tree.getSubcommands().get(name))
-                        .orElseThrow(() -> new UnmatchedArgumentException(tree, List.of(name))))
-                .orElse(tree));
+        var name = invocation.argument();
+        var command = name.isPresent() ? tree.getSubcommands().get(name.get()) : tree;
+        if (command == null) {
+            throw new UnmatchedArgumentException(tree, List.of(name.orElseThrow()));
+        }
+        return printHelp(command);
     }
 
     private Action printHelp(CommandLine command) {
@@ -233,21 +206,5 @@ final class Dispatcher {
     private Action.Exit fail(int exitCode, String message) {
         err.println("incumbent: " + message);
         return new Action.Exit(exitCode);
-    }
-
-    private int reportUsageError(ParameterException error) {
-        var command = error.getCommandLine().getCommandSpec();
-        var message = String.valueOf(error.getMessage());
-        if (error instanceof UnmatchedArgumentException unmatched) {
-            if (command.parent() == null && !unmatched.isUnknownOption()) {
-                message = "Unknown command: '%s'"
-                        .formatted(unmatched.getUnmatched().getFirst());
-            }
-            var suggestions = unmatched.getSuggestions().stream().limit(3).toList();
-            message += suggestions.isEmpty() ? "" : ". Did you mean " + String.join(" or ", suggestions) + "?";
-        }
-        err.println("incumbent: " + LogText.oneLine(LogText.withoutCredentials(message)));
-        err.printf("Run '%s --help' for usage.%n", command.qualifiedName());
-        return command.exitCodeOnInvalidInput();
     }
 }

@@ -1,7 +1,7 @@
 package io.incumbent.cli;
 
-import static io.incumbent.cli.ResponseFormatter.NONE;
-import static io.incumbent.cli.ResponseFormatter.text;
+import static io.incumbent.cli.JsonFields.NONE;
+import static io.incumbent.cli.JsonFields.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.platform.logging.LogText;
@@ -52,8 +52,7 @@ public final class GroupsReport {
 
     private static String lastRun(JsonNode run) {
         return run.isObject()
-                ? "%s ago, %s"
-                        .formatted(ResponseFormatter.elapsedSince(run, "startedAt"), ResponseFormatter.runResult(run))
+                ? "%s ago, %s".formatted(JsonFields.elapsedSince(run, "startedAt"), HistoryFormatter.runResult(run))
                 : NONE;
     }
 }

@@ -1,6 +1,6 @@
 package io.incumbent.cli;
 
-import static io.incumbent.cli.ResponseFormatter.text;
+import static io.incumbent.cli.JsonFields.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -31,10 +31,8 @@ record InspectCommands(Invocation invocation) {
 
         Optional<String> leader() {
             boolean isKnown = model.has("leader") && !text(model, "state").equals("unknown");
-            return Optional.ofNullable((isKnown ? model : leadership)
-                    .path("leader")
-                    .path("instance")
-                    .textValue());
+            var source = isKnown ? model : leadership;
+            return Optional.ofNullable(source.path("leader").path("instance").textValue());
         }
 
         JsonNode json() {
@@ -131,16 +129,16 @@ record InspectCommands(Invocation invocation) {
                 .orElse(MissingNode.getInstance());
         var instances = model.path("instances");
         var table = invocation.urls().size() > 1 || instances.isEmpty()
-                ? ResponseFormatter.views(views.stream().map(View::leadership).toList())
-                : ResponseFormatter.instances(instances);
+                ? InstanceFormatter.views(views.stream().map(View::leadership).toList())
+                : InstanceFormatter.instances(instances);
         // The summary names the group of the model. Without --group, the other instances may be in other groups.
         var otherGroups = views.stream()
                 .map(view -> text(view.leadership(), "group"))
                 .distinct()
                 .filter(group -> !group.equals(model.path("group").textValue()))
-                .map(ResponseFormatter::groupLine)
+                .map(StatusFormatter::groupLine)
                 .collect(Collectors.joining());
-        return ResponseFormatter.summary(model) + otherGroups + table;
+        return StatusFormatter.summary(model) + otherGroups + table;
     }
 
     private int printList(ElectionSource source) {
@@ -150,12 +148,12 @@ record InspectCommands(Invocation invocation) {
                     .option(Options.STALE_AFTER, Duration.class)
                     .map(age -> Map.of("stale-after", age.toMillis() + "ms"))
                     .orElse(Map.of()));
-            invocation.print(instances, ResponseFormatter.instances(instances));
+            invocation.print(instances, InstanceFormatter.instances(instances));
         } else {
             var parameters = Page.parameters(invocation, HISTORY_OPTIONS);
             parameters.computeIfPresent("instance", (_, name) -> historyInstance(source, name));
             var page = source.history(parameters);
-            Page.print(invocation, page, ResponseFormatter.history(page));
+            Page.print(invocation, page, HistoryFormatter.history(page));
         }
         return ExitCode.SUCCESS;
     }
@@ -169,7 +167,8 @@ record InspectCommands(Invocation invocation) {
             return name;
         }
         var names = new InstanceNames(instances);
-        return name.matches(".*-[0-9a-f]{8}") ? names.find(name).orElse(name) : names.resolve(name);
+        boolean looksLikeId = name.matches(".*-[0-9a-f]{8}"); // Such as web-1-319bf855.
+        return looksLikeId ? names.find(name).orElse(name) : names.resolve(name);
     }
 
     private void warnIfPaused(boolean paused) {

@@ -37,11 +37,14 @@ record InstanceNames(JsonNode instances) {
      * @throws CommandFailure with a list of candidates, if more than one instance matches
      */
     Optional<String> find(String text) {
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
         List<Predicate<JsonNode>> rules = List.of(
                 instance -> id(instance).equals(text),
                 instance -> instance.path("name").asText("").equals(text),
                 instance -> id(instance).startsWith(text));
-        for (var rule : text.isEmpty() ? List.<Predicate<JsonNode>>of() : rules) {
+        for (var rule : rules) {
             var running = matching(rule.and(InstanceNames::isRunning));
             var matches = running.isEmpty() ? matching(rule) : running;
             if (matches.size() > 1) {
@@ -79,7 +82,7 @@ record InstanceNames(JsonNode instances) {
 
     private static String describe(List<JsonNode> candidates) {
         return candidates.stream()
-                .map(instance -> LogText.oneLine("%s (%s)".formatted(id(instance), ResponseFormatter.role(instance))))
+                .map(instance -> LogText.oneLine("%s (%s)".formatted(id(instance), InstanceFormatter.role(instance))))
                 .collect(Collectors.joining(", "));
     }
 }

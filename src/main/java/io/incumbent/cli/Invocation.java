@@ -47,12 +47,12 @@ record Invocation(Command command, ParseResult parsed, Optional<String> group, P
 
     /** Names the group on the first line of the text output. */
     void printGroup(String name) {
-        out.print(wantsJson() ? "" : ResponseFormatter.groupLine(name));
+        out.print(wantsJson() ? "" : StatusFormatter.groupLine(name));
     }
 
     /** Names the group on standard error, so that the standard output of a list starts with its column headings. */
     void printGroupOfList(String name) {
-        err.print(wantsJson() ? "" : ResponseFormatter.groupLine(name));
+        err.print(wantsJson() ? "" : StatusFormatter.groupLine(name));
     }
 
     void warn(String message) {

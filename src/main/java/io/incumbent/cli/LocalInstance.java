@@ -1,5 +1,6 @@
 package io.incumbent.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.cli.http.HttpConnector;
 import io.incumbent.cli.http.HttpResult;
 import io.incumbent.cli.http.InstanceTls;
@@ -164,13 +165,7 @@ final class LocalInstance {
                     ? ProbeResult.UNHEALTHY
                     : ProbeResult.NOTHING_OF_THIS_GROUP;
         }
-        var data = health.get();
-        // Compare only a configured group, because a container's health check lacks the instance's --group option.
-        boolean isOtherGroup = setting(GROUP_KEY)
-                .filter(group ->
-                        data.has("group") ? !data.path("group").asText().equals(group) : isApiOfOtherGroup(group))
-                .isPresent();
-        if (isOtherGroup) {
+        if (isOfOtherGroup(health.get())) {
             return ProbeResult.NOTHING_OF_THIS_GROUP;
         }
         return response.status() == HttpURLConnection.HTTP_OK ? ProbeResult.HEALTHY : ProbeResult.UNHEALTHY;
@@ -187,6 +182,17 @@ final class LocalInstance {
             return ProbeResult.NOTHING_OF_THIS_GROUP;
         }
         return ProbeResult.OBSERVER;
+    }
+
+    /** Compares only a configured group, because a container's health check lacks the instance's --group option. */
+    private static boolean isOfOtherGroup(JsonNode health) {
+        var group = setting(GROUP_KEY);
+        if (group.isEmpty()) {
+            return false;
+        }
+        return health.has("group")
+                ? !health.path("group").asText().equals(group.get())
+                : isApiOfOtherGroup(group.get());
     }
 
     /** The health probe of an older instance does not name the group, but its HTTP API does. */

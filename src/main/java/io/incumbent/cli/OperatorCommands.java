@@ -1,6 +1,6 @@
 package io.incumbent.cli;
 
-import static io.incumbent.cli.ResponseFormatter.leaderSummary;
+import static io.incumbent.cli.InstanceFormatter.leaderSummary;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -31,7 +31,7 @@ record OperatorCommands(Invocation invocation, ElectionSource source) {
     }
 
     private int handOver(OperatorAction action, JsonNode body) {
-        return execute(action, Optional.empty(), body, ResponseFormatter::leaderSummary);
+        return execute(action, Optional.empty(), body, InstanceFormatter::leaderSummary);
     }
 
     private int pauseOrResume(OperatorAction action) {

@@ -39,7 +39,9 @@ final class OptionValues {
         if (parseDuration(text).isPresent()) {
             return new Recurrence.Interval(duration(text, Duration.ZERO, max));
         }
-        if (!text.strip().matches("(?s)@.*|.*\\s.*\\s.*|CRON_TZ=.*")) {
+        // A cron expression is a macro such as @daily, has several fields, or starts with a time zone.
+        boolean looksLikeCron = text.strip().matches("(?s)@.*|.*\\s.*\\s.*|CRON_TZ=.*");
+        if (!looksLikeCron) {
             throw invalid(
                     text,
                     "a number and a unit (s, m for minutes, h or d), such as 7d, or a cron expression in"

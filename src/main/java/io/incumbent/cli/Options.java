@@ -148,7 +148,7 @@ final class Options {
 
     private static List<ArgSpec> output() {
         return List.of(
-                choice(OUTPUT, "FORMAT", "The output format", List.of("text", "json"))
+                choiceBuilder(OUTPUT, "FORMAT", "The output format", List.of("text", "json"))
                         .names("-o", OUTPUT)
                         .build(),
                 flag(JSON, "The same as -o json."));
@@ -159,9 +159,12 @@ final class Options {
     }
 
     private static OptionSpec group() {
-        return option(GROUP, "NAME", String.class, OptionValues::group)
-                .description("The election group. Takes precedence over INCUMBENT_ELECTION_GROUP and all files.")
-                .build();
+        return option(
+                GROUP,
+                "NAME",
+                String.class,
+                OptionValues::group,
+                "The election group. Takes precedence over INCUMBENT_ELECTION_GROUP and all files.");
     }
 
     private static OptionSpec help() {
@@ -180,9 +183,12 @@ final class Options {
     }
 
     private static OptionSpec term() {
-        return option(TERM, "TERM", Long.class, text -> OptionValues.longInteger(text, 1, Term.MAX_NUMBER))
-                .description("Do nothing if this term has already ended. This makes the command safe to repeat.")
-                .build();
+        return option(
+                TERM,
+                "TERM",
+                Long.class,
+                text -> OptionValues.longInteger(text, 1, Term.MAX_NUMBER),
+                "Do nothing if this term has already ended. This makes the command safe to repeat.");
     }
 
     static OptionSpec limit() {
@@ -225,42 +231,43 @@ final class Options {
     }
 
     static OptionSpec text(String name, String label, String description) {
-        return option(name, label, String.class, text -> text)
-                .description(description)
-                .build();
+        return option(name, label, String.class, text -> text, description);
     }
 
     private static OptionSpec file(String name, String description) {
-        return option(name, "FILE", Path.class, Path::of)
-                .description(description)
-                .build();
+        return option(name, "FILE", Path.class, Path::of, description);
     }
 
     static OptionSpec time(String name, String description) {
-        return option(name, "TIME", Instant.class, OptionValues::time)
-                .description(description)
-                .build();
+        return option(name, "TIME", Instant.class, OptionValues::time, description);
     }
 
     static OptionSpec duration(String name, Duration min, Duration max, String description) {
-        return option(name, "DURATION", Duration.class, text -> OptionValues.duration(text, min, max))
-                .description(description)
-                .build();
+        return option(name, "DURATION", Duration.class, text -> OptionValues.duration(text, min, max), description);
     }
 
     private static OptionSpec integer(String name, String label, int min, int max, String description) {
-        return option(name, label, Integer.class, text -> OptionValues.integer(text, min, max))
-                .description(description)
-                .build();
+        return option(name, label, Integer.class, text -> OptionValues.integer(text, min, max), description);
     }
 
-    static OptionSpec.Builder choice(String name, String label, String description, List<String> choices) {
-        return option(name, label, String.class, text -> OptionValues.choice(text, choices))
+    static OptionSpec choice(String name, String label, String description, List<String> choices) {
+        return choiceBuilder(name, label, description, choices).build();
+    }
+
+    private static OptionSpec.Builder choiceBuilder(
+            String name, String label, String description, List<String> choices) {
+        return builder(name, label, String.class, text -> OptionValues.choice(text, choices))
                 .completionCandidates(choices)
                 .description(description + ": " + OptionValues.list(choices) + ".");
     }
 
-    static <T> OptionSpec.Builder option(String name, String label, Class<T> type, ITypeConverter<T> converter) {
+    static <T> OptionSpec option(
+            String name, String label, Class<T> type, ITypeConverter<T> converter, String description) {
+        return builder(name, label, type, converter).description(description).build();
+    }
+
+    private static <T> OptionSpec.Builder builder(
+            String name, String label, Class<T> type, ITypeConverter<T> converter) {
         return OptionSpec.builder(name).paramLabel(label).type(type).converters(converter);
     }
 }

@@ -84,44 +84,42 @@ record QueueCommands(Invocation invocation, ApiClient api, InputStream in) {
         var request = withReason(selection.filterUntilNow());
         invocation.printGroup(api.group());
         selection.warnAboutUnknownSource();
-        var confirmed = invocation.has(Options.YES) ? Optional.of(request) : countAndConfirm(request);
-        return printDeleted(confirmed.map(body -> deletion().run(body).total()).orElse(0L));
+        var deletion = new BulkOperation(invocation, api, "/queue/delete", "deleted");
+        var approved = invocation.has(Options.YES) ? Optional.of(request) : countAndConfirm(request);
+        long total = approved.isPresent() ? deletion.run(approved.get()).total() : 0;
+        invocation.print(JsonNodeFactory.instance.objectNode().put("deleted", total), deletion.describe(total));
+        return ExitCode.SUCCESS;
     }
 
-    /**
-     * Returns the request that deletes only the confirmed signals, or empty if there are none. An instance of an older
-     * release cannot enforce the count, so the signals are counted again after the answer.
-     */
+    /** Returns the request that deletes only the signals that the user has confirmed, or empty if none match. */
     private Optional<ObjectNode> countAndConfirm(ObjectNode request) {
         var counting = new BulkOperation(invocation, api, "/queue/delete", "counted");
         var dryRun = request.deepCopy().put("dryRun", true);
         var answers = new BufferedReader(new InputStreamReader(in, UTF_8));
-        long confirmed = 0;
-        for (var count = counting.run(dryRun); count.total() > confirmed; count = counting.run(dryRun)) {
-            var question = "Permanently delete %s? [y/N] ".formatted(BulkOperation.count(count.total()));
-            if (!confirm(confirmed > 0 ? "More signals match now. " + question : question, answers)) {
-                throw new CommandFailure(
-                        ExitCode.FAILURE, "Nothing was deleted. To delete without a prompt, use --yes.");
-            }
-            confirmed = count.total();
-            if (count.changedBefore().isPresent()) {
-                return Optional.of(request.deepCopy()
-                        .put("changedBefore", count.changedBefore().get())
-                        .put("maxCount", confirmed));
-            }
+        var count = counting.run(dryRun);
+        if (count.total() <= 0) {
+            return Optional.empty();
         }
-        return confirmed > 0 ? Optional.of(request) : Optional.empty();
+        requireConfirmation("", count.total(), answers);
+        // An older instance cannot limit the deletion to the counted signals, and reports no changedBefore. In that
+        // case, count again after each confirmation, until the count has stopped growing.
+        while (count.changedBefore().isEmpty()) {
+            long confirmed = count.total();
+            count = counting.run(dryRun);
+            if (count.total() <= confirmed) {
+                return Optional.of(request);
+            }
+            requireConfirmation("More signals match now. ", count.total(), answers);
+        }
+        return Optional.of(request.deepCopy()
+                .put("changedBefore", count.changedBefore().get())
+                .put("maxCount", count.total()));
     }
 
-    private BulkOperation deletion() {
-        return new BulkOperation(invocation, api, "/queue/delete", "deleted");
-    }
-
-    private int printDeleted(long total) {
-        invocation.print(
-                JsonNodeFactory.instance.objectNode().put("deleted", total),
-                deletion().describe(total));
-        return ExitCode.SUCCESS;
+    private void requireConfirmation(String prefix, long signals, BufferedReader answers) {
+        if (!confirm(prefix + "Permanently delete %s? [y/N] ".formatted(BulkOperation.count(signals)), answers)) {
+            throw new CommandFailure(ExitCode.FAILURE, "Nothing was deleted. To delete without a prompt, use --yes.");
+        }
     }
 
     private boolean confirm(String question, BufferedReader answers) {

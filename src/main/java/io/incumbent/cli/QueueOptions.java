@@ -32,11 +32,10 @@ final class QueueOptions {
         return List.of(
                 positional("ID", false, "The ID of the signal to show."),
                 choice(
-                                STATUS,
-                                "STATUS",
-                                "Show only signals with this status",
-                                List.of("QUEUED", "PROCESSING", "COMPLETED", "FAILED", "DEAD", "DELETED"))
-                        .build(),
+                        STATUS,
+                        "STATUS",
+                        "Show only signals with this status",
+                        List.of("QUEUED", "PROCESSING", "COMPLETED", "FAILED", "DEAD", "DELETED")),
                 text(SOURCE, "SOURCE", "Show only signals from this source."),
                 text(KEY, "KEY", "Show only signals with exactly this key."),
                 limit(),
@@ -50,11 +49,10 @@ final class QueueOptions {
                 text(SOURCE, "SOURCE", "Pause, resume or delete only this source."),
                 text(KEY, "KEY", "Delete the signal with exactly this key."),
                 choice(
-                                STATUS,
-                                "STATUS",
-                                "Delete all signals with this status",
-                                List.of("QUEUED", "FAILED", "DEAD", "COMPLETED"))
-                        .build(),
+                        STATUS,
+                        "STATUS",
+                        "Delete all signals with this status",
+                        List.of("QUEUED", "FAILED", "DEAD", "COMPLETED")),
                 text(ERROR, "TEXT", "Delete only signals whose last error contains this text."),
                 text(EXACT_ERROR, "TEXT", "Delete only signals whose last error is exactly this text."),
                 time(RECEIVED_AFTER, "Delete only signals that were received at or after this time." + TIME_FORMAT),
@@ -67,8 +65,7 @@ final class QueueOptions {
         return List.of(
                 positional("ID", false, "The signal ID, as shown by 'incumbent signals'."),
                 text(KEY, "KEY", "Retry the signal with exactly this key, such as the provider's event ID."),
-                choice(STATUS, "STATUS", "Retry all signals with this status", List.of("DEAD", "FAILED", "COMPLETED"))
-                        .build(),
+                choice(STATUS, "STATUS", "Retry all signals with this status", List.of("DEAD", "FAILED", "COMPLETED")),
                 text(SOURCE, "SOURCE", "Retry only signals from this source."),
                 text(ERROR, "TEXT", "Retry only signals whose last error contains this text."),
                 text(EXACT_ERROR, "TEXT", "Retry only signals whose last error is exactly this text."),

@@ -16,6 +16,7 @@ import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.lifecycle.RestartMode;
 import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -58,28 +59,23 @@ final class RunOptions {
                         With --restart, hand over and exit when the program fails or is unhealthy, so that a container \
                         runtime restarts it. While no leader could be elected, it is still restarted in place."""),
                 choice(
-                                EXIT_ZERO,
-                                "MEANING",
-                                "What it means when the program exits with code 0 without being told to stop",
-                                List.of("failure", "expected"))
-                        .build(),
-                option(HEALTH_CMD, "COMMAND", String.class, text -> text)
-                        .description("A shell command that exits with code 0 if the running program is healthy. It"
-                                + " takes precedence over incumbent.application.health-url.")
-                        .build(),
+                        EXIT_ZERO,
+                        "MEANING",
+                        "What it means when the program exits with code 0 without being told to stop",
+                        List.of("failure", "expected")),
+                Options.text(HEALTH_CMD, "COMMAND", """
+                        A shell command that exits with code 0 if the running program is healthy. It takes precedence \
+                        over incumbent.application.health-url."""),
                 probe(Kind.LIVENESS, "A Kubernetes probe to use instead of --health-cmd."),
                 probe(Kind.STARTUP, "A Kubernetes probe that replaces the health check until it has passed."),
                 probe(Kind.READINESS, "A Kubernetes probe that must pass once before requests and deliveries begin."),
-                option(STOP_TIMEOUT, "DURATION", Duration.class, OptionValues::duration)
-                        .description("How long the program has to exit after SIGTERM before it is killed."
-                                + " Default: 10s.")
-                        .build(),
+                option(STOP_TIMEOUT, "DURATION", Duration.class, OptionValues::duration, """
+                        How long the program has to exit after SIGTERM before it is killed. Default: 10s."""),
                 choice(
-                                KILL_MODE,
-                                "MODE",
-                                "Whether SIGTERM goes to all processes (the default) or only to the main one",
-                                List.of("control-group", "mixed"))
-                        .build(),
+                        KILL_MODE,
+                        "MODE",
+                        "Whether SIGTERM goes to all processes (the default) or only to the main one",
+                        List.of("control-group", "mixed")),
                 flag(HTTP, "Also serve the HTTP API (port 8080) and the management endpoints (port 9000)."),
                 flag(ONCE, """
                         Run the program as a job that starts at most once per group and window. Use this for cron \
@@ -92,12 +88,15 @@ final class RunOptions {
                 duration(START_DEADLINE, MIN_DURATION, MAX_DURATION, """
                         With --once, give up if the job cannot start within this time, for example during an outage. \
                         Default: 30s, or longer with a long TTL."""),
-                option(EXPECT_EVERY, "SCHEDULE", Recurrence.class, text -> OptionValues.recurrence(text, MAX_DURATION))
-                        .description("""
+                option(
+                        EXPECT_EVERY,
+                        "SCHEDULE",
+                        Recurrence.class,
+                        text -> OptionValues.recurrence(text, MAX_DURATION),
+                        """
                                 With --once, report the job as overdue unless it succeeds this often: a duration \
                                 (m and M both mean minutes), or a cron expression such as '0 2 * * MON-FRI'. The \
-                                value is kept until you change it, or remove it with 0.""")
-                        .build(),
+                                value is kept until you change it, or remove it with 0."""),
                 flag(STDIN, "With --once, pass standard input to the job. By default, its input is empty."),
                 flag(Options.QUIET, """
                         Print only warnings and errors, so that cron sends no mail for a normal run. The program's \
@@ -106,9 +105,7 @@ final class RunOptions {
     }
 
     private static ArgSpec probe(Kind kind, String description) {
-        return option(ContainerProbe.optionName(kind), "JSON", String.class, text -> text)
-                .description(description)
-                .build();
+        return Options.text(ContainerProbe.optionName(kind), "JSON", description);
     }
 
     static ProgramOptions read(Invocation invocation) {
@@ -138,9 +135,10 @@ final class RunOptions {
     }
 
     private static DaemonOptions readDaemon(Invocation invocation) {
-        var probeOptions = Stream.of(Kind.values()).map(ContainerProbe::optionName);
-        for (var option : Stream.concat(Stream.of(EXIT_ON_FAILURE, EXIT_ZERO, HEALTH_CMD), probeOptions)
-                .toList()) {
+        var daemonOnly = new ArrayList<>(List.of(EXIT_ON_FAILURE, EXIT_ZERO, HEALTH_CMD));
+        daemonOnly.addAll(
+                Stream.of(Kind.values()).map(ContainerProbe::optionName).toList());
+        for (var option : daemonOnly) {
             if (invocation.has(ONCE) && invocation.has(option)) {
                 throw invocation.usageError(option + " applies only to a long-running program. Remove it or --once.");
             }

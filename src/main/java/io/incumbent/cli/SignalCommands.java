@@ -102,7 +102,7 @@ record SignalCommands(Invocation invocation, ApiClient api) {
     private static String describe(long retried) {
         return retried == 0
                 ? "No signals match the filters."
-                : "%d %s queued for immediate retry.".formatted(retried, retried == 1 ? "signal" : "signals");
+                : BulkOperation.count(retried) + " queued for immediate retry.";
     }
 
     private SignalSelection selection() {

@@ -1,8 +1,8 @@
 package io.incumbent.cli;
 
-import static io.incumbent.cli.ResponseFormatter.elapsedSince;
-import static io.incumbent.cli.ResponseFormatter.text;
-import static io.incumbent.cli.ResponseFormatter.time;
+import static io.incumbent.cli.JsonFields.elapsedSince;
+import static io.incumbent.cli.JsonFields.text;
+import static io.incumbent.cli.JsonFields.time;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.platform.logging.DurationText;
@@ -44,7 +44,7 @@ final class SignalFormatter {
                 .addRow("Detail:", text(signal, "detail"))
                 .addRow("Content type:", text(signal, "contentType"))
                 .addRow("Trace ID:", traceId(signal))
-                .render(false));
+                .render(/* fitTerminal= */ false));
         if (!signal.path("attempts").isEmpty()) {
             var attempts = new TextTable("ATTEMPT", "STARTED", "BY", "OUTCOME", "DETAIL");
             for (var attempt : signal.path("attempts")) {
@@ -63,7 +63,7 @@ final class SignalFormatter {
     private static String traceId(JsonNode signal) {
         return TraceContext.of(List.of(text(signal, "traceparent")), List.of())
                 .map(TraceContext::traceId)
-                .orElse(ResponseFormatter.NONE);
+                .orElse(JsonFields.NONE);
     }
 
     /** The body is untrusted, and could contain terminal escape sequences. */
@@ -88,10 +88,14 @@ final class SignalFormatter {
     static String deliveries(JsonNode deliveries) {
         int dead = deliveries.path("dead").asInt();
         long oldestMillis = Math.round(deliveries.path("oldestWaitingSeconds").asDouble() * 1000);
-        return (dead > 0 ? "Dead letters: %d%s%n".formatted(dead, dead >= QueueCounts.MAX_COUNT ? " or more" : "") : "")
-                + (oldestMillis > 0
-                        ? "Oldest waiting signal: %s%n".formatted(DurationText.of(Duration.ofMillis(oldestMillis)))
-                        : "");
+        var text = "";
+        if (dead > 0) {
+            text += "Dead letters: %d%s%n".formatted(dead, dead >= QueueCounts.MAX_COUNT ? " or more" : "");
+        }
+        if (oldestMillis > 0) {
+            text += "Oldest waiting signal: %s%n".formatted(DurationText.of(Duration.ofMillis(oldestMillis)));
+        }
+        return text;
     }
 
     /** Formats the rejected webhooks, followed by a blank line. Returns nothing if there are none. */
@@ -118,9 +122,7 @@ final class SignalFormatter {
                         text(counts, "dead"),
                         text(counts, "held"),
                         text(counts, "expiredClaims"),
-                        oldestDueMillis > 0
-                                ? DurationText.of(Duration.ofMillis(oldestDueMillis))
-                                : ResponseFormatter.NONE)
+                        oldestDueMillis > 0 ? DurationText.of(Duration.ofMillis(oldestDueMillis)) : JsonFields.NONE)
                 .toString();
     }
 }

@@ -1,10 +1,8 @@
 package io.incumbent.cli;
 
 import io.incumbent.platform.logging.LogText;
-import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Formats rows as aligned columns that fit a terminal. The first column is never truncated, because it contains the IDs
@@ -30,9 +28,8 @@ final class TextTable {
     /** Renders the table. Output to a pipe or a file is not truncated. */
     @Override
     public String toString() {
-        return render(Optional.ofNullable(System.console())
-                .filter(Console::isTerminal)
-                .isPresent());
+        var console = System.console();
+        return render(console != null && console.isTerminal());
     }
 
     String render(boolean fitTerminal) {

@@ -1,6 +1,5 @@
 package io.incumbent.run;
 
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.os.Processes;
 import io.incumbent.platform.probe.CommandOutput;
@@ -9,7 +8,6 @@ import io.incumbent.platform.probe.ProgramProbes;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.run.process.ProcessTree;
 import io.incumbent.run.process.ProgramEnvironment;
-import io.quarkus.runtime.annotations.CommandLineArguments;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
@@ -37,11 +35,11 @@ final class HealthCommandRunner {
 
     @Produces
     @Singleton
-    Optional<ProgramProbes> probes(RunMode runMode, @CommandLineArguments String[] arguments, Vertx vertx) {
-        if (runMode != RunMode.RUN) {
+    Optional<ProgramProbes> probes(Optional<ProgramOptions> program, Vertx vertx) {
+        if (program.isEmpty()) {
             return Optional.empty();
         }
-        var options = ProgramOptions.decode(RunMode.parameters(arguments));
+        var options = program.get();
         var environment = ProgramEnvironment.ofThisProcess(options.passSettings());
         return Optional.of(new ProgramProbes(
                 options.daemon().healthCommand(),

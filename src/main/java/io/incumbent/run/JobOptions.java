@@ -34,33 +34,4 @@ public record JobOptions(
                         + " and then repeated. Use a shorter time, or keep the history for longer.")
                 .formatted(DurationText.of(window), deadline.orElse(""), DurationText.of(retention)));
     }
-
-    public String encode() {
-        return String.join(
-                ";",
-                window.toString(),
-                format(timeout),
-                format(startDeadline),
-                expectEvery.map(Recurrence::text).orElse(""),
-                String.valueOf(stdin));
-    }
-
-    /** Reverses {@link #encode}. */
-    public static JobOptions decode(String text) {
-        var values = text.split(";", -1);
-        return new JobOptions(
-                Duration.parse(values[0]),
-                parse(values[1]),
-                parse(values[2]),
-                values[3].isEmpty() ? Optional.empty() : Optional.of(Recurrence.decode(values[3])),
-                Boolean.parseBoolean(values[4]));
-    }
-
-    private static String format(Optional<Duration> duration) {
-        return duration.map(Duration::toString).orElse("");
-    }
-
-    private static Optional<Duration> parse(String text) {
-        return text.isEmpty() ? Optional.empty() : Optional.of(Duration.parse(text));
-    }
 }

@@ -33,18 +33,14 @@ record JobReport(int exitCode, String message, boolean routine) {
                         EX_TEMPFAIL,
                         "skipping %s: %s".formatted(job, describe(reason, run)),
                         reason == RunDecision.SkipReason.DUPLICATE);
-            case JobEnding.LeaderWithoutRun(var waited) ->
-                new JobReport(
+            case JobEnding.LeaderWithoutRun(var waited) -> {
+                var leader = state.leader().map(LeaderRecord::instance).orElse("another instance");
+                yield notice(
                         EX_TEMPFAIL,
                         ("skipping %s: %s is the leader, but recorded no run within %s. It may be running an earlier"
                                         + " release, or a daemon in the same group.")
-                                .formatted(
-                                        job,
-                                        state.leader()
-                                                .map(LeaderRecord::instance)
-                                                .orElse("another instance"),
-                                        startDeadline(waited)),
-                        false);
+                                .formatted(job, leader, startDeadline(waited)));
+            }
             case JobEnding.NoLeader(var waited) -> unavailable(noLeaderMessage(state, waited));
             case JobEnding.Unconfirmed(var waited, var cause) ->
                 unavailable("giving up on %s because its runs could not be checked or recorded within %s: %s"
@@ -62,16 +58,14 @@ record JobReport(int exitCode, String message, boolean routine) {
         return switch (result) {
             case RunResult.Exited(int exitCode, var _)
             when exitCode == KILLED ->
-                new JobReport(
+                notice(
                         KILLED,
                         job + " exited with code 137. It or incumbent-guard was probably killed with SIGKILL,"
-                                + " for example because the host ran out of memory." + noRetry,
-                        false);
+                                + " for example because the host ran out of memory." + noRetry);
             case RunResult.Exited(int exitCode, var _) ->
                 new JobReport(exitCode, job + " exited with code " + exitCode, exitCode == 0);
             case RunResult.TimedOut _ ->
-                new JobReport(
-                        RunLog.TIMED_OUT, job + " was stopped because it exceeded --timeout (exit code 124)", false);
+                notice(RunLog.TIMED_OUT, job + " was stopped because it exceeded --timeout (exit code 124)");
             case RunResult.LostLeadership _ ->
                 unavailable(
                         job + " was interrupted because this instance could not renew its leadership (exit code 69)."
@@ -119,6 +113,10 @@ record JobReport(int exitCode, String message, boolean routine) {
     }
 
     private static JobReport unavailable(String message) {
-        return new JobReport(EX_UNAVAILABLE, message, false);
+        return notice(EX_UNAVAILABLE, message);
+    }
+
+    private static JobReport notice(int exitCode, String message) {
+        return new JobReport(exitCode, message, /* routine= */ false);
     }
 }

@@ -56,6 +56,7 @@ record Launch(
     }
 
     void write(DataOutputStream out) throws IOException {
+        // Each list is written as its length in bytes, followed by its NUL-terminated strings.
         for (var list : List.of(List.of(file), arguments, environment, inheritedFiles)) {
             var bytes =
                     list.stream().map(value -> value + "\0").collect(joining()).getBytes(ISO_8859_1);

@@ -17,10 +17,8 @@ import io.incumbent.run.lifecycle.ProgramLifecycle;
 import io.incumbent.run.lifecycle.ProgramPolicy;
 import io.incumbent.run.lifecycle.ProgramState;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
-import io.incumbent.run.process.DiscardedInput;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +47,7 @@ public final class ProgramLoop {
     private final Ticker ticker;
     private final Loop loop;
     private final ProgramExit exit;
-    private final DiscardedInput discardedInput;
+    private final ProgramRunner runner;
     private final Lifecycle lifecycle;
     private final Duration stopLimit;
     private final ProgramLog log = new ProgramLog();
@@ -70,12 +68,8 @@ public final class ProgramLoop {
     /** Completes when all processes of the latest run are gone. */
     private volatile CompletableFuture<Void> currentRun = CompletableFuture.completedFuture(null);
 
-    /** The supervisor of the current run, once it has been told to start the program. */
-    private volatile Optional<ProgramProcess> process = Optional.empty();
-
     private volatile Optional<ProgramCommand.ExitAfterFailure> failureExit = Optional.empty();
 
-    private Optional<ProgramProcess> preparedProcess = Optional.empty();
     private ProgramState state;
 
     ProgramLoop(
@@ -87,14 +81,14 @@ public final class ProgramLoop {
             Ticker ticker,
             Loop loop,
             ProgramExit exit,
-            Notices notices) {
+            ProgramRunner runner) {
         this.options = options;
         this.leadership = leadership;
         this.notifier = notifier;
         this.records = records;
         this.ticker = ticker;
         this.loop = loop;
-        this.discardedInput = new DiscardedInput(options.once(), notices::print);
+        this.runner = runner;
         this.exit = exit;
         this.lifecycle = options.job()
                 .<Lifecycle>map(
@@ -108,7 +102,7 @@ public final class ProgramLoop {
         state = lifecycle.initialState(ticker.nanos()); // The wait for a leader begins now.
         notifier.subscribe(loop::wake);
         notifier.delayReleaseUntil(() -> currentRun);
-        new ProgramSignals(this::forwardSignal).install();
+        new ProgramSignals(runner::signal).install();
         thread.start();
     }
 
@@ -172,12 +166,6 @@ public final class ProgramLoop {
         loop.wake();
     }
 
-    private boolean forwardSignal(int signal) {
-        var target = process;
-        target.ifPresent(program -> program.signal(signal));
-        return target.isPresent();
-    }
-
     private void run() {
         loop.run(() -> !state.isFinal(), this::iterate);
         if (state.phase() instanceof ProgramState.Finished) {
@@ -201,55 +189,44 @@ public final class ProgramLoop {
             ProgramEvent.NoSuccessor.of(records.work(), leadership.state()).ifPresent(this::apply);
         }
         if (state.isWaiting()) {
-            prepareProcess();
+            runner.prepare();
         }
         if (!state.isFinal()) {
-            long now = ticker.nanos();
-            loop.await(lifecycle
-                    .wakeAt(state, now)
-                    .map(deadline -> deadline.remaining(now))
-                    .filter(remaining -> remaining.compareTo(MAX_POLL_INTERVAL) < 0)
-                    .orElse(MAX_POLL_INTERVAL));
+            loop.await(timeUntilNextObservation());
         }
     }
 
+    private Duration timeUntilNextObservation() {
+        long now = ticker.nanos();
+        var remaining =
+                lifecycle.wakeAt(state, now).map(at -> at.remaining(now)).orElse(MAX_POLL_INTERVAL);
+        return remaining.compareTo(MAX_POLL_INTERVAL) < 0 ? remaining : MAX_POLL_INTERVAL;
+    }
+
     private void detectExit() throws InterruptedException {
+        var process = runner.current();
         if (process.isEmpty()) {
-            // Treat a failed start as an exit, because another host may be able to run the program. The supervisor may
-            // have received the command anyway.
-            if (preparedProcess.isPresent()) {
-                var _ = preparedProcess.get().killAndWait();
-                preparedProcess = Optional.empty();
-            }
-            apply(new ProgramEvent.Exited(CommandLineException.NOT_EXECUTABLE, false));
+            // The start has failed. Treat it as an exit, because another host may be able to run the program.
+            runner.cleanUpFailedStart();
+            apply(new ProgramEvent.Exited(CommandLineException.NOT_EXECUTABLE, /* deadlineExpired= */ false));
         } else if (!process.get().isAlive()) {
-            var exited = new ProgramEvent.Exited(
-                    process.get().killAndWait(),
-                    process.get().wasKilledAtDeadline(),
-                    process.get().hasJobFinished(),
-                    process.get().wereLeftoversKilled());
-            discardedInput.flush();
-            process = Optional.empty();
+            var exited = runner.collectExit();
             apply(exited);
-            records.work()
-                    .unhealthyTerm()
-                    .ifPresent(term -> apply(new ProgramEvent.StoppedUnhealthy(term, exited.exitCode())));
+            var unhealthyTerm = records.work().unhealthyTerm();
+            unhealthyTerm.ifPresent(term -> apply(new ProgramEvent.StoppedUnhealthy(term, exited.exitCode())));
         }
     }
 
     private ProgramEvent observe() {
         // The program may act until the deadline that it is given, so that deadline must survive a crash.
-        boolean record = !isInitProcess && !currentRun.isDone();
+        boolean mustPersist = !isInitProcess && !currentRun.isDone();
         // Read the clock first, so that a pause between the two reads can only make the deadline earlier.
         long now = Kernel.now();
-        var snapshot = record ? leadership.recordAndGetState() : leadership.state();
+        var snapshot = mustPersist ? leadership.recordAndGetState() : leadership.state();
         var remaining = snapshot.trustedFor();
-        return new ProgramEvent.Observed(
-                snapshot.term().map(term -> new Trust(term, remaining, now + remaining.toNanos())),
-                snapshot.leader()
-                        .filter(leader -> !leader.instance().equals(snapshot.instance()))
-                        .isPresent(),
-                snapshot.awaitsPromotion());
+        var trust = snapshot.term().map(term -> new Trust(term, remaining, now + remaining.toNanos()));
+        var otherLeader = snapshot.leader().filter(leader -> !leader.instance().equals(snapshot.instance()));
+        return new ProgramEvent.Observed(trust, otherLeader.isPresent(), snapshot.awaitsPromotion());
     }
 
     private void apply(ProgramEvent event) {
@@ -282,10 +259,11 @@ public final class ProgramLoop {
                 query(() -> records.runs().recordResult(term, result));
             case ProgramCommand.BlockRelease _ -> currentRun = new CompletableFuture<>();
             case ProgramCommand.UnblockRelease _ -> currentRun.complete(null);
-            case ProgramCommand.Start(var trust) -> startProgram(trust);
-            case ProgramCommand.ExtendDeadline(long until) -> process.ifPresent(it -> it.extendDeadline(until));
-            case ProgramCommand.Terminate _ -> process.ifPresent(program -> program.signal(Kernel.SIGTERM));
-            case ProgramCommand.Kill _ -> process.ifPresent(ProgramProcess::kill);
+            case ProgramCommand.Start(var trust) -> runner.start(trust, leadership.state());
+            case ProgramCommand.ExtendDeadline(long until) ->
+                runner.current().ifPresent(it -> it.extendDeadline(until));
+            case ProgramCommand.Terminate _ -> runner.signal(Kernel.SIGTERM);
+            case ProgramCommand.Kill _ -> runner.current().ifPresent(ProgramProcess::kill);
             case ProgramCommand.ReportRestart restart -> records.recordRestart(restart.exitCode());
             case ProgramCommand.ReportDelayedStart _,
                     ProgramCommand.ReportHistoryTimeout _,
@@ -310,36 +288,5 @@ public final class ProgramLoop {
             var response = query.get();
             submit(() -> apply(response));
         });
-    }
-
-    private ProgramProcess prepareProcess() throws IOException {
-        if (preparedProcess.filter(ProgramProcess::isAlive).isEmpty()) {
-            preparedProcess = Optional.of(ProgramProcess.prepare(options));
-        }
-        return preparedProcess.get();
-    }
-
-    /** Starts the program. If that fails for any reason, {@link #detectExit} cleans up in the next iteration. */
-    private void startProgram(Trust trust) {
-        try {
-            var snapshot = leadership.state();
-            var variables = Map.of(
-                    "INCUMBENT_TERM", trust.term().toString(),
-                    "INCUMBENT_GROUP", snapshot.group(),
-                    "INCUMBENT_INSTANCE", snapshot.instance());
-            var launch = options.launch(variables);
-            var program = prepareProcess();
-            records.healthCommand().setTarget(program, variables);
-            var _ = program.onExit().thenRun(loop::wake);
-            if (!options.inheritsInput()) {
-                discardedInput.watch();
-            }
-            program.start(launch, trust.until());
-            process = Optional.of(program);
-            preparedProcess = Optional.empty();
-        } catch (IOException | CommandLineException e) {
-            LOG.error("cannot start the program: " + e.getMessage());
-            loop.wake();
-        }
     }
 }

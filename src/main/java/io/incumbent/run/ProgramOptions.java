@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The arguments of {@code incumbent run}.
@@ -64,28 +63,6 @@ public record ProgramOptions(
     public ProgramOptions withRawCommand(List<String> rawArguments) {
         var rawCommand = rawArguments.subList(rawArguments.size() - command.size(), rawArguments.size());
         return new ProgramOptions(rawCommand, explicitStopTimeout, killMode, restart, http, job, passSettings, daemon);
-    }
-
-    /** Encodes the options as strings, which is the only form in which Quarkus passes arguments to beans. */
-    public List<String> encode() {
-        var encodedJob = job.map(JobOptions::encode).orElse("");
-        var stopTimeout = explicitStopTimeout.map(Duration::toString).orElse("");
-        var options = Stream.of(stopTimeout, killMode, restart, http, encodedJob, passSettings, daemon.encode())
-                .map(Object::toString);
-        return Stream.concat(options, command.stream()).toList();
-    }
-
-    /** Reverses {@link #encode}. */
-    static ProgramOptions decode(List<String> values) {
-        return new ProgramOptions(
-                values.subList(7, values.size()),
-                Optional.of(values.get(0)).filter(text -> !text.isEmpty()).map(Duration::parse),
-                KillMode.valueOf(values.get(1)),
-                RestartMode.valueOf(values.get(2)),
-                Boolean.parseBoolean(values.get(3)),
-                Optional.of(values.get(4)).filter(text -> !text.isEmpty()).map(JobOptions::decode),
-                Boolean.parseBoolean(values.get(5)),
-                DaemonOptions.decode(values.get(6)));
     }
 
     /**

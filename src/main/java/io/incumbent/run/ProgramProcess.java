@@ -27,10 +27,7 @@ import java.util.stream.Stream;
 /** A single run of the program, under its own {@link Supervisor} process. */
 final class ProgramProcess {
 
-    /** How long processes may take to disappear after SIGKILL before Incumbent gives up and exits. */
-    static final Duration KILL_TIMEOUT = Supervision.KILL_TIMEOUT;
-
-    /** Replaces {@link #KILL_TIMEOUT} if the supervisor has already waited that long. */
+    /** Replaces {@link Supervision#KILL_TIMEOUT} if the supervisor has already waited that long. */
     private static final Duration FINAL_KILL_TIMEOUT = Duration.ofSeconds(1);
 
     /**
@@ -76,10 +73,9 @@ final class ProgramProcess {
             command.addAll(List.of("-cp", classPath(), Supervisor.class.getName()));
         }
         var pipes = new SupervisorPipes();
-        command.add(pipes.address());
-        command.add(Long.toString(options.stopTimeout().toNanos()));
-        command.add(Boolean.toString(options.once()));
-        command.add(options.killMode().name());
+        command.addAll(
+                new Supervisor.Arguments(pipes.address(), options.stopTimeout(), options.once(), options.killMode())
+                        .encode());
         var input = StandardInput.capture().redirect(options.inheritsInput());
         var builder = new ProcessBuilder(command).inheritIO().redirectInput(input);
         builder.environment().keySet().retainAll(Set.of("LD_LIBRARY_PATH", "LANG", "LC_ALL", "LC_CTYPE"));
@@ -177,8 +173,8 @@ final class ProgramProcess {
      * Kills any remaining processes of the program, and waits until all of them are gone. This also works if the
      * supervisor was killed, because its children are reparented to this process.
      *
-     * <p>If processes remain after {@link #KILL_TIMEOUT}, Incumbent logs their IDs and exits with code 70. This method
-     * then never returns, so that the caller cannot release leadership as if the program had stopped.
+     * <p>If processes remain after {@link Supervision#KILL_TIMEOUT}, Incumbent logs their IDs and exits with code 70.
+     * This method then never returns, so that the caller cannot release leadership as if the program had stopped.
      *
      * @return the program's exit code, or 128 + n if it was killed by signal n
      */
@@ -189,7 +185,7 @@ final class ProgramProcess {
     /** Like {@link #killAndWait()}, with a custom way to exit the process for a given reason. */
     int killAndWait(Consumer<String> exitProcess) throws InterruptedException {
         boolean supervisorGaveUp = !supervisor.isAlive() && supervisor.exitValue() == Supervision.EXIT_SURVIVORS;
-        var timeout = supervisorGaveUp ? FINAL_KILL_TIMEOUT : KILL_TIMEOUT;
+        var timeout = supervisorGaveUp ? FINAL_KILL_TIMEOUT : Supervision.KILL_TIMEOUT;
         supervisor.destroyForcibly();
         // Add up the delays instead of reading a clock, so that time spent suspended does not count.
         long waited = 0;

@@ -12,8 +12,7 @@ import java.util.Optional;
  * @param runLog the runs of a job, or empty if the program is a daemon
  * @param outageLimit how long a leader may continue while nothing can be recorded
  */
-record ProgramRecords(
-        WorkMonitor work, Optional<RunLog> runLog, Duration outageLimit, HealthCommandRunner healthCommand) {
+record ProgramRecords(WorkMonitor work, Optional<RunLog> runLog, Duration outageLimit) {
 
     /** Returns the run log, which only the lifecycle of a job uses. */
     RunLog runs() {

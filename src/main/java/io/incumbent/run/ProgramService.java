@@ -9,7 +9,6 @@ import io.incumbent.election.ProgramExitListener;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.platform.logging.DurationText;
@@ -20,7 +19,6 @@ import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.run.lifecycle.ProgramPolicy;
 import io.incumbent.run.process.ProcessAge;
-import io.quarkus.runtime.annotations.CommandLineArguments;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
 import java.time.Duration;
@@ -38,8 +36,7 @@ public class ProgramService {
     private String lastMessage = "";
 
     ProgramService(
-            RunMode runMode,
-            @CommandLineArguments String[] arguments,
+            Optional<ProgramOptions> program,
             Leadership leadership,
             WorkMonitor work,
             ProgramExitListener exitListener,
@@ -57,16 +54,16 @@ public class ProgramService {
             @ConfigProperty(name = "incumbent.application.socket") Optional<String> socket,
             @ConfigProperty(name = "incumbent.history.retention") Duration retention) {
 
-        if (runMode == RunMode.RUN && socket.isPresent()) {
-            throw new ConfigurationException("incumbent.application.socket cannot be used with incumbent run, which"
-                    + " starts and stops the program itself. Remove the setting.");
-        }
-        if (runMode != RunMode.RUN) {
+        if (program.isEmpty()) {
             this.loop = Optional.empty();
             return;
         }
+        if (socket.isPresent()) {
+            throw new ConfigurationException("incumbent.application.socket cannot be used with incumbent run, which"
+                    + " starts and stops the program itself. Remove the setting.");
+        }
         OutageLog.logRecoveriesAsWarnings();
-        var options = ProgramOptions.decode(RunMode.parameters(arguments));
+        var options = program.get();
         if (options.once() && election.checksApplicationHealth()) {
             throw new ConfigurationException("incumbent.application.health-url cannot be used with --once. Remove the"
                     + " setting, and use --timeout to stop a job that hangs.");
@@ -77,9 +74,10 @@ public class ProgramService {
                     .formatted(stopTimeout.getName(), DurationText.of(options.stopTimeout())));
         }
         var history = new ExitHistory(leadership, identity.group());
-        options.job().flatMap(job -> job.checkRetention(retention)).ifPresent(error -> {
-            throw new ConfigurationException(error);
-        });
+        var retentionError = options.job().flatMap(job -> job.checkRetention(retention));
+        if (retentionError.isPresent()) {
+            throw new ConfigurationException(retentionError.get());
+        }
         if (options.job().flatMap(JobOptions::startDeadline).isPresent()) {
             database.retryUntilStopped();
         }
@@ -92,31 +90,37 @@ public class ProgramService {
                 election.trustPeriod(),
                 election.worstCaseFailover(),
                 election.noticeTime());
+        var thread = loops.create("program", Work.CALLS_STORES);
         this.loop = Optional.of(new ProgramLoop(
                 options,
                 policy,
                 leadership,
                 notifier,
-                new ProgramRecords(work, runs, election.outageLimit(), healthCommand),
+                new ProgramRecords(work, runs, election.outageLimit()),
                 ticker,
-                loops.create("program", Work.CALLS_STORES),
+                thread,
                 new ApplicationExit(leadership, history, exitListener, cleanup, notices),
-                notices));
-        notifier.subscribe(() -> describeLeader(leadership.state())
-                .filter(message -> !message.equals(lastMessage))
-                .ifPresent(message -> {
-                    lastMessage = message;
-                    LOG.progress(message);
-                }));
+                new ProgramRunner(options, healthCommand, notices, thread::wake)));
+        notifier.subscribe(() -> logLeader(leadership.state()));
+    }
+
+    private void logLeader(LeadershipState state) {
+        var message = describeLeader(state);
+        if (message.isPresent() && !message.get().equals(lastMessage)) {
+            lastMessage = message.get();
+            LOG.progress(message.get());
+        }
     }
 
     private static Optional<String> describeLeader(LeadershipState state) {
-        return state.term()
-                .map(term -> "elected leader (term %s) of group \"%s\"".formatted(term, state.group()))
-                .or(() -> state.leader()
-                        .filter(leader -> !leader.instance().equals(state.instance()))
-                        .map(leader -> "standing by: %s is the leader of group \"%s\""
-                                .formatted(leader.instance(), state.group())));
+        if (state.term().isPresent()) {
+            return Optional.of("elected leader (term %s) of group \"%s\""
+                    .formatted(state.term().get(), state.group()));
+        }
+        return state.leader()
+                .filter(leader -> !leader.instance().equals(state.instance()))
+                .map(leader ->
+                        "standing by: %s is the leader of group \"%s\"".formatted(leader.instance(), state.group()));
     }
 
     /** Returns the program loop, or empty if this process was not started with {@code incumbent run}. */

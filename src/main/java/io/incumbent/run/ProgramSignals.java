@@ -96,7 +96,8 @@ public final class ProgramSignals {
         if (number == SIGUSR2 && checkSigusr2Reserved()) {
             return;
         }
-        if (!forwarder.test(number) && number == SIGHUP && hadTerminal && !hasTerminal()) {
+        boolean forwarded = forwarder.test(number);
+        if (!forwarded && number == SIGHUP && hadTerminal && !hasTerminal()) {
             System.exit(Kernel.SIGNAL_EXIT_BASE + SIGHUP);
         }
     }

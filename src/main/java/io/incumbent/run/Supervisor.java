@@ -55,7 +55,6 @@ public final class Supervisor {
     private static final List<Integer> IGNORED_SIGNALS = List.of(1, 2, 3, 10, 12, Kernel.SIGTERM);
 
     private static final int MAX_QUEUED_EVENTS = 1024;
-    private static final int ARGUMENT_COUNT = 4;
 
     private final Supervision supervision;
     private final SupervisorPipes.Connection pipes;
@@ -76,15 +75,29 @@ public final class Supervisor {
         this.pipes = pipes;
     }
 
-    /**
-     * Runs the supervisor and never returns.
-     *
-     * @param arguments the last four are the address of the pipes, the stop timeout in nanoseconds, whether
-     *     {@code --once} is set, and the kill mode
-     */
+    /** The end of the supervisor's command line. It is a separate process, so it can receive only strings. */
+    record Arguments(String pipeAddress, Duration stopTimeout, boolean once, KillMode killMode) {
+
+        private static final int COUNT = 4;
+
+        List<String> encode() {
+            return List.of(pipeAddress, Long.toString(stopTimeout.toNanos()), Boolean.toString(once), killMode.name());
+        }
+
+        static Arguments decode(String... commandLine) {
+            var values = List.of(commandLine).listIterator(commandLine.length - COUNT);
+            return new Arguments(
+                    values.next(),
+                    Duration.ofNanos(Long.parseLong(values.next())),
+                    Boolean.parseBoolean(values.next()),
+                    KillMode.valueOf(values.next()));
+        }
+    }
+
+    /** Runs the supervisor and never returns. */
     public static void main(String... arguments) throws InterruptedException {
         try {
-            Runtime.getRuntime().halt(connectAndRun(arguments));
+            Runtime.getRuntime().halt(connectAndRun(Arguments.decode(arguments)));
         } catch (IOException | RuntimeException e) {
             // The report of an uncaught exception could block, and Incumbent would assume that the program is running.
             var threads = new SupervisorThreads(() -> {});
@@ -94,7 +107,7 @@ public final class Supervisor {
         }
     }
 
-    private static int connectAndRun(String... arguments) throws IOException, InterruptedException {
+    private static int connectAndRun(Arguments arguments) throws IOException, InterruptedException {
         // Rename the process so that "killall java" does not kill it.
         try (var processName = new FileOutputStream("/proc/self/comm")) {
             processName.write("incumbent-guard".getBytes(StandardCharsets.US_ASCII));
@@ -105,12 +118,8 @@ public final class Supervisor {
             Processes.ignoreSignal(signal);
         }
         Processes.restoreDefaultAction(Kernel.SIGCHLD); // If it is ignored, the kernel discards exit codes.
-        var values = List.of(arguments).subList(arguments.length - ARGUMENT_COUNT, arguments.length);
-        var pipes = SupervisorPipes.connect(values.get(0));
-        var supervision = new Supervision(
-                Duration.ofNanos(Long.parseLong(values.get(1))),
-                Boolean.parseBoolean(values.get(2)),
-                KillMode.valueOf(values.get(3)));
+        var pipes = SupervisorPipes.connect(arguments.pipeAddress());
+        var supervision = new Supervision(arguments.stopTimeout(), arguments.once(), arguments.killMode());
         return pipes.isPresent() ? new Supervisor(supervision, pipes.get()).run() : 0;
     }
 

@@ -20,7 +20,7 @@ class CliReferenceTest {
 
     @Test
     void pageListsEveryExitCode() {
-        var codes = Stream.of(Command.values()).flatMap(command -> command.exitCodes().keySet().stream());
+        var codes = Stream.of(Command.values()).flatMap(command -> ExitCode.meanings(command).keySet().stream());
 
         assertThat(codes)
                 .allSatisfy(code -> assertThat(Document.read(CliReference.PAGE).text())

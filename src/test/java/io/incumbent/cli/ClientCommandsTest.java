@@ -178,7 +178,7 @@ class ClientCommandsTest {
     @ParameterizedTest
     @CsvSource({"0, 0.01 s", "35, 0.04 s", "999, 1.00 s", "1450, 1.4 s", "1250, 1.3 s", "61900, 1 min 1 s"})
     void formatsOutageLikeWebUi(long millis, String text) {
-        assertThat(ResponseFormatter.outageDuration(millis)).isEqualTo(text);
+        assertThat(HistoryFormatter.outageDuration(millis)).isEqualTo(text);
     }
 
     @ParameterizedTest

@@ -60,7 +60,7 @@ class CommandsTest {
     @EnumSource
     void usageErrorHasItsDocumentedExitCode(Command command) {
         int code = run(Map.of(), command.commandName(), "--no-such-option").orElseThrow();
-        assertThat(command.exitCodes().get(code)).startsWith("Invalid command line");
+        assertThat(ExitCode.meanings(command).get(code)).startsWith("Invalid command line");
     }
 
     @ParameterizedTest

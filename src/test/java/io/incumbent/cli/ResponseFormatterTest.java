@@ -23,14 +23,14 @@ class ResponseFormatterTest {
     void summaryListsRecentRuns() throws Exception {
         var model = json.readTree("{\"title\":\"Idle\",\"runs\":[%s,%s,%s]}".formatted(TIMED_OUT, UNKNOWN, EXITED));
 
-        assertThat(cells(ResponseFormatter.summary(model)))
+        assertThat(cells(StatusFormatter.summary(model)))
                 .containsSequence(
                         "Recent runs:",
                         "HOST|STARTED|DURATION|OUTCOME|EXIT CODE",
                         "web-2|2026-01-02T03:02:00Z|1 min|timed out|124",
                         "web-1|2026-01-02T03:01:00Z|-|unknown|-",
                         "web-0|2026-01-02T03:00:00Z|180 ms|exited|0");
-        assertThat(ResponseFormatter.summary(json.readTree("{\"title\":\"No leader\",\"runs\":[]}")))
+        assertThat(StatusFormatter.summary(json.readTree("{\"title\":\"No leader\",\"runs\":[]}")))
                 .doesNotContain("Recent runs", "Work", "Recent failures");
     }
 
@@ -38,9 +38,9 @@ class ResponseFormatterTest {
     void runsShowKilledLeftovers() throws Exception {
         var run = EXITED.replace("}", ",\"leftoversKilled\":true}");
 
-        assertThat(ResponseFormatter.summary(json.readTree("{\"title\":\"Idle\",\"runs\":[%s]}".formatted(run))))
+        assertThat(StatusFormatter.summary(json.readTree("{\"title\":\"Idle\",\"runs\":[%s]}".formatted(run))))
                 .contains("exited (remaining processes killed)");
-        assertThat(ResponseFormatter.runResult(json.readTree(run)))
+        assertThat(HistoryFormatter.runResult(json.readTree(run)))
                 .isEqualTo("exit code 0 (remaining processes killed) on web-0");
     }
 
@@ -63,7 +63,7 @@ class ResponseFormatterTest {
                  {"kind":"leadership","term":1,"instance":"a","whyLost":"exited","run":%s}]}
                 """.formatted(TIMED_OUT, UNKNOWN, EXITED));
 
-        assertThat(cells(ResponseFormatter.history(page)))
+        assertThat(cells(HistoryFormatter.history(page)))
                 .endsWith(
                         "3|(idle)|2026-01-02T03:03:00Z|41 s|exited|-",
                         "3|c|2026-01-02T03:02:00Z|1 min|exited|timed out (124) on web-2",
@@ -79,7 +79,7 @@ class ResponseFormatterTest {
                  {"hostname":"web\\b1","instance":"b","cause":"reported","exitCode":null}]}}
                 """);
 
-        var summary = ResponseFormatter.summary(model);
+        var summary = StatusFormatter.summary(model);
 
         assertThat(cells(summary))
                 .startsWith(
@@ -95,7 +95,7 @@ class ResponseFormatterTest {
     void historyShowsOverrun() throws Exception {
         var page = json.readTree("{\"history\":[{\"lostDetail\":\"operator command 4\",\"workOverran\":true}]}");
 
-        assertThat(ResponseFormatter.history(page)).contains("work did not stop in time; operator command 4");
+        assertThat(HistoryFormatter.history(page)).contains("work did not stop in time; operator command 4");
     }
 
     private static Stream<String> cells(String text) {

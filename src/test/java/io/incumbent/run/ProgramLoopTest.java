@@ -82,17 +82,17 @@ class ProgramLoopTest {
                 new Poll(ActiveCommands.NONE, Peers.NONE, RecentFailures.NONE, 0, Optional.empty()),
                 0,
                 Duration.ofSeconds(3));
+        var loop = new Loops(ticker, new SimpleMeterRegistry()).create("program", Work.CALLS_STORES);
         return new ProgramLoop(
                 options,
                 policy,
                 leadership,
                 notifier,
-                new ProgramRecords(
-                        eligibility.work(), Optional.empty(), Duration.ZERO, new HealthCommandRunner(ticker)),
+                new ProgramRecords(eligibility.work(), Optional.empty(), Duration.ZERO),
                 ticker,
-                new Loops(ticker, new SimpleMeterRegistry()).create("program", Work.CALLS_STORES),
+                loop,
                 exit,
-                _ -> {});
+                new ProgramRunner(options, new HealthCommandRunner(ticker), _ -> {}, loop::wake));
     }
 
     static Stream<Error> unexpectedErrors() {

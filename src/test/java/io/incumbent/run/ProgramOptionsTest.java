@@ -57,7 +57,7 @@ class ProgramOptionsTest {
     }
 
     @Test
-    void parsesAndEncodesJobOptions() {
+    void parsesJobOptions() {
         var options = options("--once --window 2s --timeout=1h --start-deadline 5m --expect-every 1d --stdin"
                 + " --kill-mode=mixed sleep --timeout");
 
@@ -69,7 +69,6 @@ class ProgramOptionsTest {
                         Optional.of(new Recurrence.Interval(Duration.ofDays(1))),
                         true));
         assertThat(options.killMode()).isEqualTo(KillMode.MIXED);
-        assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
     }
 
     @ParameterizedTest
@@ -80,12 +79,11 @@ class ProgramOptionsTest {
             @weekly                              | @weekly
             CRON_TZ=Asia/Tokyo 0,30  2 * * 1-5   | CRON_TZ=Asia/Tokyo 0,30 2 * * 1-5
             """)
-    void parsesAndEncodesExpectedSchedule(String value, String text) {
+    void parsesExpectedSchedule(String value, String text) {
         var options = TestCli.programOptions("--once", "--expect-every", value, "true");
 
         assertThat(options.job().orElseThrow().expectEvery().orElseThrow().text())
                 .endsWith(text);
-        assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
     }
 
     @ParameterizedTest
@@ -118,7 +116,6 @@ class ProgramOptionsTest {
 
         assertThat(parsed.command()).isEqualTo(command);
         assertThat(parsed.once()).isFalse();
-        assertThat(ProgramOptions.decode(parsed.encode())).isEqualTo(parsed);
     }
 
     @ParameterizedTest
@@ -199,7 +196,7 @@ class ProgramOptionsTest {
     }
 
     @Test
-    void optionsOfALongRunningProgramSurviveEncoding() {
+    void parsesOptionsOfALongRunningProgram() {
         var probe = "{\"tcpSocket\": {\"port\": 80}}";
         var options = TestCli.programOptions(
                 "--exit-zero=expected", "--health-cmd", "test -e 'a b'", "--readiness-probe", probe, "sleep");
@@ -207,6 +204,5 @@ class ProgramOptionsTest {
         assertThat(options.daemon())
                 .isEqualTo(new DaemonOptions(
                         ExitZero.EXPECTED, Optional.of("test -e 'a b'"), Map.of(Probe.Kind.READINESS, probe)));
-        assertThat(ProgramOptions.decode(options.encode())).isEqualTo(options);
     }
 }

@@ -34,11 +34,12 @@ public final class InstanceTls {
      */
     public static Optional<SSLSocketFactory> verifying(List<URI> urls, Optional<Path> ca) {
         var files = TlsFiles.caOnly(CA_FILE_OPTION, ca);
-        urls.stream()
-                .filter(url -> !isHttps(url))
-                .flatMap(url ->
-                        files.unusedWarning("the connection to " + LogText.withoutCredentials(url.toString())).stream())
-                .forEach(warning -> System.err.println("Warning: " + warning));
+        for (var url : urls) {
+            if (!isHttps(url)) {
+                files.unusedWarning("the connection to " + LogText.withoutCredentials(url.toString()))
+                        .ifPresent(warning -> System.err.println("Warning: " + warning));
+            }
+        }
         if (urls.stream().noneMatch(InstanceTls::isHttps)) {
             return Optional.empty();
         }

@@ -25,6 +25,7 @@ public final class InstanceUrl {
         if (hasScheme && !text.matches("(?i)https?://.*")) {
             throw new IllegalArgumentException("Use http:// or https://.");
         }
+        // Reject a mistyped scheme, as in http:/host, http//host or http:host, and a port without a host.
         if (!hasScheme && text.matches("(?i)https?(:/|:?//|:[a-z]).*|\\d+")) {
             throw new IllegalArgumentException("Use a full URL, such as http://localhost:8080.");
         }

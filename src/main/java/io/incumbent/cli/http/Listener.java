@@ -52,23 +52,21 @@ public sealed interface Listener {
         var found = instance(response);
         if (found.isPresent()) {
             var instance = found.get();
-            return expectedGroup.filter(name -> !name.equals(instance.group())).isEmpty()
-                    ? instance
-                    : new Unusable(
-                            Kind.OTHER_GROUP,
-                            ("The instance at %s belongs to group '%s', not '%s'. Specify the instance with --url, or"
-                                            + " the group with --group.")
-                                    .formatted(url, LogText.oneLine(instance.group()), expectedGroup.orElseThrow()));
+            if (expectedGroup.isEmpty() || expectedGroup.get().equals(instance.group())) {
+                return instance;
+            }
+            return new Unusable(
+                    Kind.OTHER_GROUP,
+                    ("The instance at %s belongs to group '%s', not '%s'. Specify the instance with --url, or"
+                                    + " the group with --group.")
+                            .formatted(url, LogText.oneLine(instance.group()), expectedGroup.get()));
         }
         if (response.isIncumbentProblem()) {
+            var detail = LogText.oneLine(response.json().path("detail").asText());
             return new Unusable(
                     Kind.INSTANCE_ERROR,
                     "The instance at %s did not report its group (HTTP %d): %s"
-                            .formatted(
-                                    url,
-                                    response.status(),
-                                    LogText.oneLine(
-                                            response.json().path("detail").asText())));
+                            .formatted(url, response.status(), detail));
         }
         if (response.isAccessDenied()) {
             return new Unusable(

@@ -94,10 +94,10 @@ record Replica(ReleasePod pod, JsonNode status, boolean canTakeOver, Optional<St
 
     /** Returns a value that changes if a container restarts or the work fails between two polls. */
     String incarnation() {
-        return instance() + " " + pod.restarts() + " "
-                + (isLeader()
-                        ? Long.toString(failureCount())
-                        : status.at("/application/since").asText());
+        var work = isLeader()
+                ? Long.toString(failureCount())
+                : status.at("/application/since").asText();
+        return instance() + " " + pod.restarts() + " " + work;
     }
 
     /** The detail shows the first failed check, whereas {@code healthy} stays true until several have failed. */

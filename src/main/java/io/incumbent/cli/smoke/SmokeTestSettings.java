@@ -52,7 +52,12 @@ record SmokeTestSettings(Map<String, String> environment) {
     }
 
     int httpPort() {
-        return port("SMOKE_TEST_PORT", "8080");
+        var value = optionalVariable("SMOKE_TEST_PORT").orElse("8080");
+        if (!value.matches("[0-9]{1,5}") || Integer.parseInt(value) < 1 || Integer.parseInt(value) > MAX_PORT) {
+            throw new ConfigurationException("SMOKE_TEST_PORT is " + LogText.quoted(value)
+                    + ". It must be a port number from 1 to " + MAX_PORT + ".");
+        }
+        return Integer.parseInt(value);
     }
 
     String selector() {
@@ -118,15 +123,6 @@ record SmokeTestSettings(Map<String, String> environment) {
     String requiredVariable(String variable, String hint) {
         return optionalVariable(variable)
                 .orElseThrow(() -> new ConfigurationException(variable + " is not set. " + hint));
-    }
-
-    int port(String variable, String defaultValue) {
-        var value = optionalVariable(variable).orElse(defaultValue);
-        if (!value.matches("[0-9]{1,5}") || Integer.parseInt(value) < 1 || Integer.parseInt(value) > MAX_PORT) {
-            throw new ConfigurationException(variable + " is " + LogText.quoted(value)
-                    + ". It must be a port number from 1 to " + MAX_PORT + ".");
-        }
-        return Integer.parseInt(value);
     }
 
     private static String requireValidName(String variable, String value) {

@@ -51,7 +51,11 @@ final class UpgradeCheck implements Retry.Attempt<String> {
                 .map(pod -> Replica.query(pod, http, port))
                 .toList();
         var historyError = collectFailures(rollout, replicas);
-        return verdict.judge(replicas, rollout.complete(), historyError, polledAt);
+        return switch (verdict.judge(replicas, rollout.complete(), historyError, polledAt)) {
+            case UpgradeVerdict.Result.Passed(var reason) -> reason;
+            case UpgradeVerdict.Result.Pending(var reason) -> throw new IOException(reason); // Retry polls again.
+            case UpgradeVerdict.Result.Failed(var reason) -> throw new SmokeTestFailure(reason);
+        };
     }
 
     private Rollout readRollout() throws IOException, SmokeTestFailure {
@@ -60,7 +64,7 @@ final class UpgradeCheck implements Retry.Attempt<String> {
             apiErrorDeadline = Deadline.after(ERROR_GRACE, ticker.nanos());
             return rollout;
         } catch (IOException e) {
-            // An API server that has just restarted can briefly reject valid credentials.
+            // Restart the grace period, because an API server that has just restarted can reject valid credentials.
             apiErrorDeadline = Deadline.after(ERROR_GRACE, ticker.nanos());
             throw e;
         } catch (SmokeTestFailure e) {
@@ -72,10 +76,10 @@ final class UpgradeCheck implements Retry.Attempt<String> {
     }
 
     /** Returns the error if the history is unavailable. A stable leader can be verified without it. */
-    private Optional<IOException> collectFailures(Rollout rollout, List<Replica> replicas) {
+    private Optional<String> collectFailures(Rollout rollout, List<Replica> replicas) {
         var responding = replicas.stream().filter(Replica::responded).toList();
         responding.forEach(failures::observe);
-        var error = new IOException("no instance responded");
+        var error = "no instance responded";
         for (var replica : responding) {
             try {
                 var url = replica.pod().url(port, "/leadership/history");
@@ -86,9 +90,9 @@ final class UpgradeCheck implements Retry.Attempt<String> {
                     failures.observeHistory(history, rollout.newPods(), now);
                     return Optional.empty();
                 }
-                error = new IOException("GET " + url + " returned HTTP " + response.excerpt());
+                error = "GET " + url + " returned HTTP " + response.excerpt();
             } catch (IOException e) {
-                error = e;
+                error = String.valueOf(e.getMessage());
             }
         }
         return Optional.of(error);

@@ -3,7 +3,6 @@ package io.incumbent.cli.smoke;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +26,16 @@ final class UpgradeVerdict {
     private Optional<Deadline> podErrorDeadline = Optional.empty();
     private Optional<Window> window = Optional.empty();
 
+    /** The conclusion from the polls so far. */
+    sealed interface Result {
+        record Passed(String reason) implements Result {}
+
+        /** It is too early to tell. */
+        record Pending(String reason) implements Result {}
+
+        record Failed(String reason) implements Result {}
+    }
+
     /** A period in which the term and the incarnations, which are keyed by pod UID, must stay the same. */
     private record Window(long term, Map<String, String> incarnations, Deadline end) {}
 
@@ -36,37 +45,23 @@ final class UpgradeVerdict {
         this.ticker = ticker;
     }
 
-    /**
-     * Returns why the new version has passed.
-     *
-     * @throws IOException if it is too early to tell
-     */
-    String judge(List<Replica> replicas, boolean rolloutComplete, Optional<IOException> historyError, long polledAt)
-            throws IOException, SmokeTestFailure {
+    /** @param historyError why the history could not be read in this poll, if it could not */
+    Result judge(List<Replica> replicas, boolean rolloutComplete, Optional<String> historyError, long polledAt) {
         if (failures.duringCheck().size() >= FAILURE_LIMIT) {
-            throw new SmokeTestFailure("the new version keeps failing: " + String.join("; ", failures.duringCheck()));
+            return new Result.Failed("the new version keeps failing: " + String.join("; ", failures.duringCheck()));
         }
         boolean failing = failures.hasAny() && replicas.stream().anyMatch(Replica::reportsFailingWork);
         if (failing && failures.reportedDuringCheck() >= FAILURE_LIMIT) {
-            throw new SmokeTestFailure("the new version keeps failing. Run 'incumbent status' to see the causes.");
+            return new Result.Failed("the new version keeps failing. Run 'incumbent status' to see the causes.");
         }
         var leader = replicas.stream().filter(Replica::isWorking).findFirst();
         if (leader.isPresent()) {
-            requireStable(List.of(leader.get()), polledAt);
-            if (failing) {
-                throw new IOException("the new version has not recovered from its failures yet" + latestFailure());
-            }
-            return "the new version has been the leader for " + DurationText.of(stableTime) + " without failing (pod "
-                    + leader.get().pod().name() + ", term " + leader.get().leaderTerm() + ")";
+            return judgeLeader(leader.get(), failing, polledAt);
         }
         if (rolloutComplete && replicas.stream().allMatch(this::isStandbyOfAnotherRelease)) {
-            requireStable(replicas, polledAt);
-            if (historyError.isPresent()) {
-                throw historyError.get();
-            }
-            return judgeStandbys(replicas.getFirst().leaderInstance());
+            return judgeStandbys(replicas, historyError, polledAt);
         }
-        throw notWorking(replicas);
+        return judgeWithoutWork(replicas);
     }
 
     private boolean isStandbyOfAnotherRelease(Replica replica) {
@@ -75,51 +70,74 @@ final class UpgradeVerdict {
                 && !failures.isNewInstance(replica.leaderInstance());
     }
 
-    private String judgeStandbys(String leader) throws SmokeTestFailure {
-        if (!failures.recentTerms().isEmpty()) {
-            throw new SmokeTestFailure("the new version failed, and " + leader + " in another release took over: "
-                    + failures.recentTerms().getLast());
+    private Result judgeLeader(Replica leader, boolean failing, long polledAt) {
+        if (!continueWindow(List.of(leader)).hasPassed(polledAt)) {
+            return notStableYet();
         }
-        return "all new pods have been healthy standbys for " + DurationText.of(stableTime)
-                + ". Their work was not tested, because the leader " + leader + " is in another release.";
+        if (failing) {
+            return new Result.Pending("the new version has not recovered from its failures yet" + latestFailure());
+        }
+        return new Result.Passed("the new version has been the leader for %s without failing (pod %s, term %s)"
+                .formatted(DurationText.of(stableTime), leader.pod().name(), leader.leaderTerm()));
     }
 
-    /** Starts or continues the window, and throws unless it had ended before this poll began. */
-    private void requireStable(List<Replica> replicas, long polledAt) throws IOException {
+    private Result judgeStandbys(List<Replica> standbys, Optional<String> historyError, long polledAt) {
+        if (!continueWindow(standbys).hasPassed(polledAt)) {
+            return notStableYet();
+        }
+        if (historyError.isPresent()) {
+            return new Result.Pending(historyError.get());
+        }
+        var leader = standbys.getFirst().leaderInstance();
+        if (!failures.recentTerms().isEmpty()) {
+            return new Result.Failed("the new version failed, and " + leader + " in another release took over: "
+                    + failures.recentTerms().getLast());
+        }
+        return new Result.Passed("all new pods have been healthy standbys for " + DurationText.of(stableTime)
+                + ". Their work was not tested, because the leader " + leader + " is in another release.");
+    }
+
+    /** Keeps the current window, or starts a new one if the term or an incarnation has changed. Returns its end. */
+    private Deadline continueWindow(List<Replica> replicas) {
         long term = replicas.getFirst().leaderTerm();
         var incarnations = replicas.stream()
                 .collect(Collectors.toMap(replica -> replica.pod().uid(), Replica::incarnation));
-        var current = window.filter(
-                        open -> open.term() == term && open.incarnations().equals(incarnations))
-                .orElseGet(() -> new Window(term, incarnations, Deadline.after(stableTime, ticker.nanos())));
-        window = Optional.of(current);
-        podErrorDeadline = Optional.empty();
-        if (!current.end().hasPassed(polledAt)) {
-            throw new IOException("the new version has not been stable for " + DurationText.of(stableTime) + " yet"
-                    + latestFailure());
+        if (window.isEmpty()
+                || window.get().term() != term
+                || !window.get().incarnations().equals(incarnations)) {
+            window = Optional.of(new Window(term, incarnations, Deadline.after(stableTime, ticker.nanos())));
         }
+        podErrorDeadline = Optional.empty();
+        return window.get().end();
     }
 
-    /** Returns the reason to keep waiting, or throws if the new pods have been failing for too long. */
-    private IOException notWorking(List<Replica> replicas) throws SmokeTestFailure {
-        // Such a pod keeps its window, because its next response shows whether its work has failed.
+    private Result notStableYet() {
+        return new Result.Pending(
+                "the new version has not been stable for " + DurationText.of(stableTime) + " yet" + latestFailure());
+    }
+
+    /** Keeps waiting, unless the new pods have been failing for too long. */
+    private Result judgeWithoutWork(List<Replica> replicas) {
+        // A pod that did not respond or is between runs keeps its window. Its next response shows whether it failed.
         window = window.filter(open -> replicas.stream()
-                .anyMatch(replica -> (!replica.responded() || replica.isBetweenRuns())
-                        && open.incarnations().containsKey(replica.pod().uid())));
+                .filter(replica -> !replica.responded() || replica.isBetweenRuns())
+                .anyMatch(
+                        replica -> open.incarnations().containsKey(replica.pod().uid())));
         if (replicas.isEmpty()) {
-            return new IOException("there is no pod of the new version");
+            return new Result.Pending("there is no pod of the new version");
         }
         var reason = "the new version is not working: "
                 + replicas.stream().map(Replica::describe).collect(Collectors.joining("; ")) + latestFailure();
-        if (replicas.stream().allMatch(Replica::isFailing)
-                || replicas.stream().anyMatch(replica -> replica.isLeader() && replica.isFailing())) {
-            var deadline = podErrorDeadline.orElseGet(() -> Deadline.after(UpgradeCheck.ERROR_GRACE, ticker.nanos()));
-            podErrorDeadline = Optional.of(deadline);
-            if (deadline.hasPassed(ticker.nanos())) {
-                throw new SmokeTestFailure(reason);
-            }
+        boolean leaderFails = replicas.stream().anyMatch(replica -> replica.isLeader() && replica.isFailing());
+        if (!leaderFails && !replicas.stream().allMatch(Replica::isFailing)) {
+            return new Result.Pending(reason);
         }
-        return new IOException(reason);
+        if (podErrorDeadline.isEmpty()) {
+            podErrorDeadline = Optional.of(Deadline.after(UpgradeCheck.ERROR_GRACE, ticker.nanos()));
+        }
+        return podErrorDeadline.get().hasPassed(ticker.nanos())
+                ? new Result.Failed(reason)
+                : new Result.Pending(reason);
     }
 
     private String latestFailure() {

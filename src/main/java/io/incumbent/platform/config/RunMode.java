@@ -1,8 +1,5 @@
 package io.incumbent.platform.config;
 
-import java.util.List;
-import java.util.stream.Stream;
-
 /**
  * The mode of this process, as selected by its command-line arguments. Commands that do not need Quarkus, such as
  * {@code smoke-test}, exit before a mode is chosen.
@@ -24,20 +21,5 @@ public enum RunMode {
     /** Returns whether this process participates in the election. */
     public boolean joinsElection() {
         return this == SERVE || this == RUN;
-    }
-
-    /** Returns the arguments for Quarkus, which pass this mode and its parameters to the beans. */
-    public String[] toArguments(List<String> parameters) {
-        return Stream.concat(Stream.of(name()), parameters.stream()).toArray(String[]::new);
-    }
-
-    /** Returns the mode in the result of {@link #toArguments}. Tests start Quarkus without arguments. */
-    public static RunMode of(String... arguments) {
-        return arguments.length == 0 ? SERVE : valueOf(arguments[0]);
-    }
-
-    /** Returns the parameters in the result of {@link #toArguments}. */
-    public static List<String> parameters(String... arguments) {
-        return Stream.of(arguments).skip(1).toList();
     }
 }

@@ -82,11 +82,11 @@ public final class JobLifecycle implements Lifecycle {
                         .filter(checkAt -> !checkAt.hasPassed(now))
                         .map(waiting.giveUpAt()::earlier)
                         .orElse(waiting.giveUpAt()));
-            case InRun run ->
-                Stream.concat(
-                                program.wakeAt(new ProgramState(run.program(), state.goal()), now).stream(),
-                                run.stopReason().isEmpty() ? run.timeoutAt().stream() : Stream.<Deadline>empty())
-                        .reduce(Deadline::earlier);
+            case InRun run -> {
+                var programWakeAt = program.wakeAt(new ProgramState(run.program(), state.goal()), now);
+                var timeoutAt = run.stopReason().isEmpty() ? run.timeoutAt() : Optional.<Deadline>empty();
+                yield Stream.concat(programWakeAt.stream(), timeoutAt.stream()).reduce(Deadline::earlier);
+            }
             case RecordingResult recording -> Optional.of(recording.giveUpAt());
         };
     }
@@ -128,8 +128,9 @@ public final class JobLifecycle implements Lifecycle {
     private boolean mayFollowOutage(Waiting waiting, long now) {
         var waited = maxWait.plus(waiting.deadline().extension())
                 .minus(waiting.giveUpAt().remaining(now));
-        return outageLimit.isPositive()
-                && (waiting.failure().isPresent() || waiting.overlap().isPresent() || waited.compareTo(USUAL_WAIT) > 0);
+        boolean wasDelayed =
+                waiting.failure().isPresent() || waiting.overlap().isPresent() || waited.compareTo(USUAL_WAIT) > 0;
+        return outageLimit.isPositive() && wasDelayed;
     }
 
     private Step checkOrGiveUp(Waiting waiting, Goal goal, Observed observed, long now) {
@@ -219,6 +220,7 @@ public final class JobLifecycle implements Lifecycle {
     private static Step whileRecording(RecordingResult recording, Goal goal, ProgramEvent event, long now) {
         var term = recording.term();
         var giveUpAt = recording.giveUpAt();
+        // Keep trying while this instance remains the leader, as it does when it rides through an outage.
         if (goal == Goal.RUN
                 && event instanceof Observed observed
                 && observed.trustIn(term).isPresent()) {
@@ -243,11 +245,13 @@ public final class JobLifecycle implements Lifecycle {
                 && starting.failures().count() == 0) {
             return new RunResult.NotStarted();
         }
-        return event instanceof ProgramEvent.Exited exit
-                        && (exit.jobFinished()
-                                || (run.program() instanceof ProgramState.Running && !exit.deadlineExpired()))
-                ? new RunResult.Exited(exit.exitCode(), exit.leftoversKilled())
-                : stopReason;
+        if (event instanceof ProgramEvent.Exited exit) {
+            boolean exitedOnItsOwn = run.program() instanceof ProgramState.Running && !exit.deadlineExpired();
+            if (exit.jobFinished() || exitedOnItsOwn) {
+                return new RunResult.Exited(exit.exitCode(), exit.leftoversKilled());
+            }
+        }
+        return stopReason;
     }
 
     private static Step stay(

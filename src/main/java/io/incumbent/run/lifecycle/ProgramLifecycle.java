@@ -60,14 +60,8 @@ public final class ProgramLifecycle implements Lifecycle {
         var transition =
                 switch (event) {
                     case Requested _ -> to(phase);
-                    case ProgramEvent.Unhealthy _ ->
-                        phase instanceof Running running && policy.restart()
-                                ? to(terminating(running, now), new ProgramCommand.Terminate(false))
-                                : to(phase);
-                    case ProgramEvent.StoppedUnhealthy(var term, int exitCode) ->
-                        policy.exitsOnFailure() && (phase instanceof Idle || phase instanceof BackingOff)
-                                ? to(failed(term, exitCode == 0 ? UNHEALTHY_EXIT_CODE : exitCode, phase, now))
-                                : to(phase);
+                    case ProgramEvent.Unhealthy _ -> onUnhealthy(phase, now);
+                    case ProgramEvent.StoppedUnhealthy stopped -> onStoppedUnhealthy(phase, stopped, now);
                     case ProgramEvent.NoSuccessor(boolean canElect) ->
                         phase instanceof Failed failed && goal == Goal.RUN
                                 ? onNoSuccessor(failed, canElect, now)
@@ -114,23 +108,37 @@ public final class ProgramLifecycle implements Lifecycle {
             when !isIn(term, startable) ->
                 cancelStart(goal, observed, now).precededBy(new ProgramCommand.UnblockRelease());
             case Starting starting -> start(starting, startable.orElseThrow(), now);
-            case Running _ when goal == Goal.KILL -> kill(1, now);
+            case Running _ when goal == Goal.KILL -> kill(now);
             case Running running ->
                 observed.trustIn(running.term())
                         .map(trust -> keepRunningOrTerminate(running, goal, trust, now))
-                        .orElseGet(() -> kill(1, now));
+                        .orElseGet(() -> kill(now));
             case Terminating(var term, var killAt)
-            when killAt.hasPassed(now) -> kill(1, now).precededBy(new ProgramCommand.ReportOverrun(term));
-            case Terminating _ when goal == Goal.KILL -> kill(1, now);
+            when killAt.hasPassed(now) -> kill(now).precededBy(new ProgramCommand.ReportOverrun(term));
+            case Terminating _ when goal == Goal.KILL -> kill(now);
             case Terminating(var term, var _) ->
                 observed.trustIn(term)
                         .map(trust -> to(phase, new ProgramCommand.ExtendDeadline(trust.until())))
-                        .orElseGet(() -> kill(1, now));
-            case Killing(int attempts, var retryAt) -> retryAt.hasPassed(now) ? kill(attempts + 1, now) : to(phase);
+                        .orElseGet(() -> kill(now));
+            case Killing(int attempts, var retryAt) -> retryAt.hasPassed(now) ? sendKill(attempts + 1, now) : to(phase);
             case Failed _ when goal.isPermanent() -> to(new Finished());
-            case Failed failed -> observed.trustIn(failed.term()).isEmpty() ? exit(failed, true) : to(phase);
+            case Failed failed ->
+                observed.trustIn(failed.term()).isEmpty() ? exit(failed, /* termEnded= */ true) : to(phase);
             case Finished _, Abandoned _, JobPhase _ -> to(phase);
         };
+    }
+
+    private Transition onUnhealthy(Phase phase, long now) {
+        if (phase instanceof Running running && policy.restart()) {
+            return to(terminating(running, now), new ProgramCommand.Terminate(/* renewalsFailing= */ false));
+        }
+        return to(phase);
+    }
+
+    private Transition onStoppedUnhealthy(Phase phase, ProgramEvent.StoppedUnhealthy stopped, long now) {
+        boolean awaitsRestart = phase instanceof Idle || phase instanceof BackingOff;
+        int exitCode = stopped.exitCode() == 0 ? UNHEALTHY_EXIT_CODE : stopped.exitCode();
+        return awaitsRestart && policy.exitsOnFailure() ? to(failed(stopped.term(), exitCode, phase, now)) : to(phase);
     }
 
     private Failed failed(Term term, int exitCode, Phase restart, long now) {
@@ -141,7 +149,7 @@ public final class ProgramLifecycle implements Lifecycle {
         if (!canElect) {
             return to(failed.restart(), new ProgramCommand.ReportRestartInPlace());
         }
-        return failed.exitAt().hasPassed(now) ? exit(failed, false) : to(failed);
+        return failed.exitAt().hasPassed(now) ? exit(failed, /* termEnded= */ false) : to(failed);
     }
 
     private static Transition exit(Failed failed, boolean termEnded) {
@@ -204,7 +212,11 @@ public final class ProgramLifecycle implements Lifecycle {
         return new Terminating(running.term(), Deadline.after(policy.killDelay(), now));
     }
 
-    private static Transition kill(int attempt, long now) {
+    private static Transition kill(long now) {
+        return sendKill(1, now);
+    }
+
+    private static Transition sendKill(int attempt, long now) {
         if (attempt > ProgramPolicy.MAX_KILL_ATTEMPTS) {
             return to(new Abandoned(), new ProgramCommand.Abandon());
         }
@@ -224,6 +236,7 @@ public final class ProgramLifecycle implements Lifecycle {
             when !exited.deadlineExpired() && !isExpected(exited.exitCode()) ->
                 unblocked.precededBy(
                         new ProgramCommand.ReportFailure(failure(running.term(), exited.exitCode()), policy.restart()));
+            // The supervisor enforces the stop timeout shortly before killAt, so an exit that late was forced.
             case Terminating(var term, var killAt)
             when killAt.remaining(now).compareTo(ProgramPolicy.SUPERVISOR_ALLOWANCE) <= 0 ->
                 unblocked.precededBy(new ProgramCommand.ReportOverrun(term));

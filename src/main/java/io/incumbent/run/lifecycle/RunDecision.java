@@ -45,24 +45,25 @@ public sealed interface RunDecision {
      */
     static RunDecision of(
             String instance, InvocationTime invoked, Duration window, String commandDigest, List<RecordedRun> runs) {
-        var unknown = runs.stream()
-                .filter(run -> !run.instance().equals(instance))
-                .findFirst()
-                .filter(run -> run.status() == RecordedRun.Status.UNKNOWN);
+        var previous =
+                runs.stream().filter(run -> !run.instance().equals(instance)).findFirst();
+        var unknown = previous.filter(run -> run.status() == RecordedRun.Status.UNKNOWN);
         // An earlier attempt may have committed although its response was lost.
         var own = runs.stream().filter(run -> run.instance().equals(instance)).findFirst();
         if (own.isPresent()) {
             return new Recorded(own.get().term(), unknown);
         }
-        return runs.stream()
-                .filter(run -> invoked.isWithin(window, run.invoked()))
-                .findFirst()
-                .<RunDecision>map(run -> new Skip(reasonToSkip(run, commandDigest), run))
-                .or(() -> runs.stream()
-                        .filter(run -> run.status() == RecordedRun.Status.RUNNING)
-                        .findFirst()
-                        .map(run -> new Skip(SkipReason.STILL_RUNNING, run)))
-                .orElseGet(() -> new Vacant(unknown));
+        for (var run : runs) {
+            if (invoked.isWithin(window, run.invoked())) {
+                return new Skip(reasonToSkip(run, commandDigest), run);
+            }
+        }
+        for (var run : runs) {
+            if (run.status() == RecordedRun.Status.RUNNING) {
+                return new Skip(SkipReason.STILL_RUNNING, run);
+            }
+        }
+        return new Vacant(unknown);
     }
 
     /**

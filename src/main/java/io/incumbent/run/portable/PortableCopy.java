@@ -28,6 +28,7 @@ public final class PortableCopy {
     /** Java loads these by name to look up foreign functions, so the binary does not list them. */
     private static final String LOADED_BY_NAME = "libc.so.6 libm.so.6 libdl.so.2";
 
+    /** Matches a line such as {@code libz.so.1 => /lib/libz.so.1 (0x7f3a)}, and captures the name and the file. */
     private static final Pattern LISTED_LIBRARY = Pattern.compile("\\s(lib\\S+) => (/.+) \\(0x");
 
     private static final String LIBC = "libc.so.6";

@@ -26,6 +26,7 @@ public record PortableLayout(Path libraries) {
         if (!Kernel.isAvailable()) {
             return Optional.empty();
         }
+        // The entry point of a copy executes: LOADER --library-path LIBRARIES BINARY ARGUMENTS...
         var words = Kernel.readProcSelf("cmdline", StandardCharsets.UTF_8);
         if (words.size() < 4 || !words.get(1).equals(LIBRARY_PATH)) {
             return Optional.empty();

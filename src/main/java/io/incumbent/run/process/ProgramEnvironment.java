@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
  */
 public record ProgramEnvironment(boolean passSettings, boolean portable) {
 
+    /** The prefix with which the entry point of a portable copy hides a variable from Incumbent. */
     private static final String HIDDEN = "PROGRAM:";
+
     private static final Pattern SETTING = Pattern.compile("INCUMBENT_|incumbent\\.");
     private static final Pattern QUARKUS_PASSWORD = Pattern.compile("QUARKUS_\\w*PASSWORD");
 

@@ -73,14 +73,14 @@ public final class SupervisorPipes {
     public static Optional<Connection> connect(String address) throws IOException {
         var fields = address.split(":", -1);
         long incumbent = Long.parseLong(fields[0]);
-        var directory = "/proc/" + incumbent + "/fd/";
+        var controlPath = "/proc/" + incumbent + "/fd/" + fields[1];
+        var resultPath = "/proc/" + incumbent + "/fd/" + fields[2];
         if (!isParent(incumbent)) {
             return Optional.empty();
         }
         try {
             // The result pipe is also opened for reading, so that a write cannot raise SIGPIPE.
-            var connection = new Connection(
-                    new FileInputStream(directory + fields[1]), new RandomAccessFile(directory + fields[2], "rw"));
+            var connection = new Connection(new FileInputStream(controlPath), new RandomAccessFile(resultPath, "rw"));
             return isParent(incumbent) ? Optional.of(connection) : Optional.empty();
         } catch (IOException e) {
             // An exiting process loses its executable and its descriptors before its children are reparented.

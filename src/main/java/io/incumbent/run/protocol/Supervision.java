@@ -54,6 +54,9 @@ public final class Supervision {
     private static final Duration MIN_KILL_RETRY_DELAY = Duration.ofMillis(1);
     private static final Duration MAX_KILL_RETRY_DELAY = Duration.ofMillis(100);
 
+    /** With a stop timeout of zero, the end of a job's grace period makes SIGKILL due in the same step as SIGTERM. */
+    private static final int MAX_TIMEOUTS_PER_STEP = 2;
+
     private final long stopTimeoutNanos;
     private final boolean once;
     private final KillMode killMode;
@@ -70,7 +73,7 @@ public final class Supervision {
         this.killMode = killMode;
     }
 
-    /** Returns the delay in nanoseconds before the next SIGKILL. Waiting as long as before doubles it each time. */
+    /** Returns the delay in nanoseconds before the next SIGKILL. It equals the time waited so far, so it doubles. */
     public static long killRetryDelay(long waitedNanos) {
         return Math.clamp(waitedNanos, MIN_KILL_RETRY_DELAY.toNanos(), MAX_KILL_RETRY_DELAY.toNanos());
     }
@@ -88,11 +91,11 @@ public final class Supervision {
                     case Killing killing -> whileKilling(killing, event);
                     case Exited _ -> Step.to(state);
                 };
-        // With a stop timeout of zero, SIGKILL is due as soon as the grace period has ended.
-        for (int i = 0; i < 2 && now >= step.state().wakeAt(); i++) {
+        for (int i = 0; i < MAX_TIMEOUTS_PER_STEP && now >= step.state().wakeAt(); i++) {
             step = step.then(onTimeout(step.state(), now));
         }
-        return state instanceof Running(Lingering _, var _) ? reportLeftovers(step) : step;
+        boolean wasInGracePeriod = state instanceof Running running && running.program() instanceof Lingering;
+        return wasInGracePeriod ? reportLeftovers(step) : step;
     }
 
     /** If the step ends the grace period, the remaining processes must be listed before they are stopped. */
@@ -137,11 +140,12 @@ public final class Supervision {
                 Step.to(new Running(program, Math.max(state.deadline(), deadline)), new Command.ArmDeadManSwitch());
             case Message.Signal(var number) -> forward(next, program, number);
             case Message.Terminate _, Event.PipeClosed _ -> terminate(next, now);
-            case Message.Kill _ -> kill(program, false, 0, now);
+            case Message.Kill _ -> kill(program, now);
             case Event.Spawned(var pid) -> onSpawned(next, state.program(), pid);
             case Event.ChildExited(var pid, var exitCode)
             when program instanceof Finished -> onMainExited(next, pid, exitCode, now);
-            // This is not part of after(), because a background process that the supervisor stops has not failed.
+            // Remember the failure of a background process. Program.after() does not, because it also applies while
+            // the supervisor is stopping the processes, and their exit codes are not failures then.
             case Event.ChildExited(var _, var exitCode)
             when program instanceof Detaching(var session, var checkAt, var _) && exitCode != 0 ->
                 Step.to(new Running(new Detaching(session, checkAt, exitCode), state.deadline()));
@@ -175,7 +179,7 @@ public final class Supervision {
                         new Terminating(program, Math.max(state.deadline(), deadline), state.killAt()),
                         new Command.ArmDeadManSwitch());
             case Message.Signal(var number) -> forward(next, program, number);
-            case Message.Kill _ -> kill(program, false, 0, now);
+            case Message.Kill _ -> kill(program, now);
             case Event.Spawned(var pid) -> onSpawned(next, state.program(), pid).then(sigterm(next, killMode));
             case Event.ChildExited _
             when killMode == KillMode.MIXED && !(program instanceof Foreground) -> sigterm(next, killMode);
@@ -217,12 +221,15 @@ public final class Supervision {
                         new Command.CheckForDaemon(detaching.session()));
             case Running running
             when running.program() instanceof Lingering && now < running.deadline() -> terminate(running, now);
-            case Running running -> kill(running.program(), true, 0, now);
-            case Terminating terminating -> kill(terminating.program(), now >= terminating.deadline(), 0, now);
+            case Running running -> killAtDeadline(running.program(), now);
+            case Terminating terminating ->
+                now >= terminating.deadline()
+                        ? killAtDeadline(terminating.program(), now)
+                        : kill(terminating.program(), now);
             case Killing killing
             when killing.waited() >= KILL_TIMEOUT.toNanos() ->
                 Step.to(new Exited(EXIT_SURVIVORS), new Command.KillAll(), new Command.ReportSurvivors());
-            case Killing killing -> kill(killing.program(), killing.expired(), killing.waited(), now);
+            case Killing killing -> sendKill(killing.program(), killing.expired(), killing.waited(), now);
             case Idle _, Exited _ -> Step.to(state);
         };
     }
@@ -232,7 +239,15 @@ public final class Supervision {
         return sigterm(next, killMode);
     }
 
-    private static Step kill(Program program, boolean expired, long waited, long now) {
+    private static Step kill(Program program, long now) {
+        return sendKill(program, /* expired= */ false, /* waited= */ 0, now);
+    }
+
+    private static Step killAtDeadline(Program program, long now) {
+        return sendKill(program, /* expired= */ true, /* waited= */ 0, now);
+    }
+
+    private static Step sendKill(Program program, boolean expired, long waited, long now) {
         long delay = killRetryDelay(waited);
         return Step.to(new Killing(program, expired, waited + delay, now + delay), new Command.KillAll());
     }

@@ -7,7 +7,6 @@ import io.incumbent.election.WorkMonitor;
 import io.incumbent.platform.time.Ticker;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,14 +42,11 @@ public final class SimulatedUpgradeHook {
         }
         var replicas = pods.stream().map(pod -> replica(pod, failingInGroup)).toList();
         replicas.forEach(failures::observe);
-        try {
-            var _ = verdict.judge(replicas, true, Optional.empty(), ticker.nanos());
-            result = Result.PASSED;
-        } catch (SmokeTestFailure _) {
-            result = Result.FAILED;
-        } catch (IOException _) {
-            // The hook keeps waiting.
-        }
+        result = switch (verdict.judge(replicas, true, Optional.empty(), ticker.nanos())) {
+            case UpgradeVerdict.Result.Passed _ -> Result.PASSED;
+            case UpgradeVerdict.Result.Pending _ -> Result.WAITING;
+            case UpgradeVerdict.Result.Failed _ -> Result.FAILED;
+        };
     }
 
     private static Replica replica(Pod pod, boolean failingInGroup) {

@@ -13,7 +13,6 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.time.Ticker;
 import io.quarkus.agroal.DataSource;
-import io.quarkus.runtime.annotations.CommandLineArguments;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.smallrye.common.annotation.Identifier;
 import jakarta.enterprise.inject.Produces;
@@ -30,12 +29,6 @@ class SetupBeans {
     private static final Duration MAX_TIMEOUT = Duration.ofDays(24);
 
     private static final Log LOG = Log.of(SetupBeans.class);
-
-    @Produces
-    @Singleton
-    RunMode runMode(@CommandLineArguments String[] arguments) {
-        return RunMode.of(arguments);
-    }
 
     @Produces
     @Singleton

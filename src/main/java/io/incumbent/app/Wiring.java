@@ -2,14 +2,15 @@ package io.incumbent.app;
 
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.database.schema.DatabaseSetup;
+import io.incumbent.run.Notices;
 import io.smallrye.common.annotation.Identifier;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 
-/** Passes the election's timing to the database setup, so that the platform does not depend on the election. */
+/** Provides what a lower layer needs from a higher one, so that it does not depend on that layer. */
 @Singleton
-class DatabaseSetupWiring {
+class Wiring {
 
     @Produces
     @Identifier(DatabaseSetup.LEADERSHIP_VALIDITY)
@@ -21,5 +22,12 @@ class DatabaseSetupWiring {
     @Identifier(DatabaseSetup.RENEWAL_TIMEOUT)
     Duration renewalTimeout(Timing timing) {
         return timing.callTimeout();
+    }
+
+    /** Prints notices in the same format as the warnings at startup. */
+    @Produces
+    @Singleton
+    Notices notices() {
+        return ExitMessage::printWarning;
     }
 }

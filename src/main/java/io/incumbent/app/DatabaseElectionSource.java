@@ -10,17 +10,15 @@ import io.incumbent.api.http.QueryParams;
 import io.incumbent.api.operator.DatabaseOnlyOperator;
 import io.incumbent.api.status.DatabaseOnlyStatus;
 import io.incumbent.cli.CommandFailure;
-import io.incumbent.cli.Commands;
 import io.incumbent.cli.ElectionSource;
 import io.incumbent.cli.ExitCode;
 import io.incumbent.election.OperatorAction;
 import io.incumbent.election.history.LeadershipQueries.Filter;
 import io.incumbent.platform.config.InstanceIdentity;
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
-import io.quarkus.runtime.QuarkusApplication;
+import io.quarkus.arc.Unremovable;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.util.List;
@@ -33,7 +31,8 @@ import java.util.function.Supplier;
  * serves HTTP, as with {@code incumbent run} without {@code --http}.
  */
 @Singleton
-public class StatusCommand implements QuarkusApplication, ElectionSource {
+@Unremovable
+public class DatabaseElectionSource implements ElectionSource {
 
     private final DatabaseOnlyStatus database;
     private final DatabaseOnlyOperator operator;
@@ -41,7 +40,7 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
     private final DatabaseErrorMessage errors;
     private final ObjectMapper json;
 
-    StatusCommand(
+    DatabaseElectionSource(
             DatabaseOnlyStatus database,
             DatabaseOnlyOperator operator,
             InstanceIdentity identity,
@@ -52,11 +51,6 @@ public class StatusCommand implements QuarkusApplication, ElectionSource {
         this.identity = identity;
         this.errors = errors;
         this.json = json;
-    }
-
-    @Override
-    public int run(String... arguments) {
-        return Commands.query(RunMode.parameters(arguments), this, System.out, System.err);
     }
 
     @Override
