@@ -131,7 +131,7 @@ config-docs: chart-docs ## Regenerate the key list, docs/configuration.md and th
 chart-docs: $(BUILT) ## Regenerate the chart's schema, its provider list, and its alerts and dashboard
 	@exec scripts/run-class io.incumbent.chart.ChartDocuments
 cli-docs: $(BUILT) ## Regenerate docs/cli.md from the help text of the commands
-	@exec scripts/run-class io.incumbent.cli.CliReference
+	@exec scripts/run-class io.incumbent.cli.syntax.CliReference
 schema-scripts: $(BUILT) ## Regenerate the lists of tables in the SQL scripts from the migrations and grants.sql
 	@exec scripts/run-class io.incumbent.platform.database.schema.SchemaScripts
 record-release: $(BUILT) ## Add the current interfaces to the compatibility baseline. Requires Python and Go

@@ -1,12 +1,17 @@
 package io.incumbent.app;
 
+import io.incumbent.app.command.StartFailureCommand;
+import io.incumbent.app.startup.ConsoleSetup;
+import io.incumbent.app.startup.ExitMessage;
+import io.incumbent.app.startup.Launcher;
+import io.incumbent.app.startup.StartupSettings;
 import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.os.ProcessTitle;
-import io.incumbent.run.CommandLineException;
-import io.incumbent.run.JobOptions;
-import io.incumbent.run.ProgramOptions;
 import io.incumbent.run.ProgramSignals;
+import io.incumbent.run.options.JobOptions;
+import io.incumbent.run.options.ProgramOptions;
+import io.incumbent.run.process.CommandLineException;
 import io.incumbent.run.process.PortableLayout;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.incumbent.app;
 
+import io.incumbent.app.startup.ExitMessage;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.database.schema.DatabaseSetup;
 import io.incumbent.run.Notices;

@@ -1,6 +1,7 @@
 package io.incumbent.cli;
 
-import io.incumbent.run.ProgramOptions;
+import io.incumbent.cli.client.ElectionSource;
+import io.incumbent.run.options.ProgramOptions;
 import java.util.function.ToIntFunction;
 
 /** What the process does after {@link Commands#run} has handled the command line. */

@@ -1,6 +1,20 @@
 package io.incumbent.cli;
 
+import io.incumbent.cli.client.ApiClient;
+import io.incumbent.cli.client.CommandFailure;
+import io.incumbent.cli.client.ElectionSource;
+import io.incumbent.cli.client.InstanceNames;
+import io.incumbent.cli.client.LocalInstance;
+import io.incumbent.cli.command.InspectCommands;
+import io.incumbent.cli.command.OperatorCommands;
+import io.incumbent.cli.command.QueueCommands;
+import io.incumbent.cli.command.SignalCommands;
 import io.incumbent.cli.http.Listener;
+import io.incumbent.cli.syntax.Command;
+import io.incumbent.cli.syntax.CommandTree;
+import io.incumbent.cli.syntax.ExitCode;
+import io.incumbent.cli.syntax.Invocation;
+import io.incumbent.cli.syntax.Options;
 import io.incumbent.platform.logging.LogText;
 import java.util.List;
 import java.util.Map;

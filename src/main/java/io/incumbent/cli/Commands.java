@@ -1,6 +1,6 @@
 package io.incumbent.cli;
 
-import io.incumbent.run.ProgramOptions;
+import io.incumbent.run.options.ProgramOptions;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,16 @@ package io.incumbent.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.incumbent.cli.client.CommandFailure;
+import io.incumbent.cli.client.LocalInstance;
 import io.incumbent.cli.http.InstanceTls;
 import io.incumbent.cli.smoke.SmokeTestCommand;
+import io.incumbent.cli.syntax.Command;
+import io.incumbent.cli.syntax.CommandTree;
+import io.incumbent.cli.syntax.ExitCode;
+import io.incumbent.cli.syntax.Invocation;
+import io.incumbent.cli.syntax.Options;
+import io.incumbent.cli.syntax.RunOptions;
 import io.incumbent.platform.config.file.ConfigOption;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.run.portable.PortableCopy;

@@ -1,9 +1,13 @@
 package io.incumbent.cli;
 
-import static io.incumbent.cli.JsonFields.NONE;
-import static io.incumbent.cli.JsonFields.text;
+import static io.incumbent.cli.output.JsonFields.NONE;
+import static io.incumbent.cli.output.JsonFields.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.cli.output.HistoryFormatter;
+import io.incumbent.cli.output.JsonFields;
+import io.incumbent.cli.output.TextTable;
+import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.platform.logging.LogText;
 import java.io.PrintStream;
 import java.util.stream.Collectors;

@@ -8,6 +8,7 @@ import io.incumbent.election.ProgramExitListener;
 import io.incumbent.election.Term;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.run.job.JobReport;
 import io.incumbent.run.lifecycle.JobEnding;
 import io.incumbent.run.lifecycle.RecordedRun;
 import io.incumbent.run.lifecycle.RunResult;

@@ -1,6 +1,7 @@
 package io.incumbent.run;
 
 import io.incumbent.election.WorkMonitor;
+import io.incumbent.run.job.RunLog;
 import io.incumbent.run.lifecycle.JobEnding;
 import io.incumbent.run.lifecycle.RunDecision.SkipReason;
 import java.time.Duration;

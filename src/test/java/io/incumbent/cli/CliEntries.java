@@ -1,5 +1,6 @@
 package io.incumbent.cli;
 
+import io.incumbent.cli.syntax.CommandTree;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Model.ArgSpec;

@@ -2,6 +2,7 @@ package io.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.cli.output.HistoryFormatter;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,7 @@ package io.incumbent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.incumbent.cli.client.LocalInstance;
 import io.incumbent.platform.config.file.ConfigFiles;
 import io.incumbent.platform.config.file.ConfigOption;
 import java.io.IOException;

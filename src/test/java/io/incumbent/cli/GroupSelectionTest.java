@@ -2,6 +2,7 @@ package io.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.cli.client.LocalInstance;
 import io.incumbent.platform.config.file.ConfigOption;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.incumbent.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.incumbent.run.ProgramOptions;
+import io.incumbent.run.options.ProgramOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.incumbent.process;
 
-import io.incumbent.run.JobNotices;
+import io.incumbent.run.job.JobNotices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

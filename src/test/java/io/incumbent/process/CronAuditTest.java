@@ -6,7 +6,7 @@ import io.incumbent.process.CronAudit.Bounds;
 import io.incumbent.process.CronAudit.Invocation;
 import io.incumbent.process.CronAudit.Outcome;
 import io.incumbent.process.CronAudit.Run;
-import io.incumbent.run.JobNotices;
+import io.incumbent.run.job.JobNotices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

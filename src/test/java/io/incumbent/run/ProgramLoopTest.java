@@ -16,6 +16,7 @@ import io.incumbent.election.store.Poll;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;
+import io.incumbent.run.job.JobReport;
 import io.incumbent.run.lifecycle.ExitZero;
 import io.incumbent.run.lifecycle.JobEnding;
 import io.incumbent.run.lifecycle.ProgramPolicy;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * Checks the chain of interpreters that an executable needs. It reports only certain failures: a file that cannot be
  * read, or a shebang line that is not fully understood, passes. All strings hold raw bytes, one per character.
  */
-public final class Interpreters {
+final class Interpreters {
 
     /** The number of bytes in which the kernel looks for the shebang line. */
     private static final int HEADER_LENGTH = 256;
@@ -37,17 +37,17 @@ public final class Interpreters {
      *
      * @param notFound whether an interpreter is missing, as opposed to unusable
      */
-    public record Problem(boolean notFound, String message) {}
+    record Problem(boolean notFound, String message) {}
 
     private final String path;
 
     /** @param path the program's PATH variable, if it is set */
-    public Interpreters(Optional<String> path) {
+    Interpreters(Optional<String> path) {
         this.path = path.orElse(DEFAULT_PATH);
     }
 
     /** Returns the existing files that a command name can refer to, in search order. */
-    public static List<String> candidates(String name, String path) {
+    static List<String> candidates(String name, String path) {
         // An empty PATH entry means the working directory.
         var files = name.contains("/")
                 ? Stream.of(name)
@@ -60,7 +60,7 @@ public final class Interpreters {
         return Descriptors.exists(file + "/.");
     }
 
-    public Optional<Problem> check(String file) {
+    Optional<Problem> check(String file) {
         return check(file, 0);
     }
 

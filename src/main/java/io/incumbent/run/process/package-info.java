@@ -1,5 +1,5 @@
 /**
- * The operating system's view of a supervised program: its interpreter, its standard input, its process tree, and the
- * pipes and threads of its supervisor. The supervisor loads these classes, so they must not use any library.
+ * What the program needs to start: its executable, environment, standard input, and inherited state. Start with
+ * {@code Launch}. The supervisor loads some of these classes, and has no libraries on its class path.
  */
 package io.incumbent.run.process;

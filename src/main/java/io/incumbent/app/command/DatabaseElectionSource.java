@@ -1,0 +1,127 @@
+package io.incumbent.app.command;
+
+import static java.util.stream.Collectors.toMap;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.incumbent.api.http.ProblemException;
+import io.incumbent.api.http.QueryParams;
+import io.incumbent.api.operator.DatabaseOnlyOperator;
+import io.incumbent.api.status.DatabaseOnlyStatus;
+import io.incumbent.cli.client.CommandFailure;
+import io.incumbent.cli.client.ElectionSource;
+import io.incumbent.cli.syntax.ExitCode;
+import io.incumbent.election.OperatorAction;
+import io.incumbent.election.history.LeadershipQueries.Filter;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.driver.DatabaseErrorMessage;
+import io.incumbent.platform.database.driver.SqlStates;
+import io.incumbent.platform.database.query.DatabaseUnavailableException;
+import io.quarkus.arc.Unremovable;
+import jakarta.inject.Singleton;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Executes the status and operator commands through PostgreSQL. This is the fallback if no local instance of the group
+ * serves HTTP, as with {@code incumbent run} without {@code --http}.
+ */
+@Singleton
+@Unremovable
+public class DatabaseElectionSource implements ElectionSource {
+
+    private final DatabaseOnlyStatus database;
+    private final DatabaseOnlyOperator operator;
+    private final InstanceIdentity identity;
+    private final DatabaseErrorMessage errors;
+    private final ObjectMapper json;
+
+    DatabaseElectionSource(
+            DatabaseOnlyStatus database,
+            DatabaseOnlyOperator operator,
+            InstanceIdentity identity,
+            DatabaseErrorMessage errors,
+            ObjectMapper json) {
+        this.database = database;
+        this.operator = operator;
+        this.identity = identity;
+        this.errors = errors;
+        this.json = json;
+    }
+
+    @Override
+    public String group() {
+        return identity.group();
+    }
+
+    /** Fails if there is no trace of the group, which usually means that the settings are not the instance's. */
+    @Override
+    public JsonNode status() {
+        var status = query(database::status);
+        if (status.path("instances").isEmpty()
+                && !status.hasNonNull("job")
+                && query(() -> database.history(Filter.NONE, 1)).path("history").isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.UNREACHABLE,
+                    ("group '%s' has no instances and no history in this database. Use the same settings as the"
+                                    + " instance, or specify --group or --url.")
+                            .formatted(group()));
+        }
+        return status;
+    }
+
+    @Override
+    public ElectionSource.Result execute(OperatorAction action, Optional<String> instance, JsonNode body) {
+        try {
+            var result = operator.execute(action, instance, body.toString());
+            return new ElectionSource.Result(json.readTree(result.json()), result.inProgress());
+        } catch (ProblemException e) {
+            throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()));
+        } catch (SQLException e) {
+            throw SqlStates.mayHaveCommitted(e)
+                    ? CommandFailure.outcomeUnknown(explain(e))
+                    : new CommandFailure(ExitCode.FAILURE, "the command failed in PostgreSQL. Cause: " + explain(e));
+        } catch (InterruptedException | JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public JsonNode instances(Map<String, String> parameters) {
+        return query(() -> database.instances(parse(parameters).staleAfter()));
+    }
+
+    @Override
+    public JsonNode history(Map<String, String> parameters) {
+        var params = parse(parameters);
+        return query(() -> database.history(params.historyFilter(), params.limit()));
+    }
+
+    private static QueryParams parse(Map<String, String> parameters) {
+        return new QueryParams(
+                parameters.entrySet().stream().collect(toMap(Map.Entry::getKey, entry -> List.of(entry.getValue()))));
+    }
+
+    private JsonNode query(Supplier<JsonNode> query) {
+        try {
+            return query.get();
+        } catch (ProblemException e) {
+            throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()));
+        } catch (DatabaseUnavailableException e) {
+            throw new CommandFailure(
+                    ExitCode.UNREACHABLE,
+                    ("no local instance of group '%s' with these database settings responded over HTTP, and PostgreSQL"
+                                    + " could not be queried instead. Use the same settings as the instance or"
+                                    + " 'incumbent run', or specify --url. Cause: %s")
+                            .formatted(group(), explain(e)));
+        }
+    }
+
+    private String explain(Exception failure) {
+        return errors.explain(failure).withoutRetry().text();
+    }
+}

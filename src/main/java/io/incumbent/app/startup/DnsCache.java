@@ -1,0 +1,45 @@
+package io.incumbent.app.startup;
+
+import java.security.Security;
+
+/**
+ * Configures the JVM's DNS cache, which the PostgreSQL driver, the Redis client, and the HTTP client all use.
+ *
+ * <p>The JVM ignores the TTL of DNS records. By default, it caches an address for 30 seconds, which is three times as
+ * long as a failover may take, and a failed lookup for 10 seconds. Also, once a cached address has expired, no
+ * connection can be opened while the DNS server is unavailable.
+ */
+public final class DnsCache {
+
+    private static final String NEGATIVE_TTL = "networkaddress.cache.negative.ttl";
+
+    /**
+     * The default in the JDK's {@code java.security} file. Any other value was set by the operator and is preserved.
+     */
+    private static final String JDK_DEFAULT_NEGATIVE_TTL = "10";
+
+    private DnsCache() {}
+
+    /**
+     * Applies the defaults. This must run before the first DNS lookup.
+     *
+     * <p>Values that the operator has set are preserved, because the JVM reads these system properties only if the
+     * corresponding security property is not set. The security property must be set last. Changing it initializes
+     * logging, which resolves the local hostname and thereby makes the JVM read all of these properties.
+     */
+    public static void configure() {
+        setIfAbsent("sun.net.inetaddr.ttl", "5");
+        // If lookups fail, keep using the last known address for an hour, to allow time to fix the DNS server.
+        setIfAbsent("sun.net.inetaddr.stale.ttl", "3600");
+        var negativeTtl = setIfAbsent("sun.net.inetaddr.negative.ttl", "1");
+        if (JDK_DEFAULT_NEGATIVE_TTL.equals(Security.getProperty(NEGATIVE_TTL))) {
+            Security.setProperty(NEGATIVE_TTL, negativeTtl);
+        }
+    }
+
+    private static String setIfAbsent(String property, String seconds) {
+        var value = System.getProperty(property, seconds);
+        System.setProperty(property, value);
+        return value;
+    }
+}

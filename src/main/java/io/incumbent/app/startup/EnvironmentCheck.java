@@ -1,0 +1,110 @@
+package io.incumbent.app.startup;
+
+import io.incumbent.platform.config.ConfigKeys;
+import io.incumbent.platform.config.RenamedKeys;
+import io.incumbent.platform.config.SettingNames;
+import io.incumbent.platform.config.Spelling;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Detects environment variables that look like Incumbent settings but match no key. SmallRye Config rejects unknown
+ * keys in files and on the command line, but ignores them in the environment, which is shared with other programs.
+ * Without this check, a misspelled {@code INCUMBENT_ELECTION_TTL} would be silently ignored.
+ */
+public final class EnvironmentCheck {
+
+    /**
+     * Matches the variables that Kubernetes injects into a pod for each Service. For a Service with a name such as
+     * {@code incumbent-redis}, they look like Incumbent settings.
+     */
+    private static final Pattern KUBERNETES_SERVICE_LINK =
+            Pattern.compile("\\w+_SERVICE_(HOST|PORT(_\\w+)?)=.*|\\w+_PORT(_\\d+_\\w+)?=(tcp|udp|sctp)://.*"
+                    + "|\\w+_PORT_\\d+_(TCP|UDP|SCTP)_(PROTO|PORT|ADDR)=.*");
+
+    /** The variables that {@code incumbent run} passes to its program, which may in turn start Incumbent. */
+    private static final Set<String> SET_BY_RUN_COMMAND =
+            Set.of("INCUMBENT_TERM", "INCUMBENT_GROUP", "INCUMBENT_INSTANCE");
+
+    /** The Helm chart sets this only so that Kubernetes can insert the pod's address into other values. */
+    private static final String POD_IP = "INCUMBENT_POD_IP";
+
+    private static final Pattern LIST_INDEX = Pattern.compile("_\\d+_?$");
+
+    /** Matches a schedule or source name in a variable. SmallRye Config supports only single-word names there. */
+    private static final Pattern SCHEDULE_OR_SOURCE_NAME =
+            Pattern.compile("(?<=^INCUMBENT_(SCHEDULES|SOURCES)_)[A-Za-z0-9]+(?=_)");
+
+    private EnvironmentCheck() {}
+
+    /** Returns an error message for the first unknown variable. It omits the value, which may be a password. */
+    public static Optional<String> findUnknownVariable(Map<String, String> environment) {
+        var known = new HashSet<>(toVariableNames(ConfigKeys.ALL));
+        known.add(POD_IP);
+        known.addAll(toVariableNames(RenamedKeys.CURRENT_NAMES.keySet()));
+        return names(environment)
+                .filter(name -> name.startsWith("INCUMBENT_"))
+                .filter(name -> !SET_BY_RUN_COMMAND.contains(name))
+                .filter(name -> !known.contains(name))
+                .filter(name -> !known.contains(LIST_INDEX.matcher(name).replaceFirst("")))
+                .filter(name ->
+                        !known.contains(SCHEDULE_OR_SOURCE_NAME.matcher(name).replaceFirst("*")))
+                .findFirst()
+                .map(name -> "unknown setting " + name + " (value redacted). " + hint(name));
+    }
+
+    /**
+     * Returns a warning for each other variable that looks like a setting but is not read. These are not errors,
+     * because they may be meant for another program.
+     */
+    public static List<String> findIgnoredVariables(Map<String, String> environment) {
+        boolean startedByRun = environment.containsKey("INCUMBENT_TERM");
+        return names(environment)
+                .filter(name -> SET_BY_RUN_COMMAND.contains(name) ? !startedByRun : isMisspelled(name))
+                .map(name -> name + " is ignored. " + hint(name) + SettingNames.caution(name))
+                .toList();
+    }
+
+    /** Covers the names that do not start with {@code INCUMBENT_}: lowercase, dots, a profile, or a typo. */
+    private static boolean isMisspelled(String name) {
+        if (SettingNames.misspelledQuarkusKey(name).isPresent()) {
+            return true;
+        }
+        var variable = SettingNames.toVariable(SettingNames.baseName(name));
+        var words = variable.split("_", 2);
+        boolean resemblesPrefix = words.length == 2 && Spelling.distance(words[0], "INCUMBENT") <= 1;
+        return resemblesPrefix
+                && !name.startsWith("INCUMBENT_")
+                && !SettingNames.isKey(name)
+                && !SettingNames.isVariable(variable);
+    }
+
+    private static Stream<String> names(Map<String, String> environment) {
+        return environment.entrySet().stream()
+                .filter(entry -> !KUBERNETES_SERVICE_LINK
+                        .matcher(entry.getKey() + "=" + entry.getValue())
+                        .matches())
+                .map(Map.Entry::getKey)
+                .sorted();
+    }
+
+    private static String hint(String variable) {
+        if (variable.matches("INCUMBENT_(SCHEDULES|SOURCES)_.*")
+                && SettingNames.similarKey(variable).isEmpty()) {
+            return "In this form, the name of a schedule or source can contain only letters and digits, as in"
+                    + " INCUMBENT_SCHEDULES_REPORT_CRON. For any other name, use the key itself as the variable name,"
+                    + " as in incumbent.schedules.my-report.cron";
+        }
+        return SettingNames.hint(variable, !variable.contains("."));
+    }
+
+    private static Set<String> toVariableNames(Set<String> keys) {
+        return keys.stream().map(SettingNames::toVariable).collect(Collectors.toSet());
+    }
+}

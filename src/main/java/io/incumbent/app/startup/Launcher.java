@@ -1,0 +1,68 @@
+package io.incumbent.app.startup;
+
+import io.incumbent.platform.config.RunMode;
+import io.incumbent.run.options.ProgramOptions;
+import io.quarkus.runtime.Quarkus;
+import io.quarkus.runtime.QuarkusApplication;
+import jakarta.enterprise.inject.Produces;
+import jakarta.enterprise.inject.spi.CDI;
+import jakarta.inject.Singleton;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
+
+/**
+ * Starts Quarkus, and hands the parsed command line to the beans.
+ *
+ * <p>Quarkus can pass only strings to beans, so the values travel through a static field. The field is set at run time,
+ * just before Quarkus starts. Tests start Quarkus without {@code Main}, and get its initial value: a plain instance.
+ */
+@Singleton
+public class Launcher implements QuarkusApplication {
+
+    private record Request(RunMode mode, Optional<ProgramOptions> program, IntSupplier command) {}
+
+    private static final IntSupplier NO_COMMAND = () -> 0;
+
+    private static volatile Request request = new Request(RunMode.SERVE, Optional.empty(), NO_COMMAND);
+
+    /** Runs an instance or an observer until it is stopped. */
+    public static void serve(RunMode mode, Optional<ProgramOptions> program, BiConsumer<Integer, Throwable> onExit) {
+        request = new Request(mode, program, NO_COMMAND);
+        Quarkus.run(null, onExit);
+    }
+
+    /**
+     * Starts Quarkus without its HTTP servers, calls one bean, and exits with the code that the call returns.
+     *
+     * @param bean a bean that is annotated with {@code Unremovable}, because nothing injects it
+     */
+    public static <T> void runCommand(
+            RunMode mode, Class<T> bean, ToIntFunction<? super T> command, BiConsumer<Integer, Throwable> onExit) {
+        request = new Request(
+                mode,
+                Optional.empty(),
+                () -> command.applyAsInt(CDI.current().select(bean).get()));
+        StartupSettings.disableHttp();
+        Quarkus.run(Launcher.class, onExit);
+    }
+
+    @Override
+    public int run(String... arguments) {
+        return request.command().getAsInt();
+    }
+
+    @Produces
+    @Singleton
+    RunMode runMode() {
+        return request.mode();
+    }
+
+    /** Returns the options of {@code incumbent run}, or empty in every other mode. */
+    @Produces
+    @Singleton
+    Optional<ProgramOptions> programOptions() {
+        return request.program();
+    }
+}

@@ -1,0 +1,219 @@
+package io.incumbent.cli.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.cli.http.HttpConnector;
+import io.incumbent.cli.http.HttpResult;
+import io.incumbent.cli.http.InstanceTls;
+import io.incumbent.cli.http.Listener;
+import io.incumbent.cli.syntax.ExitCode;
+import io.incumbent.platform.config.DataSourceUrl;
+import io.incumbent.platform.config.file.ConfigFiles;
+import io.incumbent.platform.config.file.ConfigOption;
+import io.incumbent.platform.database.schema.DatabaseLocation;
+import io.quarkus.runtime.configuration.ConfigurationException;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the address and the group of the instance on this host, and checks its health.
+ *
+ * <p>Settings come from the same sources that the instance uses: system properties, environment variables,
+ * {@code --config}, {@code .env}, {@code config/application.properties}, {@code quarkus.config.locations}, and
+ * profiles. Only the required keys are read, so an invalid value for any other key has no effect.
+ */
+public final class LocalInstance {
+
+    public static final String GROUP_KEY = "incumbent.election.group";
+
+    private static final int DEFAULT_HTTP_PORT = 8080;
+    private static final int DEFAULT_HTTPS_PORT = 8443;
+    private static final int DEFAULT_MANAGEMENT_PORT = 9000;
+
+    /** The Quarkus default, which listens on all interfaces. */
+    private static final String DEFAULT_HOST = "0.0.0.0";
+
+    private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(3);
+
+    private LocalInstance() {}
+
+    /**
+     * Returns the base URL of the management interface.
+     *
+     * @throws IllegalArgumentException if a setting is invalid
+     * @throws UnknownHostException if the hostname cannot be resolved
+     */
+    static URI managementUrl() throws UnknownHostException {
+        boolean https = Stream.of("ssl.certificate.files", "ssl.certificate.key-store-file", "tls-configuration-name")
+                .anyMatch(key -> setting("quarkus.management." + key).isPresent());
+        return configuredUrl(https ? "https" : "http", "quarkus.management", "port", DEFAULT_MANAGEMENT_PORT);
+    }
+
+    /** Returns the base URL of the HTTP API. Throws the same exceptions as {@link #managementUrl}. */
+    static URI apiUrl() throws UnknownHostException {
+        boolean httpsOnly = setting("quarkus.http.insecure-requests")
+                .filter(value -> !value.strip().equalsIgnoreCase("enabled"))
+                .isPresent();
+        return httpsOnly
+                ? configuredUrl("https", "quarkus.http", "ssl-port", DEFAULT_HTTPS_PORT)
+                : configuredUrl("http", "quarkus.http", "port", DEFAULT_HTTP_PORT);
+    }
+
+    private static URI configuredUrl(String scheme, String prefix, String portKey, int defaultPort)
+            throws UnknownHostException {
+        int port = setting(prefix + "." + portKey).map(Integer::valueOf).orElse(defaultPort);
+        var host = connectableHost(setting(prefix + ".host").orElse(DEFAULT_HOST));
+        try {
+            // The second constructor adds brackets to an IPv6 address, but rejects underscores.
+            return host.contains("_")
+                    ? new URI(scheme + "://" + host + ":" + port + "/")
+                    : new URI(scheme, null, host, port, "/", null, null);
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
+    /**
+     * Returns the value of a setting.
+     *
+     * @throws ConfigurationException if a configuration file cannot be read
+     */
+    static Optional<String> setting(String key) {
+        return new ConfigFiles(Path.of(""), System.getenv()).setting(key);
+    }
+
+    /**
+     * Returns the group that the settings select. Returns empty in a shell without the instance's settings, where a
+     * command means the local instance, whatever its group is.
+     */
+    static Optional<String> group() {
+        return setting(GROUP_KEY).or(() -> hasInstanceSettings() ? Optional.of("default") : Optional.empty());
+    }
+
+    /** Returns whether an instance is known to use the database that the settings name, if they name one. */
+    public static boolean hasSameDatabaseSettings(Listener.Instance instance) {
+        return DatabaseLocation.of(new ConfigFiles(Path.of(""), System.getenv())::setting)
+                .matches(
+                        instance.id(),
+                        instance.leadership().path("databaseFingerprint").asText());
+    }
+
+    /** Fails if the user may believe that a file selects the installation, although that file is not read. */
+    public static void requireNoIgnoredSelection() {
+        new ConfigFiles(Path.of(""), System.getenv())
+                .requireNotIgnored(List.of(GROUP_KEY, DataSourceUrl.MAIN_KEY, "incumbent.schema.name"));
+    }
+
+    /** An instance reads the files in the working directory, but {@code incumbent run} and its commands do not. */
+    public static void requireIndependenceOfWorkingDirectory(String group) {
+        var other = setting(GROUP_KEY).filter(name -> !name.equals(group));
+        if (other.isPresent()) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    ("A file in the working directory selects group '%s', but 'incumbent run' ignores that file and"
+                                    + " uses group '%s'. Specify the group with --group, or the file with --config.")
+                            .formatted(other.get(), group));
+        }
+        var withoutDirectory = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());
+        if (!DatabaseLocation.of(LocalInstance::setting).equals(DatabaseLocation.of(withoutDirectory::setting))) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "A file in the working directory selects a database, but 'incumbent run' ignores that file."
+                            + " Specify the file with --config, or run the command in another directory.");
+        }
+    }
+
+    /** Returns whether there is a {@code --config} file, or any setting for the connection to PostgreSQL. */
+    public static boolean hasInstanceSettings() {
+        return System.getProperty(ConfigOption.PROPERTY) != null
+                || Stream.of("incumbent.database.url", "incumbent.database.username", "incumbent.database.password")
+                        .anyMatch(key -> setting(key).isPresent());
+    }
+
+    /** What listens on the management port. */
+    public enum ProbeResult {
+        HEALTHY,
+        UNHEALTHY,
+        OBSERVER,
+        NOTHING_OF_THIS_GROUP
+    }
+
+    public static ProbeResult probeHealth() throws IOException {
+        var url = managementUrl().resolve("/q/health/group/instance");
+        var http = new HttpConnector(HEALTH_CHECK_TIMEOUT, InstanceTls.forLocalInstance(url));
+        HttpResult response;
+        try {
+            response = http.get(url);
+            if (response.status() == HttpURLConnection.HTTP_NOT_FOUND) {
+                return observerHealth(http.get(url.resolve("/q/health/live")));
+            }
+        } catch (IOException e) {
+            // An instance that has just frozen still has a recent heartbeat in PostgreSQL.
+            return HttpConnector.isTimeout(e) ? ProbeResult.UNHEALTHY : ProbeResult.NOTHING_OF_THIS_GROUP;
+        }
+        var health = Listener.healthData(response);
+        if (health.isEmpty()) {
+            return response.isAccessDenied() || response.isIncumbentProblem()
+                    ? ProbeResult.UNHEALTHY
+                    : ProbeResult.NOTHING_OF_THIS_GROUP;
+        }
+        if (isOfOtherGroup(health.get())) {
+            return ProbeResult.NOTHING_OF_THIS_GROUP;
+        }
+        return response.status() == HttpURLConnection.HTTP_OK ? ProbeResult.HEALTHY : ProbeResult.UNHEALTHY;
+    }
+
+    /** Settings that select another group than the observer's own belong to an instance on the same host. */
+    private static ProbeResult observerHealth(HttpResult liveness) {
+        var data = liveness.json().at("/checks/0/data");
+        if (!data.has("observer")) {
+            return ProbeResult.NOTHING_OF_THIS_GROUP;
+        }
+        var group = setting(GROUP_KEY);
+        if (group.isPresent() && !group.get().equals(data.path("group").asText())) {
+            return ProbeResult.NOTHING_OF_THIS_GROUP;
+        }
+        return ProbeResult.OBSERVER;
+    }
+
+    /** Compares only a configured group, because a container's health check lacks the instance's --group option. */
+    private static boolean isOfOtherGroup(JsonNode health) {
+        var group = setting(GROUP_KEY);
+        if (group.isEmpty()) {
+            return false;
+        }
+        return health.has("group")
+                ? !health.path("group").asText().equals(group.get())
+                : isApiOfOtherGroup(group.get());
+    }
+
+    /** The health probe of an older instance does not name the group, but its HTTP API does. */
+    private static boolean isApiOfOtherGroup(String group) {
+        try {
+            var url = apiUrl().resolve("/leadership");
+            var response = new HttpConnector(HEALTH_CHECK_TIMEOUT, InstanceTls.forLocalInstance(url)).get(url);
+            return Listener.of(url, response, Optional.of(group)) instanceof Listener.Unusable unusable
+                    && unusable.kind() == Listener.Kind.OTHER_GROUP;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Replaces the wildcard address, which a client cannot connect to, with the loopback address. */
+    private static String connectableHost(String host) throws UnknownHostException {
+        var address = InetAddress.getByName(host);
+        if (!address.isAnyLocalAddress()) {
+            return host;
+        }
+        return address instanceof Inet6Address ? "::1" : "127.0.0.1";
+    }
+}

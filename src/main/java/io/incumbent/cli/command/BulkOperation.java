@@ -1,0 +1,125 @@
+package io.incumbent.cli.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.incumbent.cli.client.ApiClient;
+import io.incumbent.cli.client.CommandFailure;
+import io.incumbent.cli.syntax.ExitCode;
+import io.incumbent.cli.syntax.Invocation;
+import io.incumbent.platform.logging.LogText;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Runs a replay or a deletion one batch at a time, and reports its progress on standard error.
+ *
+ * @param verb the past participle for messages, such as "deleted"
+ */
+record BulkOperation(Invocation invocation, ApiClient api, String path, String verb) {
+
+    private static final int SIGNALS_PER_PROGRESS_LINE = 10_000;
+
+    private static final int MAX_ATTEMPTS = 5;
+    private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(200);
+
+    /** The end of the cursor for the last request of a replay, which only records that the replay has finished. */
+    private static final String END_OF_REPLAY = ".ffffffff-ffff-ffff-ffff-ffffffffffff";
+
+    /** @param changedBefore the filter that limits a deletion to the signals that a dry run has counted */
+    record Result(long total, Optional<String> changedBefore) {}
+
+    Result run(ObjectNode request) {
+        var body = request.deepCopy();
+        var key = UUID.randomUUID().toString();
+        long total = 0;
+        long doneByEarlierCommands = 0;
+        try {
+            while (true) {
+                var batch = send(body, key);
+                long count = batch.path("count").asLong();
+                if (batch.hasNonNull("continuedFrom")) {
+                    doneByEarlierCommands = batch.path("total").asLong() - count;
+                    invocation.warn("Continuing the unfinished replay of %s, with its original time range."
+                            .formatted(
+                                    LogText.oneLine(batch.path("continuedFrom").asText())));
+                }
+                if (batch.has("changedBefore")) {
+                    body.set("changedBefore", batch.path("changedBefore"));
+                }
+                long previous = total;
+                // The total of a replay includes earlier commands. Without a total, add up the batches.
+                total = batch.has("total") ? batch.path("total").asLong() - doneByEarlierCommands : total + count;
+                if (!batch.hasNonNull("next")) {
+                    return new Result(
+                            total,
+                            Optional.ofNullable(body.path("changedBefore").textValue()));
+                }
+                boolean isProgressDue = total / SIGNALS_PER_PROGRESS_LINE > previous / SIGNALS_PER_PROGRESS_LINE;
+                if (isProgressDue) {
+                    invocation.warn("%s %s so far.".formatted(count(total), verb));
+                }
+                body.set("cursor", batch.path("next"));
+            }
+        } catch (CommandFailure e) {
+            return onInterrupted(body, total, e);
+        }
+    }
+
+    private Result onInterrupted(ObjectNode body, long total, CommandFailure failure) {
+        boolean outcomeUnknown = failure.exitCode() == ExitCode.IN_PROGRESS;
+        if (body.has("dryRun")) {
+            throw outcomeUnknown
+                    ? new CommandFailure(
+                            ExitCode.FAILURE, "Cannot count the signals, so nothing was deleted. " + failure.reason())
+                    : failure;
+        }
+        if (body.path("cursor").asText().endsWith(END_OF_REPLAY)) {
+            invocation.warn("All signals are queued, but the replay may still be recorded as unfinished."
+                    + " Do not repeat the command.");
+            return new Result(total, Optional.empty());
+        }
+        if (outcomeUnknown || body.has("cursor")) {
+            invocation.warn(
+                    "Interrupted with at least %s %s. Repeat the command to continue.".formatted(count(total), verb));
+        }
+        throw failure;
+    }
+
+    /** Repeats a request whose response was lost. The cursor and the idempotency key make that safe. */
+    private JsonNode send(ObjectNode body, String key) {
+        Optional<CommandFailure> lost = Optional.empty();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                var batch = api.post(path, Map.of("Idempotency-Key", key), body).json();
+                if (lost.isPresent() && !body.has("dryRun")) {
+                    // An older instance reports no total, and a proxy may drop the key.
+                    invocation.warn("A response was lost, so the count may be too low. No signal was affected twice.");
+                    ((ObjectNode) batch).remove("continuedFrom"); // It would refer to this very command.
+                }
+                return batch;
+            } catch (CommandFailure e) {
+                // Remember a lost response, because a later rejection does not show that its request had no effect.
+                if (e.exitCode() == ExitCode.IN_PROGRESS) {
+                    lost = Optional.of(e);
+                }
+                if (lost.isEmpty() || attempt == MAX_ATTEMPTS) {
+                    throw lost.orElse(e);
+                }
+            }
+            LockSupport.parkNanos(INITIAL_RETRY_DELAY.toNanos() << (attempt - 1));
+        }
+    }
+
+    /** Describes the result of {@link #run} in one line. */
+    String describe(long total) {
+        return (total == 0 ? "No signals match the filters." : "%s %s.".formatted(count(total), verb))
+                + System.lineSeparator();
+    }
+
+    static String count(long signals) {
+        return signals + (signals == 1 ? " signal" : " signals");
+    }
+}

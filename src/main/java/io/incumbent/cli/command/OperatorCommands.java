@@ -1,0 +1,96 @@
+package io.incumbent.cli.command;
+
+import static io.incumbent.cli.output.InstanceFormatter.leaderSummary;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.incumbent.cli.client.CommandFailure;
+import io.incumbent.cli.client.ElectionSource;
+import io.incumbent.cli.client.InstanceNames;
+import io.incumbent.cli.output.InstanceFormatter;
+import io.incumbent.cli.syntax.ExitCode;
+import io.incumbent.cli.syntax.Invocation;
+import io.incumbent.cli.syntax.Options;
+import io.incumbent.election.OperatorAction;
+import io.incumbent.platform.logging.LogText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Implements the commands that manage the election. */
+public record OperatorCommands(Invocation invocation, ElectionSource source) {
+
+    public int run() {
+        var name = invocation.command().commandName();
+        invocation.printGroup(source.group());
+        return switch (invocation.command()) {
+            case STEP_DOWN -> handOver(OperatorAction.STEP_DOWN, body());
+            case TRANSFER -> handOver(OperatorAction.TRANSFER, body().put("to", instance()));
+            case PAUSE -> pauseOrResume(OperatorAction.PAUSE);
+            case RESUME -> pauseOrResume(OperatorAction.RESUME);
+            case CORDON -> cordonOrUncordon(OperatorAction.CORDON);
+            case UNCORDON -> cordonOrUncordon(OperatorAction.UNCORDON);
+            default -> throw new IllegalStateException(name + " is not an operator command");
+        };
+    }
+
+    private int handOver(OperatorAction action, JsonNode body) {
+        return execute(action, Optional.empty(), body, InstanceFormatter::leaderSummary);
+    }
+
+    private int pauseOrResume(OperatorAction action) {
+        return execute(action, Optional.empty(), body(), result -> "Automatic failover %sd. %s"
+                .formatted(action.code(), leaderSummary(result)));
+    }
+
+    private int cordonOrUncordon(OperatorAction action) {
+        var id = instance();
+        return execute(action, Optional.of(id), body(), result -> {
+            boolean remainsLeader = action == OperatorAction.CORDON
+                    && result.path("leader").asText().equals(id);
+            var note = remainsLeader ? " It remains the leader until you run 'incumbent step-down'." : "";
+            return "Instance %s %sed.%s%n".formatted(LogText.oneLine(id), action.code(), note);
+        });
+    }
+
+    /** Returns the ID of the instance argument. Without permission to list instances, the argument must be an ID. */
+    private String instance() {
+        var argument = invocation.argument().orElseThrow();
+        JsonNode instances;
+        try {
+            instances = source.instances(Map.of());
+        } catch (CommandFailure _) {
+            return argument;
+        }
+        return new InstanceNames(instances).resolve(argument);
+    }
+
+    private ObjectNode body() {
+        var body = JsonNodeFactory.instance.objectNode();
+        invocation.option(Options.REASON, String.class).ifPresent(reason -> body.put("reason", reason));
+        invocation.option(Options.TERM, Long.class).ifPresent(term -> body.put("term", term));
+        invocation
+                .option(Options.FOR, Duration.class)
+                .ifPresent(cooldown -> body.put("forSeconds", Math.ceilDiv(cooldown.toMillis(), 1000)));
+        return body;
+    }
+
+    private int execute(
+            OperatorAction action, Optional<String> instance, JsonNode body, Function<JsonNode, String> formatter) {
+        var result = source.execute(action, instance, body);
+        if (result.inProgress()) {
+            invocation.warn("handover in progress. Follow it with 'incumbent status'. Repeating the command without"
+                    + " --term can make the next leader step down too.");
+        }
+        for (var field : List.of("warning", "notice")) {
+            if (result.response().hasNonNull(field)) {
+                invocation.warn(LogText.oneLine(result.response().path(field).asText()));
+            }
+        }
+        invocation.print(result.response(), formatter.apply(result.response()));
+        return result.inProgress() ? ExitCode.IN_PROGRESS : ExitCode.SUCCESS;
+    }
+}

@@ -1,0 +1,100 @@
+package io.incumbent.cli.output;
+
+import static io.incumbent.cli.output.JsonFields.NONE;
+import static io.incumbent.cli.output.JsonFields.elapsedSince;
+import static io.incumbent.cli.output.JsonFields.text;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.platform.logging.LogText;
+import java.util.List;
+import java.util.Locale;
+
+/** Formats instances and their roles as text for operators. */
+public final class InstanceFormatter {
+
+    private static final String STANDBY = "standby";
+
+    private InstanceFormatter() {}
+
+    /** Formats the responses to {@code GET /leadership}, one row for each instance that was queried. */
+    public static String views(List<JsonNode> responses) {
+        var table = new TextTable("INSTANCE", "ROLE", "LEADER", "TERM", "PAUSED", "WAITING FOR");
+        for (var state : responses) {
+            table.addRow(
+                    text(state, "instance"),
+                    reportedRole(state),
+                    text(state.path("leader"), "instance"),
+                    text(state.path("leader"), "term"),
+                    pauseStatus(state.path("pause")),
+                    text(state.path("waitingFor"), "detail"));
+        }
+        return table.toString();
+    }
+
+    private static String pauseStatus(JsonNode pause) {
+        if (!pause.isObject()) {
+            return "no";
+        }
+        var reasonSuffix = pause.path("reason").isTextual() ? ": " + text(pause, "reason") : "";
+        return "for " + elapsedSince(pause, "since") + reasonSuffix;
+    }
+
+    public static String leaderSummary(JsonNode result) {
+        return text(result, "leader").equals(NONE)
+                ? "There is no leader." + System.lineSeparator()
+                : "%s is the leader (term %s).%n"
+                        .formatted(LogText.oneLine(text(result, "leader")), text(result, "term"));
+    }
+
+    public static String instances(JsonNode response) {
+        var table = new TextTable("INSTANCE", "ROLE", "LAST HEARTBEAT", "CAN TAKE OVER", "VERSION", "PRIORITY");
+        for (var entry : response) {
+            boolean isLeader = entry.path("leader").asBoolean();
+            table.addRow(
+                    text(entry, "instance"),
+                    role(entry),
+                    "%d s ago".formatted(entry.path("secondsSinceHeartbeat").asLong()),
+                    takeOverStatus(entry, isLeader),
+                    text(entry, "version"),
+                    String.valueOf(entry.path("priority").asInt(0))); // An older server has no priorities.
+        }
+        return table.toString();
+    }
+
+    private static String takeOverStatus(JsonNode instance, boolean isLeader) {
+        if (instance.path("mayTakeOver").asBoolean()) {
+            return "yes";
+        }
+        return isLeader ? NONE : "no";
+    }
+
+    /** Returns the role of an instance. An older server does not compute it, so it is derived from other fields. */
+    public static String role(JsonNode instance) {
+        var role = instance.hasNonNull("roleLabel")
+                ? text(instance, "roleLabel").toLowerCase(Locale.ROOT)
+                : derivedRole(instance);
+        return role.equals("leader") ? role + cordonedSuffix(instance) : role;
+    }
+
+    private static String derivedRole(JsonNode instance) {
+        if (instance.path("leader").asBoolean()) {
+            return "leader";
+        }
+        var candidacy = text(instance, "candidacy");
+        if (instance.path("stale").asBoolean()) {
+            return candidacy.equals("draining") ? "stopped" : "no heartbeat";
+        }
+        return candidacy.equals("standing") ? STANDBY : candidacy;
+    }
+
+    /** Returns the role from a {@code GET /leadership} response. The API's "follower" is displayed as "standby". */
+    private static String reportedRole(JsonNode leadership) {
+        var role = text(leadership, "role");
+        return role.equals("follower") ? STANDBY : role;
+    }
+
+    /** Returns the suffix for the role of a cordoned leader, which remains the leader despite the cordon. */
+    private static String cordonedSuffix(JsonNode leader) {
+        return text(leader, "candidacy").equals("cordoned") ? ", cordoned" : "";
+    }
+}

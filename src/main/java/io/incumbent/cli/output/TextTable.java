@@ -1,0 +1,66 @@
+package io.incumbent.cli.output;
+
+import io.incumbent.platform.logging.LogText;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Formats rows as aligned columns that fit a terminal. The first column is never truncated, because it contains the IDs
+ * that other commands take as arguments.
+ */
+public final class TextTable {
+
+    private static final int MAX_LINE_WIDTH = 100;
+    private static final int MAX_CELL_WIDTH = 40;
+    private static final String COLUMN_SEPARATOR = "  ";
+
+    private final List<List<String>> rows = new ArrayList<>();
+
+    public TextTable(String... headers) {
+        rows.add(List.of(headers));
+    }
+
+    public TextTable addRow(String... cells) {
+        rows.add(List.of(cells));
+        return this;
+    }
+
+    /** Renders the table. Output to a pipe or a file is not truncated. */
+    @Override
+    public String toString() {
+        var console = System.console();
+        return render(console != null && console.isTerminal());
+    }
+
+    String render(boolean fitTerminal) {
+        int columns = rows.getFirst().size();
+        var widths = new int[columns];
+        for (var row : rows) {
+            for (int i = 0; i < columns; i++) {
+                widths[i] = Math.max(widths[i], cell(row, i, fitTerminal).length());
+            }
+        }
+        var text = new StringBuilder();
+        for (var row : rows) {
+            var line = new StringBuilder();
+            for (int i = 0; i < columns; i++) {
+                var cell = cell(row, i, fitTerminal);
+                line.append(cell).repeat(' ', widths[i] - cell.length()).append(COLUMN_SEPARATOR);
+            }
+            var fullLine = line.toString().stripTrailing();
+            text.append(fitTerminal ? truncate(fullLine, Math.max(MAX_LINE_WIDTH, widths[0])) : fullLine)
+                    .append(System.lineSeparator());
+        }
+        return text.toString();
+    }
+
+    /** Returns the sanitized text of a cell. Values are untrusted, and could contain terminal escape sequences. */
+    private static String cell(List<String> row, int column, boolean fitTerminal) {
+        var text = LogText.oneLine(row.get(column));
+        return fitTerminal && column > 0 && column < row.size() - 1 ? truncate(text, MAX_CELL_WIDTH) : text;
+    }
+
+    private static String truncate(String text, int maxLength) {
+        return text.length() > maxLength ? text.substring(0, maxLength - 1) + "…" : text;
+    }
+}

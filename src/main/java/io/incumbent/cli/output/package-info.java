@@ -1,0 +1,2 @@
+/** Formats the JSON responses of an instance as text. Start with {@code StatusFormatter}. */
+package io.incumbent.cli.output;

@@ -1,0 +1,233 @@
+package io.incumbent.cli.syntax;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The commands and their help text, in the order in which the top-level help lists them. After changing the text, run
+ * {@code make cli-docs} to update {@code docs/cli.md}.
+ */
+public enum Command {
+    RUN(Group.SETUP, "Run a program only while this instance is the leader.", """
+            The program is stopped before another instance can take over. It receives the current term (the fencing \
+            token) in INCUMBENT_TERM. Everything after the program name is passed to it unchanged. Requires Linux.
+
+            This command reads its settings from --config and from environment variables, such as \
+            INCUMBENT_DATABASE_URL, INCUMBENT_REDIS_HOSTS and INCUMBENT_ELECTION_GROUP. It ignores configuration \
+            files in the working directory.
+
+            If the program exits on its own and --restart is not set, Incumbent exits with the same code (except that \
+            192 becomes 255), or with 128 + N if the program was killed by OS signal N.""", """
+            incumbent run -- python3 bot.py
+            incumbent run --once --quiet --group backup --timeout 1h -- /opt/backup"""),
+    CHECK(Group.SETUP, "Check the configuration, the stores and the delivery targets.", """
+            This command uses the same settings as an instance. It prints a checklist with a fix for each failure, \
+            and the effective settings with secrets redacted. It changes nothing and does not join the election.""", """
+            incumbent check
+            incumbent check --config /etc/incumbent.properties --json"""),
+    MIGRATE(
+            Group.SETUP,
+            "Apply database migrations and exit.",
+            """
+            This command uses the same settings as an instance, but does not join the election or serve HTTP. If the \
+            schema is owned by a separate PostgreSQL role, run the command as that role before the first start and \
+            before each upgrade.""",
+            "INCUMBENT_DATABASE_USERNAME=incumbent_owner incumbent migrate"),
+    RETIRE(Group.SETUP, "Stop monitoring a group that is no longer used.", """
+            Stop the group's instances first, and name it with --group. This command connects to PostgreSQL with the \
+            same settings as an instance. The history, terms and signals are kept, and the group is monitored again \
+            if it starts.""", """
+            incumbent retire --group backup --reason 'replaced by snapshots'"""),
+    STATUS(Group.INSPECT, "Show the current leader, or why there is none.", """
+            Repeat --url to check whether several instances agree on the leader.
+
+            """ + Command.DATABASE_FALLBACK, """
+            incumbent status
+            incumbent status --url web-1:8080 --url web-2:8080"""),
+    INSTANCES(Group.INSPECT, "List the instances and whether each can take over.", Command.DATABASE_FALLBACK, """
+            incumbent instances
+            incumbent instances -o json"""),
+    HISTORY(
+            Group.INSPECT,
+            "List past leaders, why each term ended, and outages.",
+            """
+            The newest entry comes first.
+
+            """ + Command.DATABASE_FALLBACK,
+            """
+            incumbent history --limit 5
+            incumbent history --from 24h --reason expired"""),
+    GROUPS(Group.MONITOR, "List every group and job in the database.", """
+            Groups that need attention come first. This command needs only the PostgreSQL settings.""", """
+            incumbent groups
+            incumbent groups --check -o json"""),
+
+    OBSERVE(
+            Group.MONITOR,
+            "Serve a web page and metrics for every group and job.",
+            """
+            The page is on port 8080, and the metrics are at /q/metrics on port 9000. The observer only reads from \
+            PostgreSQL. It never joins an election and needs no Redis.
+
+            An instance uses the same two ports. On a host that runs one, change both, as in the example.""",
+            "QUARKUS_MANAGEMENT_PORT=9010 incumbent observe --port 8090"),
+
+    STEP_DOWN(
+            Group.MANAGE,
+            "Hand over leadership to any standby (switchover).",
+            """
+            The leader steps down only after a standby has agreed to take over, and prefers the standby with the \
+            highest priority. If none agrees, the leader is unchanged. The command returns as soon as the successor \
+            has claimed its term. If the successor fails first, the former leader can be elected again.""",
+            "incumbent step-down --for 10m --reason 'kernel upgrade'"),
+    TRANSFER(Group.MANAGE, "Transfer leadership to the specified instance.", """
+            The leader steps down only after that instance has agreed to take over. If it does not, the leader is \
+            unchanged. The command returns as soon as the instance has claimed its term.
+
+            If INCUMBENT_ELECTION_FAILBACK_DELAY is set, leadership moves to an instance of higher priority after \
+            that delay. To prevent this, run 'incumbent cordon' for that instance.""", "incumbent transfer web-1"),
+    PAUSE(Group.MANAGE, "Pause automatic failover (maintenance mode).", """
+            If the leader crashes, there is no leader until you run 'incumbent resume'. A graceful shutdown, \
+            step-down or transfer still hands over leadership as usual, but there is no failback. A pause does not \
+            suspend a job, unless its last invocation crashed.""", """
+            incumbent pause --reason 'network maintenance'"""),
+    RESUME(Group.MANAGE, "Resume automatic failover.", """
+            Ends the maintenance mode that 'incumbent pause' started.""", "incumbent resume"),
+    CORDON(
+            Group.MANAGE,
+            "Mark an instance as ineligible for election.",
+            """
+            If the instance is the current leader, it remains the leader.
+
+            A restarted instance, like the next run of a job, has a new ID and is not cordoned. To exclude an \
+            instance permanently, set INCUMBENT_INSTANCE_ELIGIBLE=false.""",
+            "incumbent cordon web-1 --reason 'failing disk'"),
+    UNCORDON(Group.MANAGE, "Make an instance eligible for election again.", """
+            This also ends the cooldown that 'incumbent step-down --for' started, and the backoff after failed \
+            work or health checks.""", "incumbent uncordon web-1"),
+    SIGNALS(Group.QUEUE, "List signals (stored webhooks), or show one of them.", """
+            Without an ID, lists the signals that match the filters, newest first. With an ID, shows that signal with \
+            its recent attempts and its body.""", """
+            incumbent signals --status dead --source github
+            incumbent signals 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70"""),
+    QUEUE(Group.QUEUE, "Show the queue, pause or resume delivery, or delete signals.", """
+            Without an action, shows how many signals are in each state. Each count is capped at 10,000. The actions \
+            require the operator role:
+
+              pause   Stop delivering signals. Webhooks are still accepted.
+              resume  End the pause of one source, or all pauses.
+              delete  Erase the signal with an ID or a key, or all signals with a
+                      status. Their keys are kept, to recognize duplicates.""", """
+            incumbent queue
+            incumbent queue pause --source shop --reason 'bad release'
+            incumbent queue delete --status dead --source shop"""),
+    RETRY(Group.QUEUE, "Queue one or many signals for immediate delivery.", """
+            With an ID or --key, retries that signal. Its status must be FAILED, DEAD (dead-lettered) or COMPLETED. A \
+            COMPLETED signal is delivered again.
+
+            With --status, retries every signal that matches the filters, oldest first. Replaying COMPLETED signals \
+            requires the operator role, and --completed-after or --received-after. If a replay is interrupted, repeat \
+            the command.""", """
+            incumbent retry 019aa5d0-7c1e-7d3a-9f00-3b1c0d5e6f70
+            incumbent retry --status dead --source github --received-after 2h
+            incumbent retry --status completed --source shop --completed-after 1h"""),
+    SMOKE_TEST(Group.OTHER, "Test a Helm release from inside the Kubernetes cluster.", """
+            The Helm chart runs this command in its own pod. NAME is one of:
+
+              one-endpoint     The Service routes to exactly one pod, the leader.
+                               Requires permission to list EndpointSlices.
+              signed-signal    An authenticated webhook is accepted.
+              unsigned-signal  An unauthenticated webhook is rejected and not stored.
+              failover         Deletes the leader's pod and waits for a new leader.
+                               Requires permission to delete pods.
+              upgrade          The new version's work runs without failing. Requires
+                               permission to list pods and their controllers.
+
+            Each webhook test stores one signal with a key that starts with 'smoke-test-'. It is delivered like any \
+            other signal.
+
+            Environment variables:
+              SMOKE_TEST_SERVICE        The name of the Service. Required.
+              SMOKE_TEST_NAMESPACE      Its namespace. Default: the pod's namespace.
+              SMOKE_TEST_PORT           Its port. Default: 8080.
+              SMOKE_TEST_TIMEOUT        The time limit, at most 1h. Default: 60s.
+              SMOKE_TEST_SECRETS        The release's webhook signing secrets.
+              SMOKE_TEST_BEARER_TOKENS  The release's webhook bearer tokens.
+              SMOKE_TEST_SELECTOR       For upgrade, the labels of the workload and pods.
+              SMOKE_TEST_STABLE_TIME    For upgrade, how long the work must run.
+                                        Default: 30s.
+
+            The upgrade test needs no Service, and connects to SMOKE_TEST_PORT on each pod.
+
+            The webhook tests require either the secrets or the tokens, but not both. The file that --config \
+            specifies can also set these variables.""", """
+            SMOKE_TEST_SERVICE=incumbent incumbent smoke-test one-endpoint"""),
+    COPY_TO(
+            Group.OTHER,
+            "Copy the native binary for use in any container image.",
+            """
+            DIRECTORY/incumbent then runs with any C library or none, and as any user. An init container uses this \
+            command to fill a volume.""",
+            "incumbent copy-to /.incumbent"),
+    COMPLETION(Group.OTHER, "Print the completion script for bash and zsh.", """
+            Source the script to enable completion in the current shell.""", "source <(incumbent completion)"),
+    VERSION(Group.OTHER, "Print the version.", """
+            To see the version of each running instance, use 'incumbent instances'.""", "incumbent version"),
+    HELP(Group.OTHER, "Show the help for a command.", """
+            Without a command, shows the list of commands.""", "incumbent help step-down");
+
+    /** The sections of the command list. */
+    public enum Group {
+        SETUP("Set up and run"),
+        INSPECT("Inspect the election"),
+        MONITOR("Monitor all groups"),
+        MANAGE("Manage the election"),
+        QUEUE("Manage the signal queue"),
+        OTHER("Other commands");
+
+        final String heading;
+
+        Group(String heading) {
+            this.heading = heading;
+        }
+    }
+
+    static final String DATABASE_FALLBACK = """
+            If you do not specify --url and no local instance of the group serves HTTP, as with 'incumbent run' \
+            without --http, this command uses PostgreSQL instead. Use the same settings as that process.""";
+
+    public final Group group;
+
+    /** One sentence, which also appears in the list of commands. */
+    final String summary;
+
+    /** The rest of the description. Long lines are wrapped when they are printed. */
+    final String details;
+
+    /** Example command lines, one per line. */
+    public final String examples;
+
+    Command(Group group, String summary, String details, String examples) {
+        this.group = group;
+        this.summary = summary;
+        this.details = details;
+        this.examples = examples;
+    }
+
+    public static Optional<Command> named(String name) {
+        return Stream.of(values())
+                .filter(command -> command.commandName().equals(name))
+                .findFirst();
+    }
+
+    /** Returns the name that the user types. */
+    public String commandName() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns the text between the usage line and the options in the help. */
+    String description() {
+        return summary + "\n\n" + details + (group == Group.MANAGE ? "\n\n" + DATABASE_FALLBACK : "");
+    }
+}

@@ -1,0 +1,273 @@
+package io.incumbent.cli.syntax;
+
+import io.incumbent.cli.http.InstanceTls;
+import io.incumbent.election.Term;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** Declares the arguments and options of each command. */
+public final class Options {
+
+    public static final String CONFIG = "--config";
+    public static final String GROUP = "--group";
+    public static final String PORT = "--port";
+    public static final String URL = "--url";
+    public static final String TOKEN_FILE = "--token-file";
+    public static final String CA_FILE = InstanceTls.CA_FILE_OPTION;
+    public static final String JSON = "--json";
+    public static final String OUTPUT = "--output";
+    public static final String ALL = "--all";
+    public static final String CHECK = "--check";
+    public static final String QUIET = "--quiet";
+
+    public static final String REASON = "--reason";
+    public static final String FOR = "--for";
+    public static final String TERM = "--term";
+    public static final String STALE_AFTER = "--stale-after";
+    public static final String INSTANCE = "--instance";
+    public static final String FROM = "--from";
+    public static final String TO = "--to";
+    public static final String LIMIT = "--limit";
+    public static final String CURSOR = "--cursor";
+    public static final String STATUS = "--status";
+    public static final String SOURCE = "--source";
+    public static final String KEY = "--key";
+    public static final String ERROR = "--error";
+    public static final String EXACT_ERROR = "--exact-error";
+    public static final String RECEIVED_AFTER = "--received-after";
+    public static final String RECEIVED_BEFORE = "--received-before";
+    public static final String COMPLETED_AFTER = "--completed-after";
+    public static final String COMPLETED_BEFORE = "--completed-before";
+    public static final String YES = "--yes";
+
+    public static final int DEFAULT_LIMIT = 20;
+    private static final int MAX_LIMIT = 1000;
+    private static final int MAX_PORT = 65_535;
+
+    static final String TIME_FORMAT =
+            " TIME is a timestamp, such as 2026-01-31T08:00:00Z, or a duration before now, such as 2h.";
+
+    private Options() {}
+
+    /** Returns the options for starting an instance. */
+    static List<ArgSpec> ofInstance() {
+        return List.of(
+                config(),
+                group(),
+                integer(PORT, "PORT", 0, MAX_PORT, "Serve the HTTP API on this port. Default: 8080."),
+                help(),
+                OptionSpec.builder("-V", "--version")
+                        .versionHelp(true)
+                        .description("Print the version and exit.")
+                        .build());
+    }
+
+    static List<ArgSpec> of(Command command) {
+        var all = new ArrayList<>(specificTo(command));
+        if (List.of(Command.Group.INSPECT, Command.Group.MANAGE, Command.Group.QUEUE)
+                .contains(command.group)) {
+            all.addAll(connection());
+            all.addAll(output());
+        } else if (command == Command.CHECK || command == Command.GROUPS) {
+            all.addAll(output());
+        }
+        all.add(config());
+        if (command.group != Command.Group.MONITOR) {
+            all.add(group());
+        }
+        all.add(help());
+        return all;
+    }
+
+    private static List<ArgSpec> specificTo(Command command) {
+        return switch (command) {
+            case RUN -> RunOptions.all();
+            case CHECK -> List.of(flag(ALL, "Also list the settings that have their default value."));
+            case STATUS -> List.of(flag(QUIET, """
+                        Check the health of the local instance and print nothing, for container health checks. Exits \
+                        with code 0 if it is healthy, whether leader or standby, and 1 if it is not. Can be combined \
+                        only with --config and --group."""));
+            case INSTANCES -> List.of(duration(STALE_AFTER, Duration.ofMillis(1), Duration.ofDays(365), """
+                        Treat an instance as stale if its last heartbeat is older than this. Default: the instance's \
+                        own setting."""));
+            case HISTORY -> history();
+            case GROUPS -> List.of(flag(CHECK, "Exit with code 2 if any group needs attention."));
+            case OBSERVE -> List.of(integer(PORT, "PORT", 0, MAX_PORT, "Serve the page on this port. Default: 8080."));
+            case STEP_DOWN -> List.of(reason(), duration(FOR, Duration.ZERO, Duration.ofDays(1), """
+                    Keep the former leader ineligible for this long, such as 10m (at most 24h), even if the new leader \
+                    crashes. The cooldown applies only once a successor has taken over. To end it early, run \
+                    'incumbent uncordon'."""), term());
+            case TRANSFER -> List.of(instance(), reason(), term());
+            case PAUSE, RESUME, RETIRE -> List.of(reason());
+            case CORDON, UNCORDON -> List.of(instance(), reason());
+            case SIGNALS -> QueueOptions.signals();
+            case QUEUE -> QueueOptions.queue();
+            case RETRY -> QueueOptions.retry();
+            // The command validates the name, so that its error can list the tests.
+            case SMOKE_TEST -> List.of(positionals("NAME", "The test to run."));
+            case COPY_TO -> List.of(positional("DIRECTORY", true, "The directory to write to."));
+            case HELP -> List.of(positional("COMMAND", false, "The command to show the help for."));
+            case MIGRATE, COMPLETION, VERSION -> List.of();
+        };
+    }
+
+    private static List<ArgSpec> history() {
+        return List.of(
+                text(INSTANCE, "INSTANCE", "Show only the terms of this instance, and the outages that followed them."),
+                text(REASON, "REASON", "Show only entries with this value in the REASON column."),
+                time(FROM, "Show only entries that had not ended by this time." + TIME_FORMAT),
+                time(TO, "Show only entries that began before this time."),
+                limit(),
+                cursor());
+    }
+
+    private static List<ArgSpec> connection() {
+        return List.of(
+                OptionSpec.builder(URL)
+                        .paramLabel("URL")
+                        .type(List.class)
+                        .auxiliaryTypes(String.class)
+                        .description("""
+                                The URL of an instance. Without a scheme, as in localhost:8081, HTTP is assumed. \
+                                Default: the local instance.""")
+                        .build(),
+                file(TOKEN_FILE, """
+                        Authenticate with the first token in FILE. Default: the local instance's operator token file, \
+                        when run on its host or in its pod."""),
+                file(CA_FILE, """
+                        Verify an HTTPS instance against the CA certificates in this PEM file. Default: the system's \
+                        CAs."""));
+    }
+
+    private static List<ArgSpec> output() {
+        return List.of(
+                choiceBuilder(OUTPUT, "FORMAT", "The output format", List.of("text", "json"))
+                        .names("-o", OUTPUT)
+                        .build(),
+                flag(JSON, "The same as -o json."));
+    }
+
+    private static OptionSpec config() {
+        return file(CONFIG, "Read settings from this properties or .env file. Environment variables take precedence.");
+    }
+
+    private static OptionSpec group() {
+        return option(
+                GROUP,
+                "NAME",
+                String.class,
+                OptionValues::group,
+                "The election group. Takes precedence over INCUMBENT_ELECTION_GROUP and all files.");
+    }
+
+    private static OptionSpec help() {
+        return OptionSpec.builder("-h", "--help")
+                .usageHelp(true)
+                .description("Show this help and exit.")
+                .build();
+    }
+
+    private static ArgSpec instance() {
+        return positional("INSTANCE", true, "The name or ID of the instance, or a unique prefix of the ID.");
+    }
+
+    static OptionSpec reason() {
+        return text(REASON, "TEXT", "A reason to record with the command.");
+    }
+
+    private static OptionSpec term() {
+        return option(
+                TERM,
+                "TERM",
+                Long.class,
+                text -> OptionValues.longInteger(text, 1, Term.MAX_NUMBER),
+                "Do nothing if this term has already ended. This makes the command safe to repeat.");
+    }
+
+    static OptionSpec limit() {
+        return integer(LIMIT, "N", 1, MAX_LIMIT, "Show at most N entries (up to 1000). Default: 20.");
+    }
+
+    static OptionSpec cursor() {
+        return text(CURSOR, "CURSOR", "Show the next page. The previous page prints the value to use.");
+    }
+
+    static ArgSpec positional(String label, boolean required, String description) {
+        return positional(0, label, required, description);
+    }
+
+    static ArgSpec positional(int index, String label, boolean required, String description) {
+        return PositionalParamSpec.builder()
+                .paramLabel(label)
+                .description(description)
+                .type(String.class)
+                .index(String.valueOf(index))
+                .arity(required ? "1" : "0..1")
+                .required(required)
+                .build();
+    }
+
+    static ArgSpec positionals(String label, String description) {
+        return PositionalParamSpec.builder()
+                .paramLabel(label)
+                .hideParamSyntax(true)
+                .description(description)
+                .type(List.class)
+                .auxiliaryTypes(String.class)
+                .index("0..*")
+                .arity("0..*")
+                .build();
+    }
+
+    static OptionSpec flag(String name, String description) {
+        return OptionSpec.builder(name).arity("0").description(description).build();
+    }
+
+    static OptionSpec text(String name, String label, String description) {
+        return option(name, label, String.class, text -> text, description);
+    }
+
+    private static OptionSpec file(String name, String description) {
+        return option(name, "FILE", Path.class, Path::of, description);
+    }
+
+    static OptionSpec time(String name, String description) {
+        return option(name, "TIME", Instant.class, OptionValues::time, description);
+    }
+
+    static OptionSpec duration(String name, Duration min, Duration max, String description) {
+        return option(name, "DURATION", Duration.class, text -> OptionValues.duration(text, min, max), description);
+    }
+
+    private static OptionSpec integer(String name, String label, int min, int max, String description) {
+        return option(name, label, Integer.class, text -> OptionValues.integer(text, min, max), description);
+    }
+
+    static OptionSpec choice(String name, String label, String description, List<String> choices) {
+        return choiceBuilder(name, label, description, choices).build();
+    }
+
+    private static OptionSpec.Builder choiceBuilder(
+            String name, String label, String description, List<String> choices) {
+        return builder(name, label, String.class, text -> OptionValues.choice(text, choices))
+                .completionCandidates(choices)
+                .description(description + ": " + OptionValues.list(choices) + ".");
+    }
+
+    static <T> OptionSpec option(
+            String name, String label, Class<T> type, ITypeConverter<T> converter, String description) {
+        return builder(name, label, type, converter).description(description).build();
+    }
+
+    private static <T> OptionSpec.Builder builder(
+            String name, String label, Class<T> type, ITypeConverter<T> converter) {
+        return OptionSpec.builder(name).paramLabel(label).type(type).converters(converter);
+    }
+}

@@ -1,0 +1,122 @@
+package io.incumbent.run.job;
+
+import io.incumbent.election.Term;
+import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.database.connection.ConnectionPool;
+import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.time.Recurrence;
+import io.incumbent.run.options.JobOptions;
+import io.incumbent.run.process.CommandLineException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Stores what only monitoring needs to know about an invocation. */
+public final class JobMonitoring {
+
+    private static final Log LOG = Log.of(JobMonitoring.class);
+
+    private static final String FILE = "run/runs.sql";
+    private static final SqlStatement REGISTER = SqlStatement.load(FILE, "register");
+    private static final SqlStatement RECORD_MISS = SqlStatement.load(FILE, "record_miss");
+    private static final SqlStatement RECORD_SKIP = SqlStatement.load(FILE, "record_skip");
+    private static final SqlStatement RECORD_RESTART = SqlStatement.load(FILE, "record_restart");
+
+    /** Limits how much longer an invocation takes to give up if PostgreSQL does not respond. */
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final ConnectionPool connections;
+    private final InstanceIdentity identity;
+    private final JobOptions job;
+    private final Supplier<Duration> age;
+    private volatile boolean registered;
+
+    /** @param age the time since the invocation began, on a monotonic clock */
+    public JobMonitoring(
+            ConnectionPool connections, InstanceIdentity identity, JobOptions job, Supplier<Duration> age) {
+        this.connections = connections;
+        this.identity = identity;
+        this.job = job;
+        this.age = age;
+    }
+
+    /** Makes the job known. This is not part of the fenced transaction, in which a paused process would hold a lock. */
+    void register() throws SQLException {
+        if (!registered) {
+            connections.withConnection(this::registerOn);
+            registered = true;
+        }
+    }
+
+    private int registerOn(Connection connection) throws SQLException {
+        var expected = job.expectEvery().orElse(null);
+        return REGISTER.with("group_name", identity.group())
+                .with("expect_every_ms", expected instanceof Recurrence.Interval(var length) ? length : Duration.ZERO)
+                .with("cron", expected instanceof Recurrence.Cron cron ? Optional.of(cron.text()) : Optional.empty())
+                .with("replace", expected != null)
+                .execute(connection);
+    }
+
+    /** Tries to store that this invocation has given up, which is possible if only Redis is unavailable. */
+    public void recordMiss() {
+        storeMiss(Optional.empty());
+    }
+
+    /** Tries to store that the command cannot be started. The command is omitted, because it can contain secrets. */
+    public void recordStartFailure(int exitCode) {
+        var problem = exitCode == CommandLineException.NOT_FOUND ? "was not found" : "is not executable";
+        storeMiss(Optional.of("its program or interpreter %s on %s (exit code %d)"
+                .formatted(problem, identity.hostname(), exitCode)));
+    }
+
+    private void storeMiss(Optional<String> cause) {
+        writeAndWait(connection -> {
+            registerOn(connection);
+            return RECORD_MISS
+                    .with("group_name", identity.group())
+                    .with("window_age_ms", age.get().plus(job.window()))
+                    .with("cause", cause)
+                    .execute(connection);
+        });
+    }
+
+    /** Tries to store that this invocation was skipped because the run of an earlier window is still running. */
+    public void recordSkip(Term blockingTerm) {
+        writeAndWait(connection -> RECORD_SKIP
+                .with("group_name", identity.group())
+                .with("term", blockingTerm.number())
+                .with("age_ms", age.get())
+                .with("window_ms", job.window())
+                .execute(connection));
+    }
+
+    private void writeAndWait(ConnectionPool.Work<Integer> write) {
+        try {
+            var _ = writeInBackground(write).join(WRITE_TIMEOUT);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Tries to store the exit code of a failed attempt, without waiting. */
+    public void recordRestart(int exitCode) {
+        var statement = RECORD_RESTART
+                .with("group_name", identity.group())
+                .with("instance", identity.instance())
+                .with("exit_code", exitCode);
+        var _ = writeInBackground(statement::execute);
+    }
+
+    private Thread writeInBackground(ConnectionPool.Work<Integer> write) {
+        return Thread.startVirtualThread(() -> {
+            try {
+                connections.withConnection(write);
+            } catch (SQLException | RuntimeException e) {
+                LOG.debug("cannot record the failure of the job", e);
+            }
+        });
+    }
+}

@@ -1,0 +1,122 @@
+package io.incumbent.run.job;
+
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.LeadershipState;
+import io.incumbent.platform.logging.DurationText;
+import io.incumbent.platform.logging.LogMessage;
+import io.incumbent.run.lifecycle.JobEnding;
+import io.incumbent.run.lifecycle.RecordedRun;
+import io.incumbent.run.lifecycle.RunDecision;
+import io.incumbent.run.lifecycle.RunResult;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * The exit code and the explanation for an invocation of {@code incumbent run --once}.
+ *
+ * @param routine whether the message is only logged. Any other message is printed at every log level.
+ */
+public record JobReport(int exitCode, String message, boolean routine) {
+
+    // Exit codes from sysexits.h. An outage has its own code, because a skip is usually harmless.
+    static final int EX_UNAVAILABLE = 69;
+    static final int EX_TEMPFAIL = 75;
+
+    private static final int KILLED = 137;
+
+    public static JobReport of(JobEnding ending, LeadershipState state) {
+        var job = "job \"%s\"".formatted(state.group());
+        return switch (ending) {
+            case JobEnding.Ran ran -> ofResult(job, ran.result());
+            case JobEnding.Skipped(var reason, var run) ->
+                new JobReport(
+                        EX_TEMPFAIL,
+                        "skipping %s: %s".formatted(job, describe(reason, run)),
+                        reason == RunDecision.SkipReason.DUPLICATE);
+            case JobEnding.LeaderWithoutRun(var waited) -> {
+                var leader = state.leader().map(LeaderRecord::instance).orElse("another instance");
+                yield notice(
+                        EX_TEMPFAIL,
+                        ("skipping %s: %s is the leader, but recorded no run within %s. It may be running an earlier"
+                                        + " release, or a daemon in the same group.")
+                                .formatted(job, leader, startDeadline(waited)));
+            }
+            case JobEnding.NoLeader(var waited) -> unavailable(noLeaderMessage(state, waited));
+            case JobEnding.Unconfirmed(var waited, var cause) ->
+                unavailable("giving up on %s because its runs could not be checked or recorded within %s: %s"
+                        .formatted(job, startDeadline(waited), cause));
+        };
+    }
+
+    public static String unknownOutcome(String group, RecordedRun run) {
+        return "the outcome of the previous run of job \"%s\" is unknown: it started %s, and recorded no result"
+                .formatted(group, where(run));
+    }
+
+    private static JobReport ofResult(String job, RunResult result) {
+        var noRetry = " It is not started again in this window.";
+        return switch (result) {
+            case RunResult.Exited(int exitCode, var _)
+            when exitCode == KILLED ->
+                notice(
+                        KILLED,
+                        job + " exited with code 137. It or incumbent-guard was probably killed with SIGKILL,"
+                                + " for example because the host ran out of memory." + noRetry);
+            case RunResult.Exited(int exitCode, var _) ->
+                new JobReport(exitCode, job + " exited with code " + exitCode, exitCode == 0);
+            case RunResult.TimedOut _ ->
+                notice(RunLog.TIMED_OUT, job + " was stopped because it exceeded --timeout (exit code 124)");
+            case RunResult.LostLeadership _ ->
+                unavailable(
+                        job + " was interrupted because this instance could not renew its leadership (exit code 69)."
+                                + noRetry);
+            case RunResult.Stopped _ -> unavailable(job + " was interrupted by a shutdown or a switchover." + noRetry);
+            case RunResult.NotStarted _ ->
+                unavailable(job + " did not start, because this instance stopped being the leader just after it had"
+                        + " recorded the run. No other host starts it in this window.");
+        };
+    }
+
+    private static String describe(RunDecision.SkipReason reason, RecordedRun run) {
+        var template =
+                switch (reason) {
+                    case DUPLICATE -> "it already started %s";
+                    case DIFFERENT_COMMAND ->
+                        "a different command started in the same group and window, %s. Give each job its own --group.";
+                    case INTERRUPTED -> "it already started %s, and was interrupted";
+                    case OUTCOME_UNKNOWN -> "it already started %s, and the outcome of that run is unknown";
+                    case STILL_RUNNING ->
+                        "the run that started %s is still running. To stop a job that hangs, set --timeout.";
+                };
+        return template.formatted(where(run));
+    }
+
+    private static String startDeadline(Duration waited) {
+        return DurationText.of(waited) + " (--start-deadline)";
+    }
+
+    private static String where(RecordedRun run) {
+        return "on %s at %s".formatted(run.hostname(), run.startedAt().truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    private static String noLeaderMessage(LeadershipState state, Duration waited) {
+        var cause = state.waitingFor();
+        return LogMessage.of("giving up on the job because group \"%s\" has had no leader for %s: %s"
+                        .formatted(
+                                state.group(),
+                                startDeadline(waited),
+                                cause.map(LeadershipState.WaitingFor::detail)
+                                        .orElse("this instance could not acquire leadership")))
+                .with("waitingFor", cause.map(LeadershipState.WaitingFor::code).orElse("election"))
+                .with("status", EX_UNAVAILABLE)
+                .toString();
+    }
+
+    private static JobReport unavailable(String message) {
+        return notice(EX_UNAVAILABLE, message);
+    }
+
+    private static JobReport notice(int exitCode, String message) {
+        return new JobReport(exitCode, message, /* routine= */ false);
+    }
+}

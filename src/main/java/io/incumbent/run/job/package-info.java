@@ -1,0 +1,2 @@
+/** Stores and reports the runs of a {@code --once} job. Start with {@code RunLog}. */
+package io.incumbent.run.job;

@@ -1,0 +1,85 @@
+package io.incumbent.run.process;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
+
+import io.incumbent.platform.os.Kernel;
+import io.incumbent.platform.os.SignalState;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Everything that is needed to start the program. The strings hold raw bytes, one per character, because Java would
+ * otherwise decode them with the host's locale and could corrupt them.
+ *
+ * @param file the path of the executable
+ * @param arguments the arguments, starting with the program name
+ * @param environment the environment variables, each in the form {@code NAME=value}
+ * @param inheritedFiles the open files to pass on, each in the form {@code /proc/<pid>/fd/<number>}
+ * @param openFileLimit the program's limit on open files
+ * @param signals the OS signals that the program starts out ignoring or blocking
+ */
+public record Launch(
+        String file,
+        List<String> arguments,
+        List<String> environment,
+        List<String> inheritedFiles,
+        long openFileLimit,
+        SignalState signals) {
+
+    /**
+     * Resolves the command and builds the program's environment.
+     *
+     * @param variables the variables to add to the environment of this process
+     * @param passSettings whether to keep Incumbent's settings in the environment
+     * @throws CommandLineException if the program or its interpreter is missing or not executable
+     */
+    public static Launch of(List<String> command, Map<String, String> variables, boolean passSettings) {
+        var rules = ProgramEnvironment.ofThisProcess(passSettings);
+        var environment = new ArrayList<String>();
+        for (var variable : Kernel.readProcSelf("environ", ISO_8859_1)) {
+            rules.translate(variable).ifPresent(environment::add);
+        }
+        var path =
+                environment.stream().filter(entry -> entry.startsWith("PATH=")).findFirst();
+        var file = ProgramFile.find(command.getFirst(), path.map(entry -> entry.substring("PATH=".length())));
+        environment.removeIf(entry -> variables.containsKey(entry.split("=", 2)[0]));
+        variables.forEach((name, value) -> environment.add(name + "=" + value));
+        var files = InheritedFiles.all();
+        var inherited = InheritedState.capture();
+        return new Launch(file, command, environment, files, inherited.openFileLimit(), inherited.signals());
+    }
+
+    public void write(DataOutputStream out) throws IOException {
+        // Each list is written as its length in bytes, followed by its NUL-terminated strings.
+        for (var list : List.of(List.of(file), arguments, environment, inheritedFiles)) {
+            var bytes =
+                    list.stream().map(value -> value + "\0").collect(joining()).getBytes(ISO_8859_1);
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        }
+        out.writeLong(openFileLimit);
+        out.writeLong(signals.ignored());
+        out.writeLong(signals.blocked());
+    }
+
+    public static Launch read(DataInputStream in) throws IOException {
+        return new Launch(
+                readList(in).getFirst(),
+                readList(in),
+                readList(in),
+                readList(in),
+                in.readLong(),
+                new SignalState(in.readLong(), in.readLong()));
+    }
+
+    private static List<String> readList(DataInputStream in) throws IOException {
+        var bytes = new byte[in.readInt()];
+        in.readFully(bytes);
+        return Kernel.splitNulTerminated(new String(bytes, ISO_8859_1));
+    }
+}

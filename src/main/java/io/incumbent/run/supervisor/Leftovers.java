@@ -1,0 +1,61 @@
+package io.incumbent.run.supervisor;
+
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+
+/** A snapshot of the processes that have outlived a job's first process. */
+final class Leftovers {
+
+    /**
+     * Tools start these helpers on demand and leave them idle. They are recognized by name, because a detached process
+     * that is sleeping could also be unfinished work.
+     */
+    private static final Set<String> IDLE_HELPERS =
+            Set.of("gpg-agent", "dirmngr", "keyboxd", "scdaemon", "ssh-agent", "dbus-daemon", "dbus-launch");
+
+    private final List<ProcessHandle> processes =
+            ProcessHandle.current().descendants().toList();
+    private final List<String> names = new ArrayList<>();
+
+    Leftovers() {
+        for (int i = 0; i < Math.min(processes.size(), ProcessTree.MAX_REPORTED_PROCESSES); i++) {
+            names.add(nameOf(processes.get(i)));
+        }
+    }
+
+    /** Returns the name without the arguments, which may contain secrets. */
+    private static String nameOf(ProcessHandle process) {
+        // The + operator is linked on first use, which would delay SIGKILL.
+        try (var file = new FileInputStream(String.join("/", "/proc", Long.toString(process.pid()), "comm"))) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (IOException _) {
+            return "exited";
+        }
+    }
+
+    void kill() {
+        var _ = ProcessTree.kill(processes.stream());
+    }
+
+    /** Returns the line to log, or empty if there are no processes other than idle helpers. */
+    Optional<String> describe() {
+        if (processes.size() == names.size() && IDLE_HELPERS.containsAll(names)) {
+            return Optional.empty();
+        }
+        var list = new StringJoiner(", ");
+        for (int i = 0; i < names.size(); i++) {
+            list.add(processes.get(i).pid() + " (" + names.get(i).replaceAll("\\p{Cc}", "?") + ")");
+        }
+        if (processes.size() > names.size()) {
+            list.add("and " + (processes.size() - names.size()) + " more");
+        }
+        return Optional.of(
+                "stopping processes that the job left running: " + list + ". Make the job wait for them or stop them.");
+    }
+}

@@ -1,0 +1,258 @@
+package io.incumbent.run.supervisor;
+
+import io.incumbent.platform.loop.Loops;
+import io.incumbent.platform.os.Kernel;
+import io.incumbent.platform.os.Processes;
+import io.incumbent.run.options.ProgramOptions;
+import io.incumbent.run.process.Launch;
+import io.incumbent.run.process.PortableLayout;
+import io.incumbent.run.process.StandardInput;
+import io.incumbent.run.protocol.Message;
+import io.incumbent.run.protocol.Supervision;
+import io.quarkus.runtime.ImageMode;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A single run of the program, under its own {@link Supervisor} process. */
+public final class ProgramProcess {
+
+    /** Replaces {@link Supervision#KILL_TIMEOUT} if the supervisor has already waited that long. */
+    private static final Duration FINAL_KILL_TIMEOUT = Duration.ofSeconds(1);
+
+    /**
+     * JVM options that minimize the supervisor's memory footprint. It does very little work, so speed does not matter.
+     */
+    private static final List<String> SUPERVISOR_JVM_OPTIONS = List.of(
+            "-Xint",
+            "-Xmx8m",
+            "-XX:+UseSerialGC",
+            "-XX:-UsePerfData",
+            "-XX:-MaxFDLimit",
+            "-XX:+ExitOnOutOfMemoryError",
+            "--enable-native-access=ALL-UNNAMED");
+
+    private static final long MIN_DEADLINE_STEP_NANOS = 100_000_000;
+
+    private final Process supervisor;
+    private final Instant startedAt;
+    private final SupervisorPipes pipes;
+    private final boolean inheritsInput;
+    private long lastSentDeadline;
+    private boolean killed;
+    private boolean hadOrphans;
+
+    private ProgramProcess(Process supervisor, SupervisorPipes pipes, boolean inheritsInput) {
+        this.supervisor = supervisor;
+        this.startedAt = supervisor.info().startInstant().orElse(Instant.MAX);
+        this.pipes = pipes;
+        this.inheritsInput = inheritsInput;
+        var _ = supervisor.onExit().thenRun(pipes::close);
+    }
+
+    /** Starts the supervisor ahead of time, so that its startup does not delay the program. */
+    public static ProgramProcess prepare(ProgramOptions options) throws IOException {
+        var command = new ArrayList<String>();
+        // This path refers to the running executable, even if the file has been replaced.
+        command.add("/proc/" + ProcessHandle.current().pid() + "/exe");
+        if (ImageMode.current() == ImageMode.NATIVE_RUN) {
+            PortableLayout.current().ifPresent(copy -> command.addAll(copy.loaderArguments()));
+            command.add(Supervisor.MODE_ARGUMENT);
+        } else {
+            command.addAll(SUPERVISOR_JVM_OPTIONS);
+            command.addAll(List.of("-cp", classPath(), Supervisor.class.getName()));
+        }
+        var pipes = new SupervisorPipes();
+        command.addAll(
+                new Supervisor.Arguments(pipes.address(), options.stopTimeout(), options.once(), options.killMode())
+                        .encode());
+        var input = StandardInput.capture().redirect(options.inheritsInput());
+        var builder = new ProcessBuilder(command).inheritIO().redirectInput(input);
+        builder.environment().keySet().retainAll(Set.of("LD_LIBRARY_PATH", "LANG", "LC_ALL", "LC_CTYPE"));
+        try {
+            return new ProgramProcess(builder.start(), pipes, options.inheritsInput());
+        } catch (IOException e) {
+            pipes.close();
+            throw e;
+        }
+    }
+
+    private static String classPath() {
+        try {
+            var source = Supervisor.class.getProtectionDomain().getCodeSource();
+            return Path.of(source.getLocation().toURI()).toString();
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Starts the program with an initial deadline (see {@link #extendDeadline}). */
+    public synchronized void start(Launch launch, long deadline) throws IOException {
+        Processes.becomeSubreaper(); // If the supervisor is killed, its children are reparented to this process.
+        lastSentDeadline = deadline;
+        resumeSupervisor();
+        var bytes = new ByteArrayOutputStream();
+        var out = new DataOutputStream(bytes);
+        ControlPipe.write(new Message.Start(deadline), out);
+        launch.write(out);
+        pipes.send(bytes.toByteArray());
+        if (inheritsInput) {
+            StandardInput.capture().relayTerminal(supervisor.getOutputStream());
+        }
+    }
+
+    /**
+     * Extends the time that the program may run.
+     *
+     * @param deadline a future time on the {@link Kernel#now} clock
+     */
+    public void extendDeadline(long deadline) {
+        if (!killed && deadline - lastSentDeadline >= MIN_DEADLINE_STEP_NANOS) {
+            lastSentDeadline = deadline;
+            send(new Message.ExtendDeadline(deadline));
+        }
+    }
+
+    /** Sends an OS signal. SIGTERM stops the program, and any other signal goes to its main process. */
+    public void signal(int number) {
+        send(number == Kernel.SIGTERM ? new Message.Terminate() : new Message.Signal(number));
+    }
+
+    /**
+     * Tells the supervisor to send SIGKILL to all of the program's processes. A second call kills the supervisor
+     * itself, in case it is suspended or unresponsive.
+     */
+    public void kill() {
+        if (killed) {
+            supervisor.destroyForcibly();
+        }
+        killed = true;
+        send(new Message.Kill());
+    }
+
+    /**
+     * Returns whether the supervisor killed the program because its deadline passed. The supervisor must have exited.
+     */
+    public boolean wasKilledAtDeadline() {
+        return supervisor.exitValue() == Supervision.EXIT_DEADLINE_EXPIRED;
+    }
+
+    /** Returns whether a job's first process exited before any attempt to stop it. The supervisor must have exited. */
+    public boolean hasJobFinished() {
+        return pipes.jobExitCode().isPresent();
+    }
+
+    /** Returns whether processes that outlived a job's first process were stopped. Call {@link #killAndWait} first. */
+    public boolean wereLeftoversKilled() {
+        return pipes.leftoversKilled() || (hadOrphans && hasJobFinished());
+    }
+
+    public long supervisorPid() {
+        return supervisor.pid();
+    }
+
+    public boolean isAlive() {
+        return supervisor.isAlive();
+    }
+
+    public CompletionStage<?> onExit() {
+        return supervisor.onExit();
+    }
+
+    /**
+     * Kills any remaining processes of the program, and waits until all of them are gone. This also works if the
+     * supervisor was killed, because its children are reparented to this process.
+     *
+     * <p>If processes remain after {@link Supervision#KILL_TIMEOUT}, Incumbent logs their IDs and exits with code 70.
+     * This method then never returns, so that the caller cannot release leadership as if the program had stopped.
+     *
+     * @return the program's exit code, or 128 + n if it was killed by signal n
+     */
+    public int killAndWait() throws InterruptedException {
+        return killAndWait(Loops::halt);
+    }
+
+    /** Like {@link #killAndWait()}, with a custom way to exit the process for a given reason. */
+    int killAndWait(Consumer<String> exitProcess) throws InterruptedException {
+        boolean supervisorGaveUp = !supervisor.isAlive() && supervisor.exitValue() == Supervision.EXIT_SURVIVORS;
+        var timeout = supervisorGaveUp ? FINAL_KILL_TIMEOUT : Supervision.KILL_TIMEOUT;
+        supervisor.destroyForcibly();
+        // Add up the delays instead of reading a clock, so that time spent suspended does not count.
+        long waited = 0;
+        while (!supervisor.waitFor(Duration.ofNanos(Supervision.killRetryDelay(waited))) || killOrphans()) {
+            if (waited >= timeout.toNanos()) {
+                var reason = ProcessTree.describeSurvivors(orphans().stream().flatMap(ProgramProcess::withDescendants));
+                exitProcess.accept(reason);
+                throw new IllegalStateException(reason);
+            }
+            long delay = Supervision.killRetryDelay(waited);
+            if (!supervisor.isAlive()) {
+                Thread.sleep(Duration.ofNanos(delay));
+            }
+            waited += delay;
+        }
+        return pipes.jobExitCode().orElse(supervisor.exitValue());
+    }
+
+    /** Kills and reaps the processes that the supervisor has left behind, and returns whether there were any. */
+    private boolean killOrphans() {
+        var orphans = orphans();
+        hadOrphans |= !orphans.isEmpty();
+        for (var orphan : orphans) {
+            // Include the descendants, which are never reparented if their parent cannot be killed.
+            var _ = ProcessTree.kill(withDescendants(orphan));
+            var _ = Processes.reap(orphan.pid());
+        }
+        return !orphans.isEmpty() || hasHiddenChildren();
+    }
+
+    /** If {@code /proc} is mounted with {@code hidepid}, it does not list the processes of other users. */
+    private static boolean hasHiddenChildren() {
+        return Processes.hasChildren()
+                && ProcessHandle.current().children().findAny().isEmpty();
+    }
+
+    private static Stream<ProcessHandle> withDescendants(ProcessHandle process) {
+        return Stream.concat(Stream.of(process), process.descendants());
+    }
+
+    /**
+     * Returns the children that belong to the program. Children that are older than the supervisor are excluded, such
+     * as those of a shell that started Incumbent with {@code exec}.
+     */
+    private List<ProcessHandle> orphans() {
+        return ProcessHandle.current()
+                .children()
+                .filter(child ->
+                        !child.info().startInstant().orElse(Instant.MIN).isBefore(startedAt))
+                .toList();
+    }
+
+    /** Resumes the supervisor in case it is suspended, because the pipe would otherwise fill up and block. */
+    private void resumeSupervisor() {
+        if (supervisor.isAlive()) {
+            var _ = Processes.signal(supervisor.pid(), Kernel.SIGCONT); // This fails only if it has just exited.
+        }
+    }
+
+    private synchronized void send(Message message) {
+        resumeSupervisor();
+        try {
+            var bytes = new ByteArrayOutputStream();
+            ControlPipe.write(message, new DataOutputStream(bytes));
+            pipes.send(bytes.toByteArray());
+        } catch (IOException _) {
+            // The supervisor has exited, which the program loop detects and handles.
+        }
+    }
+}

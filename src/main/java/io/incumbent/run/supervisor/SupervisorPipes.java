@@ -1,0 +1,140 @@
+package io.incumbent.run.supervisor;
+
+import io.incumbent.platform.os.Descriptors;
+import io.incumbent.platform.os.Pipe;
+import io.incumbent.platform.os.SystemCallException;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The pipes between Incumbent and one supervisor. The control pipe carries messages to the supervisor, and the result
+ * pipe returns the exit code of a job's first process, and a second byte if its remaining processes were stopped.
+ *
+ * <p>Java passes only the three standard streams to a child process, and those belong to the program. The supervisor
+ * therefore opens the pipes through {@code /proc}.
+ */
+final class SupervisorPipes {
+
+    private final Pipe control;
+    private final Pipe result;
+    private final FileOutputStream messages;
+    private OptionalInt jobExitCode = OptionalInt.empty();
+    private boolean leftoversKilled;
+    private boolean closed;
+
+    /** The supervisor's ends of the pipes. */
+    record Connection(InputStream messages, RandomAccessFile result) {
+
+        void reportJobExit(int exitCode) {
+            report(exitCode);
+        }
+
+        /** Must follow {@link #reportJobExit}. */
+        void reportLeftoversKilled() {
+            report(1);
+        }
+
+        /** Never blocks, because at most two bytes are written to the pipe. */
+        private void report(int value) {
+            try {
+                result.write(value);
+            } catch (IOException _) {
+                // Incumbent falls back to the exit code of the supervisor.
+            }
+        }
+    }
+
+    SupervisorPipes() throws IOException {
+        var opened = new ArrayList<Pipe>();
+        try {
+            control = Pipe.open();
+            opened.add(control);
+            result = Pipe.open();
+            opened.add(result);
+            messages = new FileOutputStream("/proc/self/fd/" + control.writeEnd(), true);
+        } catch (IOException | SystemCallException e) {
+            opened.forEach(Pipe::close);
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Returns the argument for {@link #connect}. */
+    String address() {
+        return ProcessHandle.current().pid() + ":" + control.readEnd() + ":" + result.writeEnd();
+    }
+
+    /** Opens the pipes in the supervisor. Returns empty if Incumbent has exited, because its PID may be reused. */
+    static Optional<Connection> connect(String address) throws IOException {
+        var fields = address.split(":", -1);
+        long incumbent = Long.parseLong(fields[0]);
+        var controlPath = "/proc/" + incumbent + "/fd/" + fields[1];
+        var resultPath = "/proc/" + incumbent + "/fd/" + fields[2];
+        if (!isParent(incumbent)) {
+            return Optional.empty();
+        }
+        try {
+            // The result pipe is also opened for reading, so that a write cannot raise SIGPIPE.
+            var connection = new Connection(new FileInputStream(controlPath), new RandomAccessFile(resultPath, "rw"));
+            return isParent(incumbent) ? Optional.of(connection) : Optional.empty();
+        } catch (IOException e) {
+            // An exiting process loses its executable and its descriptors before its children are reparented.
+            if (Descriptors.exists("/proc/" + incumbent + "/exe")) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isParent(long pid) {
+        return ProcessHandle.current()
+                .parent()
+                .filter(parent -> parent.pid() == pid)
+                .isPresent();
+    }
+
+    void send(byte[] message) throws IOException {
+        synchronized (messages) {
+            messages.write(message);
+        }
+    }
+
+    /** Returns the exit code that the supervisor has reported, if any. The supervisor must have exited. */
+    synchronized OptionalInt jobExitCode() {
+        close();
+        return jobExitCode;
+    }
+
+    /** Returns whether the supervisor has stopped a job's remaining processes. The supervisor must have exited. */
+    synchronized boolean leftoversKilled() {
+        close();
+        return leftoversKilled;
+    }
+
+    /** Reads the result and closes the pipes. The supervisor must have exited. */
+    synchronized void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        control.close(); // This makes a blocked send fail and release the lock.
+        synchronized (messages) {
+            try (messages;
+                    var in = new FileInputStream("/proc/self/fd/" + result.readEnd())) {
+                if (in.available() > 0) {
+                    jobExitCode = OptionalInt.of(in.read());
+                    leftoversKilled = in.available() > 0;
+                }
+            } catch (IOException _) {
+                // The caller falls back to the exit code of the supervisor.
+            } finally {
+                result.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.incumbent.run.supervisor;
+
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the supervisor's blocking work, so that it cannot delay the deadline. */
+final class SupervisorThreads {
+
+    /**
+     * How long to wait at exit for warnings to be written, because standard error may be blocked. The release of
+     * leadership waits for this exit, so the time is part of the limit that {@code ConsoleOutput} describes.
+     */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(400);
+
+    /** Short waits are counted instead of measuring the time, so that a pause of the process does not use it up. */
+    private static final Duration FLUSH_STEP = Duration.ofMillis(50);
+
+    private final ExecutorService spawner = startWorker("spawner");
+    private final ExecutorService signaler = startWorker("signaler");
+    private final ExecutorService logger = startWorker("logger");
+    private final Runnable killProgram;
+
+    SupervisorThreads(Runnable killProgram) {
+        this.killProgram = killProgram;
+    }
+
+    private static ExecutorService startWorker(String name) {
+        var threads = Thread.ofPlatform().name(name).daemon().factory();
+        var worker = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+        worker.prestartCoreThread();
+        return worker;
+    }
+
+    /** Runs a task on a new thread, and kills the program if it fails. Call this before the program starts. */
+    void start(String name, Runnable task) {
+        startWorker(name).execute(killOnFailure(task));
+    }
+
+    /** Runs the task that starts and reaps the program, and kills the program if it fails. */
+    void spawn(Runnable task) {
+        spawner.execute(killOnFailure(task));
+    }
+
+    /** Like {@link #submit}, but kills the program if the action fails. */
+    void submitRequired(Runnable action) {
+        signaler.execute(killOnFailure(action));
+    }
+
+    /** Runs an action whose failure does not affect the deadline. The actions run in the order of submission. */
+    void submit(String description, Runnable action) {
+        signaler.execute(killOnFailure(() -> {
+            try {
+                action.run();
+            } catch (RuntimeException e) {
+                warn("cannot " + description + ": " + e);
+            }
+        }));
+    }
+
+    /** Wraps a task that supervision depends on, so that the program is killed if the task fails. */
+    private Runnable killOnFailure(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                killProgram.run();
+                warn("killing the program because the supervisor failed: " + e);
+            }
+        };
+    }
+
+    void warn(String message) {
+        if (!logger.isShutdown()) {
+            logger.execute(() -> System.err.println("incumbent: " + message));
+        }
+    }
+
+    void flushWarnings() throws InterruptedException {
+        logger.shutdown();
+        long steps = FLUSH_TIMEOUT.dividedBy(FLUSH_STEP);
+        while (steps > 0 && !logger.awaitTermination(FLUSH_STEP.toMillis(), TimeUnit.MILLISECONDS)) {
+            steps--;
+        }
+    }
+}
