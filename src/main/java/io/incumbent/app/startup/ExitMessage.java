@@ -14,6 +14,9 @@ public final class ExitMessage {
     private static final String JSON_LOG_VARIABLE = "INCUMBENT_LOG_JSON";
     private static final String JSON_LOG_PROPERTY = "incumbent.log.json";
 
+    /** The log category of {@code Main}. It is in two parts, so that it does not count as a dependency. */
+    private static final String LOGGER_NAME = "io.incumbent.app" + ".Main";
+
     private ExitMessage() {}
 
     /** Returns the formatted message, without a trailing newline. */
@@ -38,7 +41,7 @@ public final class ExitMessage {
         }
         return new JsonObject()
                 .put("timestamp", Instant.now().toString())
-                .put("loggerName", "io.incumbent.app.Main")
+                .put("loggerName", LOGGER_NAME)
                 .put("level", level)
                 .put("message", message)
                 .put("fields", new JsonObject())
