@@ -1,9 +1,13 @@
 package io.incumbent.cli;
 
-import static io.incumbent.cli.ResponseFormatter.NONE;
-import static io.incumbent.cli.ResponseFormatter.text;
+import static io.incumbent.cli.output.JsonFields.NONE;
+import static io.incumbent.cli.output.JsonFields.text;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.incumbent.cli.output.HistoryFormatter;
+import io.incumbent.cli.output.JsonFields;
+import io.incumbent.cli.output.TextTable;
+import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.platform.logging.LogText;
 import java.io.PrintStream;
 import java.util.stream.Collectors;
@@ -52,8 +56,7 @@ public final class GroupsReport {
 
     private static String lastRun(JsonNode run) {
         return run.isObject()
-                ? "%s ago, %s"
-                        .formatted(ResponseFormatter.elapsedSince(run, "startedAt"), ResponseFormatter.runResult(run))
+                ? "%s ago, %s".formatted(JsonFields.elapsedSince(run, "startedAt"), HistoryFormatter.runResult(run))
                 : NONE;
     }
 }

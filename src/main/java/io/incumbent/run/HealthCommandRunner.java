@@ -1,15 +1,16 @@
 package io.incumbent.run;
 
-import io.incumbent.platform.config.RunMode;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.os.Processes;
 import io.incumbent.platform.probe.CommandOutput;
 import io.incumbent.platform.probe.Probe;
 import io.incumbent.platform.probe.ProgramProbes;
 import io.incumbent.platform.time.Ticker;
-import io.incumbent.run.process.ProcessTree;
+import io.incumbent.run.options.ProgramOptions;
+import io.incumbent.run.process.CommandLineException;
 import io.incumbent.run.process.ProgramEnvironment;
-import io.quarkus.runtime.annotations.CommandLineArguments;
+import io.incumbent.run.supervisor.ProcessTree;
+import io.incumbent.run.supervisor.ProgramProcess;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
@@ -37,11 +38,11 @@ final class HealthCommandRunner {
 
     @Produces
     @Singleton
-    Optional<ProgramProbes> probes(RunMode runMode, @CommandLineArguments String[] arguments, Vertx vertx) {
-        if (runMode != RunMode.RUN) {
+    Optional<ProgramProbes> probes(Optional<ProgramOptions> program, Vertx vertx) {
+        if (program.isEmpty()) {
             return Optional.empty();
         }
-        var options = ProgramOptions.decode(RunMode.parameters(arguments));
+        var options = program.get();
         var environment = ProgramEnvironment.ofThisProcess(options.passSettings());
         return Optional.of(new ProgramProbes(
                 options.daemon().healthCommand(),

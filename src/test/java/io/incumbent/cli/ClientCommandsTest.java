@@ -2,6 +2,7 @@ package io.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.cli.output.HistoryFormatter;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -178,7 +179,7 @@ class ClientCommandsTest {
     @ParameterizedTest
     @CsvSource({"0, 0.01 s", "35, 0.04 s", "999, 1.00 s", "1450, 1.4 s", "1250, 1.3 s", "61900, 1 min 1 s"})
     void formatsOutageLikeWebUi(long millis, String text) {
-        assertThat(ResponseFormatter.outageDuration(millis)).isEqualTo(text);
+        assertThat(HistoryFormatter.outageDuration(millis)).isEqualTo(text);
     }
 
     @ParameterizedTest
