@@ -25,7 +25,13 @@ public final class Log {
             "election.monitoring", "coordinator",
             "election.redis.client", "redis",
             "platform.config.file", "config",
-            "platform.database.driver", "database.connection");
+            "platform.database.driver", "database.connection",
+            "run.job", "run",
+            "webhook.intake.buffer", "intake",
+            "webhook.intake.rejection", "intake",
+            "webhook.intake.schedule", "intake",
+            "webhook.intake.write", "intake",
+            "webhook.retention", "intake");
 
     private static volatile Level progressLevel = Level.INFO;
 
