@@ -4,28 +4,11 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 
 /** How often something happens: at an interval, or at the times of a cron expression. */
 public sealed interface Recurrence {
 
-    /** Returns a form that means the same on every host. */
-    String text();
-
-    /** Reverses {@link #text}. */
-    static Recurrence decode(String text) {
-        return text.startsWith(Cron.ZONE_PREFIX)
-                ? Cron.parse(text, ZoneOffset.UTC.getId())
-                : new Interval(Duration.parse(text));
-    }
-
-    record Interval(Duration length) implements Recurrence {
-
-        @Override
-        public String text() {
-            return length.toString();
-        }
-    }
+    record Interval(Duration length) implements Recurrence {}
 
     record Cron(String expression, CronTimes times) implements Recurrence {
 
@@ -56,7 +39,7 @@ public sealed interface Recurrence {
             return times.next(after).orElseThrow();
         }
 
-        @Override
+        /** Returns a form that means the same on every host. */
         public String text() {
             return ZONE_PREFIX + times.zone().getId() + " " + expression;
         }

@@ -51,9 +51,11 @@ class JobDeadlineTest {
         var running = new JobRun(
                 2, "b", "b", at(hour + started), null, 0L, JobRun.RUNNING, null, false, Optional.ofNullable(timeout));
         var runs = List.of(running, success(hour + "00:00"));
+        var recurrence = expected.startsWith("PT")
+                ? new Recurrence.Interval(Duration.parse(expected))
+                : Recurrence.Cron.parse(expected, "UTC");
 
-        assertThat(new JobDeadline(job(Recurrence.decode(expected)), runs).overdueAt())
-                .contains(at(hour + overdue));
+        assertThat(new JobDeadline(job(recurrence), runs).overdueAt()).contains(at(hour + overdue));
     }
 
     private static JobRecord job(Recurrence expected) {
