@@ -19,7 +19,7 @@ public record Backoff(Duration initial, Duration max, RandomGenerator random) {
         for (int i = 0; i < times && delay.isPositive() && delay.compareTo(max) < 0; i++) {
             delay = delay.multipliedBy(2);
         }
-        return delay.compareTo(max) < 0 ? delay : max;
+        return Durations.min(delay, max);
     }
 
     /** Returns the delay after the given number of failed attempts, starting at 1. */

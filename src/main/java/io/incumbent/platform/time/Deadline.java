@@ -1,6 +1,7 @@
 package io.incumbent.platform.time;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A point in time on this process's monotonic clock. The clock has an arbitrary origin and can wrap around, so two
@@ -14,7 +15,17 @@ public record Deadline(long nanos) {
     public static final Duration MAX_DELAY = Duration.ofDays(36_500);
 
     public static Deadline after(Duration delay, long now) {
-        return new Deadline(now + (delay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : delay).toNanos());
+        return new Deadline(now + Durations.min(delay, MAX_DELAY).toNanos());
+    }
+
+    /** Returns whether the deadline is set and has passed. */
+    public static boolean isDue(Optional<Deadline> deadline, long now) {
+        return deadline.isPresent() && deadline.get().hasPassed(now);
+    }
+
+    /** Returns whether the deadline is set and has not passed yet. */
+    public static boolean isPending(Optional<Deadline> deadline, long now) {
+        return deadline.isPresent() && !deadline.get().hasPassed(now);
     }
 
     /** Returns whether {@code now} is at or after the deadline. */

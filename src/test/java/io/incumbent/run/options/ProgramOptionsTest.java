@@ -83,8 +83,12 @@ class ProgramOptionsTest {
     void parsesExpectedSchedule(String value, String text) {
         var options = TestCli.programOptions("--once", "--expect-every", value, "true");
 
-        assertThat(options.job().orElseThrow().expectEvery().orElseThrow().text())
-                .endsWith(text);
+        var parsed =
+                switch (options.job().orElseThrow().expectEvery().orElseThrow()) {
+                    case Recurrence.Interval(var length) -> length.toString();
+                    case Recurrence.Cron cron -> cron.text();
+                };
+        assertThat(parsed).endsWith(text);
     }
 
     @ParameterizedTest
