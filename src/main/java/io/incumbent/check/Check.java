@@ -6,6 +6,8 @@ import java.util.function.Consumer;
 /** The checks for one component. They run sequentially, while different components are checked concurrently. */
 public interface Check {
 
+    Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
     /** Returns the name under which a timeout or an unexpected error is reported. */
     String name();
 
@@ -14,6 +16,6 @@ public interface Check {
 
     /** Returns the time limit for {@link #run}. It is a last resort, because each call has a shorter timeout. */
     default Duration timeout() {
-        return Duration.ofSeconds(30);
+        return DEFAULT_TIMEOUT;
     }
 }

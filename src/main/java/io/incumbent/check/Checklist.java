@@ -3,7 +3,11 @@ package io.incumbent.check;
 import io.incumbent.api.access.AccessConfig;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.eligibility.HealthSettings;
+import io.incumbent.election.routing.KubernetesConfig;
+import io.incumbent.election.routing.RoutingConfig;
+import io.incumbent.election.routing.RoutingSettings;
 import io.incumbent.election.wiring.ElectionConfig;
+import io.incumbent.election.wiring.InstanceConfig;
 import io.incumbent.platform.probe.Probe;
 import io.vertx.core.Vertx;
 import jakarta.inject.Singleton;
@@ -11,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Selects the checks that apply to the configuration. Only {@code incumbent check} instantiates this bean. */
 @Singleton
@@ -28,8 +33,10 @@ public class Checklist {
             Stores stores,
             TargetChecklist targets,
             PortChecks ports,
-            RoutingCheck routing,
-            RuntimeDirectoryCheck runtimeDirectory,
+            RoutingConfig routing,
+            KubernetesConfig kubernetes,
+            @ConfigProperty(name = "quarkus.http.port", defaultValue = "8080") int httpPort,
+            InstanceConfig instance,
             ApplicationConfig application,
             AccessConfig access,
             ElectionConfig election,
@@ -40,17 +47,13 @@ public class Checklist {
         checks.add(HealthSettings.of(application, election.renewInterval(), Optional.empty(), vertx)
                 .map(health -> EndpointChecks.application(health.probe(Probe.Kind.LIVENESS)))
                 .orElseGet(() -> SingleCheck.skipped("application", "No health URL is configured.")));
-        application.socket().map(SocketCheck::new).ifPresent(checks::add);
+        application.socket().map(LocalChecks::socket).ifPresent(checks::add);
         checks.addAll(EndpointChecks.access(access));
-        checks.add(routing);
-        checks.add(runtimeDirectory);
+        checks.add(LocalChecks.routing(new RoutingSettings(routing.mode(), kubernetes, httpPort, System::getenv)));
+        checks.add(LocalChecks.runtimeDirectory(instance));
     }
 
-    /**
-     * Runs all checks and waits for their results.
-     *
-     * @param enabledServers the result of {@link PortChecks#enabledServers}
-     */
+    /** Runs all checks, given the result of {@link PortChecks#enabledServers}, and waits for them. */
     public List<Result> run(List<String> enabledServers) {
         return CheckRunner.run(Stream.concat(checks.stream(), ports.checks(enabledServers).stream())
                 .toList());

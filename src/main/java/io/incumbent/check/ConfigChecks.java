@@ -28,8 +28,6 @@ public final class ConfigChecks {
     private ConfigChecks() {}
 
     /**
-     * Reports on the environment variables.
-     *
      * @param error the message for a variable that prevents startup
      * @param warnings the messages for variables that are ignored
      */
@@ -51,7 +49,7 @@ public final class ConfigChecks {
             return okOrWarnings(
                     FILES, "No setting is ignored or misread.", files.get().check());
         } catch (IllegalArgumentException | NoSuchElementException | ConfigurationException e) {
-            return List.of(Result.ofText(FILES, Status.FAILED, String.valueOf(e.getMessage()), DEFAULT_FIX));
+            return List.of(Result.ofError(FILES, e, DEFAULT_FIX));
         }
     }
 

@@ -86,7 +86,7 @@ final class EndpointChecks {
                     ? Result.ok(name, "Loaded the key set (keys: " + keys + ").")
                     : Result.failed(name, "The key set contains no usable keys.", fix);
         } catch (IOException e) {
-            return Result.ofText(name, Status.FAILED, String.valueOf(e.getMessage()), fix);
+            return Result.ofError(name, e, fix);
         }
     }
 

@@ -38,11 +38,7 @@ public class PortChecks {
     private final String group;
     private final ServerTls tls;
 
-    /**
-     * A port that an instance listens on.
-     *
-     * @param server the prefix of the server's settings
-     */
+    /** A port that an instance listens on. {@code server} is the prefix of the server's settings. */
     private record Endpoint(String name, String server, String key, int defaultPort, boolean tls) {}
 
     PortChecks(Config config, InstanceIdentity identity, ServerTls tls) {
@@ -64,11 +60,11 @@ public class PortChecks {
         if (enabledServers.contains(HTTP)) {
             var plainHttp = setting(HTTP + ".insecure-requests").orElse("enabled");
             if (!plainHttp.equalsIgnoreCase("disabled")) {
-                checks.add(checkOf(new Endpoint("port.http", HTTP, HTTP + ".port", 8080, false)));
+                checks.add(checkOf(new Endpoint("port.http", HTTP, HTTP + ".port", 8080, /* tls= */ false)));
             }
             try {
                 if (tls.loadForApi()) {
-                    checks.add(checkOf(new Endpoint("port.https", HTTP, HTTP + ".ssl-port", 8443, true)));
+                    checks.add(checkOf(new Endpoint("port.https", HTTP, HTTP + ".ssl-port", 8443, /* tls= */ true)));
                 }
             } catch (ConfigurationException e) {
                 checks.add(invalidTls("port.https", e));
@@ -83,22 +79,20 @@ public class PortChecks {
             }
         }
         if (setting(PROXY + ".port").isPresent()) {
-            checks.add(checkOf(new Endpoint("port.proxy", PROXY, PROXY + ".port", 0, false)));
+            checks.add(checkOf(new Endpoint("port.proxy", PROXY, PROXY + ".port", 0, /* tls= */ false)));
         }
         return checks;
     }
 
     private Check checkOf(Endpoint endpoint) {
-        return new SingleCheck(endpoint.name(), () -> check(endpoint));
+        return new SingleCheck(endpoint.name(), () -> tryBind(endpoint));
     }
 
     private static Check invalidTls(String name, ConfigurationException error) {
-        var message = String.valueOf(error.getMessage());
-        var fix = "Correct the setting; see docs/security.md.";
-        return new SingleCheck(name, () -> Result.ofText(name, Result.Status.FAILED, message, fix));
+        return new SingleCheck(name, () -> Result.ofError(name, error, "Correct the setting; see docs/security.md."));
     }
 
-    private Result check(Endpoint endpoint) {
+    private Result tryBind(Endpoint endpoint) {
         int port = config.getOptionalValue(endpoint.key(), Integer.class).orElse(endpoint.defaultPort());
         if (port <= 0) {
             return Result.ok(endpoint.name(), "Any free port will be used.");

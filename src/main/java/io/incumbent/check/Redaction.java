@@ -37,7 +37,6 @@ public final class Redaction {
 
     private Redaction() {}
 
-    /** Redacts the value of a setting. */
     public static String value(String key, String value) {
         if (SettingNames.isSecret(key) || MAY_CONTAIN_SECRET.matcher(key).matches()) {
             return REDACTED;

@@ -57,6 +57,10 @@ public record Result(String name, Status status, String message, Optional<String
         return new Result(name, status, message.text(), Optional.of(fix.text()));
     }
 
+    static Result ofError(String name, Exception error, String defaultFix) {
+        return ofText(name, Status.FAILED, String.valueOf(error.getMessage()), defaultFix);
+    }
+
     /**
      * Reports a problem that is available only as text, such as an exception or a warning from the startup of Quarkus.
      * The first sentence and any trailing fields become the message, and the other sentences become the fix. All of the

@@ -50,7 +50,7 @@ public record Setting(String key, Optional<String> value, String origin, boolean
         var namedKeys = names.stream().flatMap(Setting::keysOfSameScheduleOrSource);
         return Stream.concat(fixedKeys, namedKeys)
                 .distinct()
-                .flatMap(key -> read(config, key, names).stream())
+                .flatMap(key -> readWithElements(config, key, names).stream())
                 .filter(setting -> !ConfigKeys.OBSOLETE.contains(setting.key()) || !setting.isDefault());
     }
 
@@ -88,7 +88,7 @@ public record Setting(String key, Optional<String> value, String origin, boolean
     }
 
     /** Reads a setting, or its elements if it is a list that is written with indexes. */
-    private static List<Setting> read(Config config, String key, List<String> names) {
+    private static List<Setting> readWithElements(Config config, String key, List<String> names) {
         var elements = names.stream()
                 .filter(name -> name.startsWith(key + "["))
                 .flatMap(name -> read(config, name).stream())

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /** Selects a check for each delivery target, and reports the sources whose signals nothing would process. */
 @Singleton
@@ -26,8 +27,6 @@ class TargetChecklist {
     private static final String NAME = "target";
 
     private final List<Check> checks = new ArrayList<>();
-
-    private record Target(String name, String key, URI url) {}
 
     TargetChecklist(
             DispatchConfig dispatch,
@@ -43,10 +42,15 @@ class TargetChecklist {
             boolean hasWorkers = allowsWorkers(dispatch, access);
             checks.add(new SingleCheck(NAME, () -> withoutTarget(undelivered, hasWorkers)));
         }
-        for (var target : targets(dispatch, sources)) {
-            var probe = new TargetProbe(target.url(), delivery, System.getenv(), vertx, ticker);
-            checks.add(EndpointChecks.target(target.name(), target.key(), probe));
-        }
+        Function<URI, TargetProbe> probeOf = url -> new TargetProbe(url, delivery, System.getenv(), vertx, ticker);
+        dispatch.url()
+                .ifPresent(
+                        url -> checks.add(EndpointChecks.target(NAME, "incumbent.dispatch.url", probeOf.apply(url))));
+        new TreeMap<>(sources.all()).forEach((name, source) -> {
+            var key = "incumbent.sources." + name + ".url";
+            source.url()
+                    .ifPresent(url -> checks.add(EndpointChecks.target(NAME + "." + name, key, probeOf.apply(url))));
+        });
         if (checks.isEmpty()) {
             checks.add(SingleCheck.skipped(NAME, "No delivery target is configured."));
         }
@@ -54,16 +58,6 @@ class TargetChecklist {
 
     List<Check> checks() {
         return checks;
-    }
-
-    private static List<Target> targets(DispatchConfig dispatch, SourcesConfig sources) {
-        var targets = new ArrayList<Target>();
-        dispatch.url().ifPresent(url -> targets.add(new Target(NAME, "incumbent.dispatch.url", url)));
-        new TreeMap<>(sources.all()).forEach((name, source) -> {
-            var key = "incumbent.sources." + name + ".url";
-            source.url().ifPresent(url -> targets.add(new Target(NAME + "." + name, key, url)));
-        });
-        return targets;
     }
 
     /** Returns the sources that can receive signals, but have no target of their own. */

@@ -39,6 +39,6 @@ class RuntimeDirectoryCheckTest {
     private static List<Result> check(Path directory) {
         var config = TestConfig.of(
                 InstanceConfig.class, Map.of("incumbent.instance.runtime-directory", directory.toString()));
-        return CheckRunner.run(List.of(new RuntimeDirectoryCheck(config)));
+        return CheckRunner.run(List.of(LocalChecks.runtimeDirectory(config)));
     }
 }

@@ -30,13 +30,7 @@ final class ConnectionBudget {
             """;
 
     /** The connections reserved for all running instances, and for the one that needs the most. */
-    private record Demand(long total, int largest) {
-
-        /** Returns whether the database serves only {@code incumbent run} processes without webhooks or an API. */
-        boolean isSupervisorsOnly() {
-            return largest == PoolStates.IDLE_CONNECTIONS;
-        }
-    }
+    private record Demand(long total, int largest) {}
 
     private ConnectionBudget() {}
 
@@ -50,8 +44,10 @@ final class ConnectionBudget {
                 ? Sql.queryOne(connection, SELECT_DEMAND, row -> new Demand(row.getLong(1), row.getInt(2)))
                 : new Demand(0, 0);
         long running = demand.total();
-        // The configuration does not show how the next instance will be started, so assume that it is like the others.
-        int next = demand.isSupervisorsOnly() ? demand.largest() : own;
+        // The configuration does not show how the next instance will be started. If all the others are "incumbent run"
+        // processes without webhooks or an API, assume that it is one too.
+        boolean supervisorsOnly = demand.largest() == PoolStates.IDLE_CONNECTIONS;
+        int next = supervisorsOnly ? demand.largest() : own;
         return SELECT_TIGHTEST_LIMIT.queryOne(connection, row -> {
             var limit = row.getString("name");
             long others = row.getLong("used");

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Compares this configuration with the running instances of its election group. */
-final class GroupChecks {
+record GroupChecks(InstanceIdentity identity, Timing timing) {
 
     private static final String INSTANCES = "group.instances";
     private static final String SETTINGS = "group.settings";
@@ -31,9 +31,6 @@ final class GroupChecks {
               FROM instances WHERE NOT stale AND (candidacy <> 'draining' OR is_leader) ORDER BY group_name, instance
             """;
 
-    private final InstanceIdentity identity;
-    private final Timing timing;
-
     /** A running instance. Its timing settings are empty if its release does not register them. */
     private record Instance(
             String group,
@@ -42,11 +39,6 @@ final class GroupChecks {
             Optional<String> ttl,
             Optional<String> margin,
             Optional<String> renewInterval) {}
-
-    GroupChecks(InstanceIdentity identity, Timing timing) {
-        this.identity = identity;
-        this.timing = timing;
-    }
 
     List<Result> run(Connection connection) throws SQLException {
         var all = Sql.query(
@@ -88,15 +80,7 @@ final class GroupChecks {
         return results;
     }
 
-    String name() {
-        return identity.group();
-    }
-
-    boolean ridesThroughRedisOutage() {
-        return timing.redisOutage() == Timing.RedisOutage.RIDE_THROUGH;
-    }
-
-    /** Returns the most online Redis replicas that the group has recorded. */
+    /** Returns the highest number of online Redis replicas that an instance of the group has recorded. */
     int redisReplicas(Connection connection) throws SQLException {
         return Sql.queryOne(
                 connection,
@@ -106,10 +90,10 @@ final class GroupChecks {
     }
 
     private Result emptyGroup(List<Instance> others) {
-        var message = "No instance is running in group " + identity.group();
+
         // Groups may share a database, so other groups do not show that this group's name is wrong.
         var hint = others.isEmpty() ? "" : " These other groups have instances: " + join(others, Instance::group) + ".";
-        return Result.ok(INSTANCES, message + "." + hint);
+        return Result.ok(INSTANCES, "No instance is running in group " + identity.group() + "." + hint);
     }
 
     private static List<Result> compare(

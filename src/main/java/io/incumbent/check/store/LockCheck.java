@@ -45,7 +45,7 @@ final class LockCheck {
 
     /** Returns the transactions that keep their lock for the whole wait, and were seen blocking at least once. */
     private static List<LockHolder> findBlockers(Connection connection, String group) throws SQLException {
-        var remaining = LockHolders.read(connection, group);
+        var remaining = LockHolders.read(connection, group); // The initial holders that have kept their lock so far.
         var blocking = new HashSet<String>();
         for (long polls = MAX_WAIT.dividedBy(POLL_INTERVAL); polls > 0 && !remaining.isEmpty(); polls--) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

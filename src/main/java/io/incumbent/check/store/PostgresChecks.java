@@ -2,6 +2,7 @@ package io.incumbent.check.store;
 
 import io.incumbent.check.Check;
 import io.incumbent.check.Result;
+import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.PoolerCheck;
@@ -31,6 +32,8 @@ final class PostgresChecks implements Check {
     private final LeaseStoreType leaseStore;
     private final CompletableFuture<Optional<String>> databaseId = new CompletableFuture<>();
     private final CompletableFuture<Integer> redisReplicas = new CompletableFuture<>();
+
+    /** Set by the check {@code postgresql.primary}. Later checks that need a primary are omitted on a standby. */
     private boolean onStandby;
 
     /**
@@ -104,7 +107,7 @@ final class PostgresChecks implements Check {
             if (leaseStore == LeaseStoreType.REDIS) {
                 session.check(ReplicationChecks.TIMELINE, () -> ReplicationChecks.timeline(connection));
             }
-            if (group.ridesThroughRedisOutage()) {
+            if (group.timing().redisOutage() == Timing.RedisOutage.RIDE_THROUGH) {
                 session.check(ReplicationChecks.REDIS_OUTAGE, () -> ReplicationChecks.redisOutage(connection));
             }
         }
@@ -120,10 +123,12 @@ final class PostgresChecks implements Check {
         schemaChecks.checkVersion(databaseId::complete);
         boolean usable = schemaChecks.isUsable();
         if (!onStandby) {
-            session.checkAll(LockCheck.NAME, () -> LockCheck.run(connection, group.name()));
+            session.checkAll(
+                    LockCheck.NAME,
+                    () -> LockCheck.run(connection, group.identity().group()));
         }
         schemaChecks.checkObjects();
-        // Pgpool-II passes on the server's process ID, so this check runs even if no pooler was detected.
+        // This runs even if no pooler was detected. Pgpool-II evades detection by passing on the server's process ID.
         if (schemaChecks.isVersionKnown() && !onStandby) {
             session.check("postgresql.routing", () -> PoolerChecks.routing(searchPath.appliedTo(connections), usable));
         }

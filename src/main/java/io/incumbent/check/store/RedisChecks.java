@@ -5,7 +5,6 @@ import static io.incumbent.election.redis.InfoFields.parseField;
 import io.incumbent.check.Check;
 import io.incumbent.check.Result;
 import io.incumbent.check.Result.Status;
-import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.redis.LeaseInspection;
 import io.incumbent.election.redis.RedisEvictionCheck;
 import io.incumbent.election.redis.RedisKeys;
@@ -81,19 +80,19 @@ final class RedisChecks implements Check {
         } catch (RuntimeException e) {
             results.accept(failure(PERMISSIONS, e));
         }
-        checkIfPermitted(WRITES, this::writes).forEach(results);
-        checkIfPermitted(LEASE, () -> List.of(lease())).forEach(results);
+        results.accept(checkIfPermitted(WRITES, this::writes));
+        results.accept(checkIfPermitted(LEASE, this::lease));
         // This comes last, because a proxy may close the connection when it receives INFO.
-        server().forEach(results);
+        serverIfAvailable().forEach(results);
     }
 
-    private List<Result> writes() {
+    private Result writes() {
         redis.requireWritable();
-        return List.of(Result.ok(WRITES, "The server accepts writes."));
+        return Result.ok(WRITES, "The server accepts writes.");
     }
 
     /** The election does not need {@code INFO}, which managed services and proxies often disable. */
-    private List<Result> server() {
+    private List<Result> serverIfAvailable() {
         try {
             return server(redis.serverInfo());
         } catch (RuntimeException _) {
@@ -125,17 +124,15 @@ final class RedisChecks implements Check {
 
     private static boolean isLocal(String address) {
         var host = ADDRESS.matcher(LogText.withoutParameters(address)).replaceFirst("${host}");
-        return address.startsWith("unix:") || Loopback.matches(host);
+        return address.startsWith("unix:") || ServerChecks.isLoopback(host);
     }
 
     private List<Result> permissions() {
-        return redis.unavailableCommands()
-                .map(RedisChecks::permissions)
-                .orElseGet(() -> List.of(Result.skipped(
-                        PERMISSIONS, "Testing permissions without writing requires Redis 7.0 or later.")));
-    }
-
-    private static List<Result> permissions(LeaseInspection.UnavailableCommands commands) {
+        var commands = redis.unavailableCommands().orElse(null);
+        if (commands == null) {
+            return List.of(
+                    Result.skipped(PERMISSIONS, "Testing permissions without writing requires Redis 7.0 or later."));
+        }
         var results = new ArrayList<Result>();
         if (!commands.denied().isEmpty()) {
             results.add(unavailable(
@@ -206,10 +203,10 @@ final class RedisChecks implements Check {
         if (id.isEmpty()) {
             return Result.skipped(LEASE, "The lease cannot be compared with the database, which could not be read.");
         }
-        return redis.holder(id.get()).map(this::lease).orElse(Result.ok(LEASE, "No instance holds the lease."));
-    }
-
-    private Result lease(LeaseHolder holder) {
+        var holder = redis.holder(id.get()).orElse(null);
+        if (holder == null) {
+            return Result.ok(LEASE, "No instance holds the lease.");
+        }
         var instance = LogText.sanitizeValue(holder.bid().instance());
         return switch (holder.origin()) {
             case GROUP -> Result.ok(LEASE, "The lease is held by " + instance + ", which uses this database.");
@@ -227,12 +224,11 @@ final class RedisChecks implements Check {
     }
 
     /** Skips a check if the user lacks a permission, which the permissions check has already reported. */
-    private List<Result> checkIfPermitted(String name, Supplier<List<Result>> check) {
+    private Result checkIfPermitted(String name, Supplier<Result> check) {
         try {
             return check.get();
         } catch (RuntimeException e) {
-            return List.of(
-                    isDenied(e) ? Result.skipped(name, "The user lacks a required permission.") : failure(name, e));
+            return isDenied(e) ? Result.skipped(name, "The user lacks a required permission.") : failure(name, e);
         }
     }
 

@@ -38,6 +38,7 @@ record RedisReplicasCheck(
             results.accept(Result.skipped(name(), "Counting the replicas needs a connection that can run scripts."));
             return;
         }
+        // Pass the current and the recorded number of replicas to "replicas", as a running instance would.
         new ReplicaCounter(client.commands(), replicas, timing, ticker)
                 .onReport(report)
                 .join();

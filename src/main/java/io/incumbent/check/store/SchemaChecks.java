@@ -30,6 +30,8 @@ final class SchemaChecks {
     private final SchemaInspection schema;
     private final SearchPath searchPath;
     private final Optional<FreshConnections> directConnections;
+
+    /** Set by {@link #checkVersion}. It stays null if the version cannot be read. */
     private @Nullable Compatibility compatibility;
 
     SchemaChecks(
@@ -87,7 +89,7 @@ final class SchemaChecks {
                     SELECT has_table_privilege(oid, 'SELECT') FROM pg_class WHERE oid = to_regclass('database_identity')
                     """;
         var readable = Sql.queryFirst(connection, mayRead, row -> row.getBoolean(1));
-        if (readable.isEmpty()) {
+        if (readable.isEmpty()) { // The table does not exist.
             return Optional.of(NO_DATABASE_ID);
         }
         return readable.get()

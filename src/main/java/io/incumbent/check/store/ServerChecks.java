@@ -82,7 +82,7 @@ final class ServerChecks {
             return Result.ok(name, "TLS is in use, and the certificate and host name are verified.");
         }
         var hosts = String.valueOf(PGProperty.PG_HOST.getOrDefault(properties));
-        if (Stream.of(hosts.split(",")).allMatch(Loopback::matches)) {
+        if (Stream.of(hosts.split(",")).allMatch(ServerChecks::isLoopback)) {
             return Result.ok(name, "The connection is local, so it does not need verified TLS.");
         }
         String problem;
@@ -98,6 +98,11 @@ final class ServerChecks {
                 problem,
                 (trustsAll ? "Remove sslfactory from the URL. " : "")
                         + "Add sslmode=verify-full to incumbent.database.url, and sslrootcert=FILE for a private CA.");
+    }
+
+    /** A connection to such a host needs no TLS, because it never leaves the machine. */
+    static boolean isLoopback(String host) {
+        return host.matches("(?i)localhost|127(\\.\\d+){3}|\\[?::1]?");
     }
 
     static List<Result> durability(Connection connection, SchemaInspection schema) throws SQLException {

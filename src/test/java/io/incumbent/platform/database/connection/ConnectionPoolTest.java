@@ -187,7 +187,7 @@ class ConnectionPoolTest {
                             "MonitoredPool.java", // monitors the election's pool
                             "SetupBeans.java", // opens a fresh connection for schema setup
                             "ChannelListener.java", // uses the same data source for LISTEN after setup
-                            "PostgresChecksFactory.java", // opens fresh connections for incumbent check
+                            "StoreChecklist.java", // opens fresh connections for incumbent check
                             "DataSourceChecks.java", // does the same for the other data sources
                             "ElectionConnections.java");
         }
