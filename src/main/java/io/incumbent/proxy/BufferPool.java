@@ -31,7 +31,7 @@ final class BufferPool {
     private final Direction direction;
     private final int baseBytes;
     private final int divisor;
-    private final long lowBytes;
+    private final long reclaimBelowBytes;
 
     /** Ordered by the time at which they become idle. */
     private final LinkedHashSet<Loan> loans = new LinkedHashSet<>();
@@ -46,7 +46,7 @@ final class BufferPool {
         this.direction = direction;
         this.baseBytes = baseBytes;
         this.divisor = divisor;
-        this.lowBytes = poolBytes / 4 * 3;
+        this.reclaimBelowBytes = poolBytes / 4 * 3;
         this.freeBytes = poolBytes;
     }
 
@@ -68,7 +68,7 @@ final class BufferPool {
 
     /** Takes back idle loans. Shrinking a buffer does not free its queued data, so a loan lasts until that is gone. */
     void reclaim(long now) {
-        while (freeBytes < lowBytes && !loans.isEmpty() && now - loans.getFirst().idleAt >= 0) {
+        while (freeBytes < reclaimBelowBytes && !loans.isEmpty() && now - loans.getFirst().idleAt >= 0) {
             var loan = loans.getFirst();
             loan.resize(0);
             if (loan.isDrained()) {
@@ -82,7 +82,7 @@ final class BufferPool {
     final class Loan {
 
         private final SocketChannel socket;
-        private int bytes;
+        private int loanBytes;
         private int retainedBytes;
         private int bufferBytes;
         private long idleAt;
@@ -93,16 +93,16 @@ final class BufferPool {
 
         /** Marks the loan as in use, increases it if the pool and the limit allow, and returns its size. */
         int renew(int limit, long now) {
-            int share = Math.min(shareOf(freeBytes + bytes), limit);
-            if (share - bytes >= MIN_STEP_BYTES && socket.isOpen()) {
-                freeBytes -= share - bytes;
-                bytes = share;
+            int share = Math.min(shareOf(freeBytes + loanBytes), limit);
+            if (share - loanBytes >= MIN_STEP_BYTES && socket.isOpen()) {
+                freeBytes -= share - loanBytes;
+                loanBytes = share;
             }
-            if (bytes > 0) {
+            if (loanBytes > 0) {
                 extend(now);
             }
-            resize(bytes);
-            return bytes;
+            resize(loanBytes);
+            return loanBytes;
         }
 
         /** Sets how much the buffer keeps after the loan has been taken back. The caller accounts for that memory. */
@@ -112,7 +112,7 @@ final class BufferPool {
 
         /** Makes this the first loan to be taken back. */
         void expire(long now) {
-            if (bytes > 0) {
+            if (loanBytes > 0) {
                 idleAt = now;
                 loans.addFirst(this);
             }
@@ -125,8 +125,8 @@ final class BufferPool {
 
         private void repay() {
             loans.remove(this);
-            freeBytes += bytes;
-            bytes = 0;
+            freeBytes += loanBytes;
+            loanBytes = 0;
         }
 
         private void resize(int lentBytes) {

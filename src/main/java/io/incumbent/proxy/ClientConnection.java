@@ -20,7 +20,7 @@ final class ClientConnection {
     private static final Duration MAX_LINGER = Duration.ofSeconds(30);
 
     private final ClientConnections connections;
-    private final Exchange.Listener listener;
+    private final Exchanges exchanges;
     private final Upstreams upstreams;
     private final ProxyMemory memory;
     private final HttpChannel channel;
@@ -43,9 +43,9 @@ final class ClientConnection {
             ClientConnections connections,
             Upstreams upstreams,
             ProxyMemory memory,
-            Exchange.Listener listener) {
+            Exchanges exchanges) {
         this.connections = connections;
-        this.listener = listener;
+        this.exchanges = exchanges;
         this.upstreams = upstreams;
         this.memory = memory;
         this.address = socket.remoteAddress().getAddress().getHostAddress();
@@ -66,7 +66,7 @@ final class ClientConnection {
                 step();
             }
         } catch (RuntimeException e) {
-            listener.onError(e);
+            exchanges.onError(e);
             abort();
         } finally {
             advancing = false;
@@ -100,7 +100,7 @@ final class ClientConnection {
                 beginClose();
             }
             needsStep = true;
-            listener.onFinished(current);
+            exchanges.onFinished(current);
         }
     }
 
@@ -111,11 +111,11 @@ final class ClientConnection {
             part = channel.reader().next(); // Skips the rest of a request that got an early response.
         }
         if (part instanceof HttpRequest head) {
-            var request = new ProxiedRequest(head, channel.reader().latestBytes(), address);
+            var request = new ProxiedRequest(head, channel.reader().lastHeadBytes(), address);
             channel.buffers().expectInput(System.nanoTime());
-            exchange = new Exchange(request, this, listener);
+            exchange = new Exchange(request, this, exchanges);
             needsStep = true;
-            listener.onStarted(exchange);
+            exchanges.onStarted(exchange);
         } else if (part != null || channel.hasInputEnded()) {
             beginClose(); // The skipped body is malformed, or the client has no more requests.
         }
@@ -199,7 +199,7 @@ final class ClientConnection {
         advancing = true; // Disables advance(), so that no further request starts.
         var detail = "the memory for headers and bodies is full";
         if (exchange == null || exchange.isAnswered()) {
-            listener.onRejected(Rejection.OVERLOADED, detail);
+            exchanges.onRejected(Rejection.OVERLOADED, detail);
         } else {
             exchange.fail(Rejection.OVERLOADED, detail);
         }
@@ -216,7 +216,7 @@ final class ClientConnection {
         exchange = null;
         if (aborted != null) {
             aborted.request().discardHead();
-            listener.onFinished(aborted);
+            exchanges.onFinished(aborted);
         }
         closeUpstream();
         channel.flushOutput();
@@ -258,7 +258,7 @@ final class ClientConnection {
         long headerBytes = channel.reader().decoderBytes()
                 + requestBytes()
                 + (upstream == null ? 0 : upstream.channel().reader().decoderBytes());
-        return memoryBytes + 3 * headerBytes;
+        return memoryBytes + 3 * headerBytes; // memoryBytes already includes them once.
     }
 
     private long requestBytes() {

@@ -39,12 +39,14 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
     private final Upstreams upstreams;
     private final Limits limits;
     private final ProxyMemory memory;
-    private final Exchange.Listener exchanges;
+    private final Exchanges exchanges;
     private boolean stopping;
     private long acceptedAt = System.nanoTime();
+
+    /** Until when this instance may receive connections that are meant for the leader, because it was the leader. */
     private Deadline routedUntil = new Deadline(acceptedAt);
 
-    ClientConnections(EventLoop loop, Limits limits, ProxyMemory memory, Exchange.Listener exchanges) {
+    ClientConnections(EventLoop loop, Limits limits, ProxyMemory memory, Exchanges exchanges) {
         this.loop = loop;
         this.upstreams = new Upstreams(loop, memory);
         this.limits = limits;
@@ -119,10 +121,10 @@ final class ClientConnections extends ChannelInboundHandlerAdapter {
     }
 
     void closeIdle(long now) {
-        boolean closeAll = !listener.isOpen() || open.size() > limits.requests();
+        boolean closeAllIdle = !listener.isOpen() || open.size() > limits.requests();
         for (var connection : List.copyOf(open)) {
             connection.closeStaleUpstream(now);
-            boolean unwanted = closeAll || connection.isClosing();
+            boolean unwanted = closeAllIdle || connection.isClosing();
             boolean abandoned =
                     connection.channel().hasInputEnded() && connection.isIdleFor(HALF_CLOSED_IDLE_TIME, now);
             if (abandoned || (unwanted && connection.isIdleFor(IDLE_TIME, now))) {

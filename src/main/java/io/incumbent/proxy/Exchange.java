@@ -19,26 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Exchange {
 
-    interface Listener {
-
-        void onStarted(Exchange exchange);
-
-        /** The leader's proxy has returned the request without passing it on, so it can be sent again. */
-        void onReturned(Exchange exchange);
-
-        /** The client has either left or half-closed its connection. This may be reported more than once. */
-        void onHalfClosed(Exchange exchange);
-
-        void onRejected(Rejection rejection, String detail);
-
-        void onFinished(Exchange exchange);
-
-        void onError(Throwable error);
-
-        /** Returns false if the application may have closed a connection only because it was being stopped. */
-        boolean isServing(Route route);
-    }
-
     private enum Upload {
         /** The body stays unread until the request has reached an application, so that it can still be rerouted. */
         HELD,
@@ -52,7 +32,7 @@ final class Exchange {
     private final ProxiedResponse response;
     private final ClientConnection connection;
     private final HttpChannel client;
-    private final Listener listener;
+    private final Exchanges exchanges;
     private final long arrivedAt = System.nanoTime();
 
     /** The next hop. It is null before the request is sent, after it is returned, and after the relay has ended. */
@@ -67,12 +47,12 @@ final class Exchange {
 
     private boolean upstreamReusable;
 
-    Exchange(ProxiedRequest request, ClientConnection connection, Listener listener) {
+    Exchange(ProxiedRequest request, ClientConnection connection, Exchanges exchanges) {
         this.request = request;
         this.connection = connection;
         this.client = connection.channel();
         this.response = new ProxiedResponse(request, client);
-        this.listener = listener;
+        this.exchanges = exchanges;
         this.upload = request.hasBody() ? Upload.HELD : Upload.COMPLETE;
     }
 
@@ -101,7 +81,10 @@ final class Exchange {
         }
     }
 
-    /** Relays whatever has arrived from either side. Only the connection calls this. */
+    /**
+     * Relays whatever has arrived from either side. Only the connection calls this. Each step can end the relay, so the
+     * next one tests {@link #upstream} again.
+     */
     void advance() {
         if (upstream != null && !responseEnded) {
             relayResponse(upstream);
@@ -117,7 +100,7 @@ final class Exchange {
             }
         }
         if (client.hasInputEnded() && !isAnswered()) {
-            listener.onHalfClosed(this);
+            exchanges.onHalfClosed(this);
         }
     }
 
@@ -153,6 +136,7 @@ final class Exchange {
 
     private void relayResponse(Upstream from) {
         var channel = from.channel();
+        // Handling a head can fail or return the request, which sets upstream to null.
         while (upstream != null && !response.hasStarted()) {
             var part = channel.reader().next();
             if (part instanceof HttpResponse head) {
@@ -178,7 +162,7 @@ final class Exchange {
             case CLOSED, MALFORMED -> {
                 upstreamReusable = false;
                 needsWholeUpload = false;
-                boolean closedOnPurpose = !from.channel().wasReset() && listener.isServing(from.route());
+                boolean closedOnPurpose = !from.channel().wasReset() && exchanges.isServing(from.route());
                 if (response.tryEndAtClose(closedOnPurpose)) {
                     responseEnded = true;
                 } else {
@@ -207,7 +191,7 @@ final class Exchange {
     private void onHead(HttpResponse head, Upstream from) {
         boolean returned =
                 from.route() instanceof Route.Remote && head.headers().contains(Headers.RETURNED);
-        var headers = head.headers().remove(Headers.RETURNED);
+        var headers = head.headers().remove(Headers.RETURNED); // A client never sees this header.
         if (head.decoderResult().isFailure()) {
             ReferenceCountUtil.release(head);
             fail(Rejection.INVALID_RESPONSE, Causes.message(head.decoderResult().cause()));
@@ -268,15 +252,16 @@ final class Exchange {
     private void onReturned() {
         upstream = null;
         connection.closeUpstream();
-        if (upload == Upload.HELD || !request.hasBody()) {
-            listener.onReturned(this);
+        boolean canSendAgain = upload == Upload.HELD || !request.hasBody();
+        if (canSendAgain) {
+            exchanges.onReturned(this);
         } else {
             fail(Rejection.LEADER_UNREACHABLE, "an intermediary between the proxies responded with HTTP 100");
         }
     }
 
     /** Responds with HTTP 100 on behalf of an application that ignores the Expect header. */
-    void requestBody() {
+    void sendOverdueContinue() {
         if (upload == Upload.FLOWING && response.isContinuePending()) {
             response.sendContinue();
             connection.advance();
@@ -295,7 +280,7 @@ final class Exchange {
         // A response that is cut off counts as a rejection only if the cause is overload.
         boolean countsAsRejection = !response.hasStarted() || rejection == Rejection.OVERLOADED;
         if (countsAsRejection && !client.hasInputEnded()) {
-            listener.onRejected(rejection, detail);
+            exchanges.onRejected(rejection, detail);
         }
         if (response.hasStarted()) {
             connection.abort();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Dispatches incoming requests, and queues them while no route is available. A request is retried only if the proxy
  * has not written any of it, or if the receiving proxy rejected it with HTTP 421 before passing it on.
  */
-final class Exchanges implements Exchange.Listener {
+final class Exchanges {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -48,9 +48,11 @@ final class Exchanges implements Exchange.Listener {
     private Duration waitTimeout;
     private int openRequests;
     private boolean pollScheduled;
+    private Deadline standbyHalfFullUntil = new Deadline(System.nanoTime());
+
+    // The most recent failed attempt to send a request.
     private @Nullable Route failedRoute;
     private Deadline retryAt = new Deadline(System.nanoTime());
-    private Deadline standbyHalfFullUntil = new Deadline(System.nanoTime());
     private String lastError = "";
 
     Exchanges(
@@ -72,8 +74,7 @@ final class Exchanges implements Exchange.Listener {
         this.waitTimeout = waitTimeout;
     }
 
-    @Override
-    public void onStarted(Exchange exchange) {
+    void onStarted(Exchange exchange) {
         metrics.setLoad(++openRequests, queue.size());
         var request = exchange.request();
         var rejection = request.rejectionBy(identity);
@@ -118,7 +119,7 @@ final class Exchanges implements Exchange.Listener {
         boolean wouldForwardTwice =
                 route instanceof Route.Remote && exchange.request().isForwarded();
         if (route == null || wouldForwardTwice) {
-            await(exchange);
+            enqueue(exchange);
         } else {
             connect(exchange, route);
         }
@@ -165,12 +166,12 @@ final class Exchanges implements Exchange.Listener {
             sent.add(exchange, upstream.route(), System.nanoTime());
             exchange.send(upstream, isQueueHalfFull());
         } else {
-            await(exchange);
+            enqueue(exchange);
         }
     }
 
-    @Override
-    public void onReturned(Exchange exchange) {
+    /** The leader's proxy has returned the request without passing it on, so it can be sent again. */
+    void onReturned(Exchange exchange) {
         sent.remove(exchange)
                 .ifPresent(route -> onAttemptFailed(exchange, route, route.address() + " has no active application"));
     }
@@ -179,10 +180,10 @@ final class Exchanges implements Exchange.Listener {
         failedRoute = route;
         retryAt = Deadline.after(RETRY_DELAY, System.nanoTime());
         lastError = error;
-        await(exchange);
+        enqueue(exchange);
     }
 
-    private void await(Exchange exchange) {
+    private void enqueue(Exchange exchange) {
         if (!exchange.isAnswered()) {
             exchange.connection().closeUpstream();
             queue.add(exchange);
@@ -210,11 +211,11 @@ final class Exchanges implements Exchange.Listener {
                 exchange.fail(reasonForTimeout(), routes.current().isPresent() ? lastError : "");
             }
         }
-        release();
+        releaseQueued();
         schedulePoll();
     }
 
-    private void release() {
+    private void releaseQueued() {
         if (usableRoute() != null) {
             queue.release(System.nanoTime()).forEach(this::connectOrWait);
         }
@@ -228,31 +229,29 @@ final class Exchanges implements Exchange.Listener {
         };
     }
 
-    @Override
-    public void onHalfClosed(Exchange exchange) {
+    /** The client has either left or half-closed its connection. This may be reported more than once. */
+    void onHalfClosed(Exchange exchange) {
         halfClosed.add(exchange);
     }
 
-    @Override
-    public void onRejected(Rejection rejection, String detail) {
+    void onRejected(Rejection rejection, String detail) {
         metrics.recordRejection(rejection, detail);
     }
 
-    @Override
-    public void onError(Throwable error) {
+    void onError(Throwable error) {
         metrics.recordError(error);
     }
 
-    @Override
-    public boolean isServing(Route route) {
+    /** Returns false if the application may have closed a connection only because it was being stopped. */
+    boolean isServing(Route route) {
         return routes.isServing(route);
     }
 
-    @Override
-    public void onFinished(Exchange exchange) {
+    void onFinished(Exchange exchange) {
         halfClosed.remove(exchange);
-        if (queue.remove(exchange)) {
-            loop.execute(this::release);
+        boolean canReleaseAnother = queue.remove(exchange);
+        if (canReleaseAnother) {
+            loop.execute(this::releaseQueued);
         }
         var _ = sent.remove(exchange);
         metrics.setLoad(--openRequests, queue.size());

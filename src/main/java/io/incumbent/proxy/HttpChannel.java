@@ -133,7 +133,6 @@ final class HttpChannel extends ChannelDuplexHandler {
         onChange.run();
     }
 
-    /** Resumes or suspends reading. */
     void updateReading(boolean receiverIsWritable) {
         boolean hasRoom = reader.needsInput() || reader.bufferBytes() < memory.readAhead();
         socket.config().setAutoRead(receiverIsWritable && hasRoom && !inputEnded);

@@ -47,8 +47,11 @@ final class MessageReader {
     private @Nullable Decoder decoder;
 
     private long lineBufferBytes;
+
+    /** The estimated size of the lines that have been decoded since the last complete part of a message. */
     private long partialBytes;
-    private long latestBytes;
+
+    private long lastHeadBytes;
     private boolean needsInput;
 
     /** Sets the format of the bytes that follow. */
@@ -101,7 +104,7 @@ final class MessageReader {
         lineBufferBytes = Math.max(lineBufferBytes, 2L * lineBytes); // The line buffer grows by doubling.
         partialBytes += lineBytes;
         if (result != null) {
-            latestBytes = partialBytes;
+            lastHeadBytes = partialBytes;
             partialBytes = 0;
         }
         if (result instanceof LastHttpContent) {
@@ -160,8 +163,8 @@ final class MessageReader {
     }
 
     /** Estimates the memory of the headers that {@link #next} has just returned. */
-    long latestBytes() {
-        return latestBytes;
+    long lastHeadBytes() {
+        return lastHeadBytes;
     }
 
     /** Gives access to the protected methods of Netty's decoders, which do not use their context argument. */

@@ -75,7 +75,7 @@ final class ProxiedResponse {
         } else if (receivedUntilClose) {
             headers.set("Transfer-Encoding", "chunked");
         }
-        sentUntilClose = hasBody && !Headers.hasFraming(headers);
+        sentUntilClose = hasBody && !Headers.hasFraming(headers); // The headers are now those for the client.
         if (sentUntilClose) {
             client.setResetOnClose(true); // An orderly close would mark the end of the body.
         }

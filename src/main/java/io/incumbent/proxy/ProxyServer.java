@@ -3,14 +3,13 @@ package io.incumbent.proxy;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.logging.Causes;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.EventLoop;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
@@ -175,7 +174,7 @@ final class ProxyServer {
     void finishRequests() throws InterruptedException {
         await(LINGER, () -> false); // A sleep that cancelWaits() can end.
         loop.execute(connections::stopAccepting);
-        var limit = Collections.max(List.of(settings.waitTimeout().plus(CLEANUP_TIME), target.stopTimeout()))
+        var limit = Durations.max(settings.waitTimeout().plus(CLEANUP_TIME), target.stopTimeout())
                 .minus(spentInShutdown);
         var rejectAt = Deadline.after(limit.minus(CLEANUP_TIME), System.nanoTime());
         await(limit, () -> {

@@ -71,18 +71,12 @@ public final class ProxyService implements TermWork {
 
     /** Keeps serving until the requests that are now open have ended. Call this before {@link #drain}. */
     public void awaitOpenRequests() throws InterruptedException {
-        var running = server;
-        if (running.isPresent()) {
-            running.get().awaitOpenRequests();
-        }
+        ifRunning(ProxyServer::awaitOpenRequests);
     }
 
     @Override
     public void drain() throws InterruptedException {
-        var running = server;
-        if (running.isPresent()) {
-            running.get().drain();
-        }
+        ifRunning(ProxyServer::drain);
     }
 
     @Override
@@ -97,18 +91,12 @@ public final class ProxyService implements TermWork {
 
     /** Blocks while new connections keep arriving. Call this after the pod has been removed from its Services. */
     public void awaitRerouting() throws InterruptedException {
-        var running = server;
-        if (running.isPresent()) {
-            running.get().awaitRerouting();
-        }
+        ifRunning(ProxyServer::awaitRerouting);
     }
 
     /** Blocks until the remaining requests have been forwarded. Call this after the instance has stepped down. */
     public void finishRequests() throws InterruptedException {
-        var running = server;
-        if (running.isPresent()) {
-            running.get().finishRequests();
-        }
+        ifRunning(ProxyServer::finishRequests);
     }
 
     /** Ends every wait for requests immediately. */
@@ -120,5 +108,16 @@ public final class ProxyService implements TermWork {
         var running = server;
         server = Optional.empty();
         running.ifPresent(ProxyServer::close);
+    }
+
+    private void ifRunning(BlockingCall call) throws InterruptedException {
+        var running = server;
+        if (running.isPresent()) {
+            call.runOn(running.get());
+        }
+    }
+
+    private interface BlockingCall {
+        void runOn(ProxyServer server) throws InterruptedException;
     }
 }

@@ -65,12 +65,12 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
                 throw new ConfigurationException(
                         "incumbent.proxy.port and " + key + " are both " + port + ". Use two different ports.");
             }
-            requireOtherPort(target, key, ownPort);
+            requireTargetIsNotOwnPort(target, key, ownPort);
         });
         // The proxy and the application can share a port number if they listen on different addresses.
         if (isWildcard(listener.host())
                 || (target.port() == port && resolve(listener.host()).equals(resolve(target.host())))) {
-            requireOtherPort(target, "incumbent.proxy.port", port);
+            requireTargetIsNotOwnPort(target, "incumbent.proxy.port", port);
         }
     }
 
@@ -97,7 +97,7 @@ record ProxySettings(ServerAddress listener, ServerAddress target, ServerAddress
                         + " host and port, that the other instances can reach, such as web-1 or 192.0.2.7:8081."));
     }
 
-    private static void requireOtherPort(ServerAddress target, String key, int ownPort) {
+    private static void requireTargetIsNotOwnPort(ServerAddress target, String key, int ownPort) {
         if (target.port() == ownPort && isLocal(target.host())) {
             throw new ConfigurationException("incumbent.proxy.target points to Incumbent itself, because " + key
                     + " is " + ownPort + ". Give Incumbent and your application different ports.");

@@ -46,9 +46,13 @@ final class Routes {
     private boolean querying;
     private Optional<Registration> registration = Optional.empty();
     private Deadline nextQuery = new Deadline(System.nanoTime());
-    private long queriedTerm;
+
+    // The highest term that the election or a lookup has reported, and its leader.
     private long latestTerm;
     private String latestLeader = "";
+
+    /** The value of {@link #latestTerm} when the most recent lookup began. */
+    private long queriedTerm;
 
     Routes(
             Leadership leadership,
@@ -144,7 +148,8 @@ final class Routes {
                     if (error == null) {
                         onFound(found);
                     } else {
-                        onLookupFailed(error);
+                        var message = LogMessage.of("cannot look up the address of the leader's proxy");
+                        log.log(Level.WARN, "lookup", message.with("error", Causes.message(error)), null);
                     }
                 },
                 loop);
@@ -157,18 +162,13 @@ final class Routes {
         });
     }
 
-    private void onLookupFailed(Throwable error) {
-        var message = LogMessage.of("cannot look up the address of the leader's proxy");
-        log.log(Level.WARN, "lookup", message.with("error", Causes.message(error)), null);
-    }
-
     private void onFound(Optional<Registration> found) {
         registration = found;
         if (found.isEmpty()) {
             return;
         }
         if (queriedTerm == latestTerm) {
-            // No new term was seen during the lookup, so accept even a lower term. A database restore can cause one.
+            // No new term was seen during the lookup, so let observe() accept a lower one, as after a database restore.
             latestTerm = 0;
         }
         observe(found.get().term(), found.get().route().instance());

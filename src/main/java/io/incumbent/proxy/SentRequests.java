@@ -67,7 +67,7 @@ final class SentRequests {
             if (hasExpired(request.exchange(), request.route(), now)) {
                 request.exchange().fail(Rejection.NO_RESPONSE, "the term has ended");
             } else if (request.route() instanceof Route.Local && request.isOlderThan(CONTINUE_TIMEOUT, now)) {
-                request.exchange().requestBody();
+                request.exchange().sendOverdueContinue();
             }
         }
     }

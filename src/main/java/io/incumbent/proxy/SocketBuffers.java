@@ -96,7 +96,7 @@ final class SocketBuffers {
             var _ = socket.closeFuture().addListener(_ -> freeReserveBytes += reservedBytes);
         }
 
-        /** Call this before a handshake and at the start of a request, when the size of the input is still unknown. */
+        /** Enlarges the receive buffer. Call this before a handshake, and for a request, whose size is unknown. */
         void expectInput(long now) {
             if (receive != null) {
                 int loan = receive.renew(receiveLimit(reservedBytes), now);
@@ -116,6 +116,7 @@ final class SocketBuffers {
             }
         }
 
+        /** Renews the receive loan whenever the socket has proved to be busy; see {@link #BUSY_INTERVAL}. */
         void onReceived(int bytes, long now) {
             if (recentBytes == 0 || now - countedSince > BUSY_INTERVAL.toNanos()) {
                 recentBytes = 0;

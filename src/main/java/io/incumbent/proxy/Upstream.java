@@ -33,13 +33,16 @@ final class Upstream {
     private final ChannelFuture connected;
     private final Set<Upstream> idle;
     private final BooleanSupplier mayLeaveTimeWait;
+
+    /** Set between requests, and null while the connection is in use. */
     private @Nullable Deadline idleUntil;
+
     private boolean mayBeSending;
     private long receivedBeforeReuse;
 
     /**
      * @param idle the set to which this connection adds itself between requests
-     * @param hasSparePort whether another local port may be left in TIME_WAIT
+     * @param tryTakeSparePort counts a local port that will be left in TIME_WAIT, or returns false if too many are
      * @param sizeBuffers runs before the handshake, which determines the largest receive window
      */
     Upstream(
@@ -47,7 +50,7 @@ final class Upstream {
             EventLoop loop,
             ProxyMemory memory,
             Set<Upstream> idle,
-            BooleanSupplier hasSparePort,
+            BooleanSupplier tryTakeSparePort,
             Consumer<SocketBuffers.Usage> sizeBuffers,
             Runnable onChange)
             throws UnknownHostException {
@@ -57,7 +60,7 @@ final class Upstream {
         this.route = route;
         this.idle = idle;
         this.mayLeaveTimeWait =
-                () -> route instanceof Route.Local && (host.isLoopbackAddress() || hasSparePort.getAsBoolean());
+                () -> route instanceof Route.Local && (host.isLoopbackAddress() || tryTakeSparePort.getAsBoolean());
         this.channel = new HttpChannel(socket, new HttpRequestEncoder(), memory, onChange);
         sizeBuffers.accept(channel.buffers());
         var _ = loop.register(socket);

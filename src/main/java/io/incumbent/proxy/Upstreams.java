@@ -50,6 +50,7 @@ final class Upstreams {
     }
 
     private void closeUnlessReused(Upstream upstream) {
+        // If it has been reused since open() removed it from the set, it is either busy or back in the set.
         if (upstream.isIdle() && !idle.contains(upstream)) {
             upstream.close();
         }

@@ -23,6 +23,8 @@ final class WaitQueue<T> {
 
     private final LinkedHashSet<T> waiting = new LinkedHashSet<>();
     private final Set<T> released = new HashSet<>();
+
+    /** When the window began to grow. Each request that has to wait restarts it. */
     private OptionalLong releasingSince = OptionalLong.empty();
 
     /** Adds a request. One that could not be sent after its release keeps its place at the front. */
