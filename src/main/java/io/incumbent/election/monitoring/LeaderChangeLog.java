@@ -13,6 +13,7 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -80,7 +81,7 @@ public final class LeaderChangeLog implements TransitionListener {
     }
 
     private static LogMessage takeoverMessage(LeaderRecord leader, Entry previous) {
-        var reason = Optional.ofNullable(previous.lostReason()).orElse("unknown");
+        var reason = Objects.requireNonNullElse(previous.lostReason(), "unknown");
         var explanation = Stream.of(EndReason.values())
                 .filter(known -> known.key().equals(reason))
                 .map(LeaderChangeLog::explain)

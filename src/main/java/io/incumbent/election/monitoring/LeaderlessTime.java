@@ -23,7 +23,21 @@ final class LeaderlessTime {
      */
     private record Interval(Role role, long startedAt, long previousTotal) {
         long total(long now) {
-            return previousTotal + leaderlessNanos(role, startedAt, now);
+            return previousTotal + leaderlessNanos(now);
+        }
+
+        private long leaderlessNanos(long now) {
+            return switch (role) {
+                case Role.Leader leader -> nanosAfter(leader.trustedUntil(), now);
+                case Role.Standby _, Role.Candidate _, Role.SteppingDown _ ->
+                    role.leader().map(known -> nanosAfter(known.until(), now)).orElse(now - startedAt);
+                case Role.Stopped _ -> 0;
+            };
+        }
+
+        /** Returns how much of this interval falls after the deadline. */
+        private long nanosAfter(Deadline deadline, long now) {
+            return Math.clamp(now - deadline.nanos(), 0, Math.max(0, now - startedAt));
         }
     }
 
@@ -40,21 +54,5 @@ final class LeaderlessTime {
     long total(long now) {
         var interval = current;
         return interval == null ? 0 : maxReportedNanos.accumulateAndGet(interval.total(now), Math::max);
-    }
-
-    private static long leaderlessNanos(Role role, long from, long to) {
-        return switch (role) {
-            case Role.Leader leader -> nanosAfter(leader.trustedUntil(), from, to);
-            case Role.Standby _, Role.Candidate _, Role.SteppingDown _ ->
-                role.leader()
-                        .map(knownLeader -> nanosAfter(knownLeader.until(), from, to))
-                        .orElse(to - from);
-            case Role.Stopped _ -> 0;
-        };
-    }
-
-    /** Returns the number of nanoseconds between {@code from} and {@code to} that fall after the deadline. */
-    private static long nanosAfter(Deadline deadline, long from, long to) {
-        return Math.clamp(to - deadline.nanos(), 0, Math.max(0, to - from));
     }
 }

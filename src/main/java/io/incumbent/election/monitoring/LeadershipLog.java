@@ -51,7 +51,10 @@ public final class LeadershipLog implements TransitionListener {
     private final LeaseStoreType leaseStore;
     private long bidStartedAt;
     private long claimedAt;
+
+    /** The term under which this instance could act after the previous transition. */
     private Optional<LeaderRecord> activeLeadership = Optional.empty();
+
     private long activeSince;
 
     public LeadershipLog(
@@ -138,7 +141,7 @@ public final class LeadershipLog implements TransitionListener {
 
     private void recordGained(LeaderRecord record, Role before, Role after, long now) {
         var trustedFor = after instanceof Leader leader ? leader.trustedUntil().remaining(now) : Duration.ZERO;
-        if (before instanceof Leader) {
+        if (before instanceof Leader) { // It has renewed its term after the validity period had expired.
             countChange("gained", "trusted_again", 1);
             LOG.log(
                     gainedLevel,

@@ -7,7 +7,6 @@ import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.time.Ticker;
-import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -28,7 +27,7 @@ final class LeadershipMeters {
         this.registry = registry;
         this.usesRedis = leaseStore == LeaseStoreType.REDIS;
         for (var store : usesRedis ? List.of("redis", "postgres") : List.of("postgres")) {
-            List.of("granted", "refused", "unanswered").forEach(outcome -> renewalCounter(store, outcome));
+            List.of("granted", "refused", "unanswered").forEach(outcome -> countRenewals(store, outcome, 0));
             Gauge.builder(
                             "incumbent.beat.last.granted.timestamp",
                             () -> lastGrantedSeconds.getOrDefault(store, Double.NaN))
@@ -60,22 +59,18 @@ final class LeadershipMeters {
             var store = usesRedis ? "redis" : "postgres";
             switch (response) {
                 case LeaseResponse.Granted _ when usesRedis -> recordGranted(store);
-                // Count only the term's grant, so that a granted lease cannot hide failing term renewals.
+                // PostgreSQL also holds the lease. Count only the term's grant, so that its failures stay visible.
                 case LeaseResponse.Granted _ -> {}
-                case LeaseResponse.Rejected _ ->
-                    renewalCounter(store, "refused").increment();
-                case LeaseResponse.Failed _ ->
-                    renewalCounter(store, "unanswered").increment();
+                case LeaseResponse.Rejected _ -> countRenewals(store, "refused", 1);
+                case LeaseResponse.Failed _ -> countRenewals(store, "unanswered", 1);
                 // This is a late response to the original lease request, so it does not count as a renewal.
                 case LeaseResponse.Reserved _ -> {}
             }
         } else if (event instanceof Event.TermResponded(var _, var _, var response)) {
             switch (response) {
                 case TermResponse.Granted _ -> recordGranted("postgres");
-                case TermResponse.Rejected _ ->
-                    renewalCounter("postgres", "refused").increment();
-                case TermResponse.Failed _ ->
-                    renewalCounter("postgres", "unanswered").increment();
+                case TermResponse.Rejected _ -> countRenewals("postgres", "refused", 1);
+                case TermResponse.Failed _ -> countRenewals("postgres", "unanswered", 1);
                 // This is a late response to the original claim, so it does not count as a renewal.
                 case TermResponse.Reserved _, TermResponse.Cordoned _ -> {}
                 // The leader either repeats the renewal immediately or steps down.
@@ -85,11 +80,11 @@ final class LeadershipMeters {
     }
 
     private void recordGranted(String store) {
-        renewalCounter(store, "granted").increment();
+        countRenewals(store, "granted", 1);
         lastGrantedSeconds.put(store, System.currentTimeMillis() / 1e3);
     }
 
-    private Counter renewalCounter(String store, String outcome) {
-        return registry.counter("incumbent.beats", "store", store, "outcome", outcome);
+    private void countRenewals(String store, String outcome, int amount) {
+        registry.counter("incumbent.beats", "store", store, "outcome", outcome).increment(amount);
     }
 }

@@ -8,7 +8,6 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.store.RedisReplicas;
-import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
@@ -22,8 +21,12 @@ public final class RideThroughLog implements TransitionListener {
     private static final Log LOG = Log.of(RideThroughLog.class);
 
     private final Duration limit;
+
+    // The state after the previous transition. Time alone can change it, so it cannot be derived from "before".
     private boolean wasRiding;
     private boolean wasTrusted;
+
+    /** Set if not all Redis replicas acknowledged the lease the last time, and the term was not renewed since. */
     private Optional<Acknowledgment> incompleteAcknowledgment = Optional.empty();
 
     public RideThroughLog(Duration limit) {
@@ -70,8 +73,7 @@ public final class RideThroughLog implements TransitionListener {
             when awaiting.vetoedBy().isPresent() ->
                 awaiting.vetoedBy().get() + " can write to PostgreSQL and has vetoed";
             case RideThrough.AwaitingConsent _
-            when incompleteAcknowledgment.isPresent() ->
-                describe(incompleteAcknowledgment.get()).text();
+            when incompleteAcknowledgment.isPresent() -> describe(incompleteAcknowledgment.get());
             case RideThrough.AwaitingConsent awaiting
             when !awaiting.missing().isEmpty() ->
                 "no consent from "
@@ -86,10 +88,11 @@ public final class RideThroughLog implements TransitionListener {
         };
     }
 
-    private static Diagnosis describe(Acknowledgment acknowledgment) {
-        return acknowledgment.expected().isPresent()
-                ? RedisReplicas.missing(
-                        acknowledgment.received(), acknowledgment.expected().getAsInt())
-                : RedisReplicas.unreported();
+    private static String describe(Acknowledgment acknowledgment) {
+        var expected = acknowledgment.expected();
+        return expected.isPresent()
+                ? RedisReplicas.missing(acknowledgment.received(), expected.getAsInt())
+                        .text()
+                : RedisReplicas.unreported().text();
     }
 }

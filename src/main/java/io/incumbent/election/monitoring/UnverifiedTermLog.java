@@ -41,11 +41,7 @@ final class UnverifiedTermLog {
         CLOCK
     }
 
-    /**
-     * Records that a candidate abandoned its bid.
-     *
-     * @param elapsedMillis the time since the term was granted
-     */
+    /** @param elapsedMillis the time since the term was granted */
     void recordAbandoned(Candidate role, Event event, long elapsedMillis) {
         if (role instanceof Verifying verifying) { // In the other phases, no term has been granted yet.
             var cause = cause(verifying, event);
@@ -68,6 +64,7 @@ final class UnverifiedTermLog {
             case Event.Verified(var _, VerifyResponse.Expired _) -> Cause.NOBODY;
             case Event.LeaseResponded _ -> Cause.LEASE;
             case Event.ClockJumped _ -> Cause.CLOCK;
+            // The candidate has timed out. If the read-back has succeeded, it was still waiting for Redis.
             case Event _ -> role.verified() ? Cause.LEASE : Cause.NO_ANSWER;
         };
     }

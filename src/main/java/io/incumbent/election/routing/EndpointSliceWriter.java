@@ -63,6 +63,7 @@ final class EndpointSliceWriter implements RoutingWriter {
     @Override
     public void write(Term term) throws ApiException, InterruptedException {
         for (var slice : slices) {
+            // A slice without an address of this pod only needs to be emptied, once per term.
             if (slice.address().isPresent() || !fullyReconciledTerm.equals(term)) {
                 write(slice, term);
             }

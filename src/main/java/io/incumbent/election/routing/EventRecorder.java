@@ -47,15 +47,16 @@ final class EventRecorder {
     }
 
     void recordGained(Term term) {
-        record("LeadershipGained", "became the leader of group " + identity.group() + " (term " + term + ")");
+        record("LeadershipGained", "became the leader", term);
     }
 
     void recordLost(Term term) {
-        record("LeadershipLost", "is no longer the leader of group " + identity.group() + " (term " + term + ")");
+        record("LeadershipLost", "is no longer the leader", term);
     }
 
-    private void record(String reason, String note) {
-        var event = buildEvent(reason, identity.instance() + " " + note, Instant.now());
+    private void record(String reason, String change, Term term) {
+        var note = identity.instance() + " " + change + " of group " + identity.group() + " (term " + term + ")";
+        var event = buildEvent(reason, note, Instant.now());
         Thread.ofVirtual().name("routing-event").start(() -> send(event));
     }
 

@@ -45,7 +45,6 @@ public class InstanceHealth {
         return loopHealth.sinceLastIteration().compareTo(maxIdleTime) <= 0 && loops.isAlive();
     }
 
-    /** Returns the names of the background loops that have stopped making progress. */
     Collection<String> stuckLoops() {
         return loops.stuckLoops();
     }

@@ -20,9 +20,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 @Singleton
 final class KubernetesWriters {
 
-    private final Mode mode;
-    private final KubernetesConfig kubernetes;
-    private final int httpPort;
+    private final RoutingSettings settings;
     private final boolean hasProxy;
     private final Map<Integer, String> ownPorts = new HashMap<>();
     private final InstanceIdentity identity;
@@ -41,9 +39,7 @@ final class KubernetesWriters {
             @ConfigProperty(name = "incumbent.proxy.port") OptionalInt proxyPort,
             InstanceIdentity identity,
             Vertx vertx) {
-        this.mode = routing.mode();
-        this.kubernetes = kubernetes;
-        this.httpPort = httpPort;
+        this.settings = new RoutingSettings(routing.mode(), kubernetes, httpPort, System::getenv);
         this.hasProxy = proxyPort.isPresent();
         this.identity = identity;
         this.vertx = vertx;
@@ -57,18 +53,17 @@ final class KubernetesWriters {
 
     /** Returns empty if traffic is routed by readiness. */
     Optional<Clients> create(Leadership leadership) {
-        if (mode == Mode.READINESS) {
+        if (settings.mode() == Mode.READINESS) {
             return Optional.empty();
         }
-        var settings = new RoutingSettings(mode, kubernetes, httpPort, System::getenv);
         settings.validate();
         var pod = settings.pod();
-        var account = new ServiceAccount(kubernetes.credentials());
+        var account = new ServiceAccount(settings.config().credentials());
         var url = settings.apiUrl();
         Supplier<ApiServer> api = () -> new ApiServer(vertx, url, pod.namespace(), account, ApiServer.DEFAULT_TIMEOUT);
         var services = settings.services();
         var writers = new ArrayList<RoutingWriter>();
-        if (mode == Mode.LABEL) {
+        if (settings.mode() == Mode.LABEL) {
             writers.add(new PodLabelWriter(api.get(), leadership, pod, settings.podSelector()));
         } else {
             for (var service : services) {
@@ -77,7 +72,7 @@ final class KubernetesWriters {
             }
         }
         var inspectors = services.stream()
-                .map(service -> new ServiceInspector(api.get(), mode, pod, service, ownPorts))
+                .map(service -> new ServiceInspector(api.get(), settings.mode(), pod, service, ownPorts))
                 .toList();
         return Optional.of(new Clients(List.copyOf(writers), new EventRecorder(api.get(), pod, identity), inspectors));
     }

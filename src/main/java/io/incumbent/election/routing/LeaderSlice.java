@@ -70,9 +70,7 @@ record LeaderSlice(
     }
 
     /**
-     * Adds this pod to the owners of the slice.
-     *
-     * <p>The slice is owned by all pods that can write it, rather than by the Service, so that Kubernetes deletes it
+     * The slice is owned by all pods that can write it, rather than by the Service, so that Kubernetes deletes it
      * with the last of them. Otherwise, after a switch to a routing mode whose pods cannot write the slice, it would
      * point to a dead endpoint forever.
      *
@@ -108,7 +106,6 @@ record LeaderSlice(
         endpoint.put("nodeName", node);
     }
 
-    /** Returns whether this pod is an endpoint of the slice. */
     boolean containsThisPod(JsonNode existing) {
         return existing.path("endpoints")
                 .valueStream()

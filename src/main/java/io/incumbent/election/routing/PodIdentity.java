@@ -7,11 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 /** Identifies the pod that this process runs in. The UID is needed because a later pod can reuse the name. */
 record PodIdentity(String namespace, String name, String uid) {
 
-    /**
-     * Returns whether the object is this pod.
-     *
-     * @param object a complete pod, or a pod with only its metadata
-     */
+    /** @param object a complete pod, or a pod with only its metadata */
     boolean matches(JsonNode object) {
         var metadata = object.path("metadata");
         return metadata.path("name").asText().equals(name)

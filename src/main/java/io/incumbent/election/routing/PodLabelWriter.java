@@ -39,7 +39,8 @@ record PodLabelWriter(ApiServer api, Leadership leadership, PodIdentity pod, Str
 
     @Override
     public void prepareAsStandby() throws ApiException, InterruptedException {
-        var _ = findOwnPod(listPods()); // Fails if a permission is missing or the selector is wrong.
+        var _ = findOwnPod(api.listMetadata(
+                Resource.PODS, selector)); // Fails if a permission is missing or the selector is wrong.
     }
 
     /**
@@ -48,7 +49,7 @@ record PodLabelWriter(ApiServer api, Leadership leadership, PodIdentity pod, Str
      */
     @Override
     public void write(Term term) throws ApiException, InterruptedException {
-        var pods = listPods();
+        var pods = api.listMetadata(Resource.PODS, selector);
         var ownPod = findOwnPod(pods);
         if (!hasLeaderLabel(ownPod) || !LeaderSlice.termAnnotation(ownPod).equals(term.toString())) {
             if (!leadership.isLeaderFor(term)) {
@@ -96,23 +97,19 @@ record PodLabelWriter(ApiServer api, Leadership leadership, PodIdentity pod, Str
 
     @Override
     public boolean routesToThisPod() throws ApiException, InterruptedException {
-        return getOwnPod().filter(PodLabelWriter::hasLeaderLabel).isPresent();
+        return ownPodIfLabeled().isPresent();
     }
 
     @Override
     public void withdraw() throws ApiException, InterruptedException {
-        var labeledPod = getOwnPod().filter(PodLabelWriter::hasLeaderLabel);
+        var labeledPod = ownPodIfLabeled();
         if (labeledPod.isPresent()) {
             patchLabel(labeledPod.get(), Optional.empty());
         }
     }
 
-    private Optional<JsonNode> getOwnPod() throws ApiException, InterruptedException {
-        return api.getMetadata(Resource.PODS, pod.name()).filter(pod::matches);
-    }
-
-    private JsonNode listPods() throws ApiException, InterruptedException {
-        return api.listMetadata(Resource.PODS, selector);
+    private Optional<JsonNode> ownPodIfLabeled() throws ApiException, InterruptedException {
+        return api.getMetadata(Resource.PODS, pod.name()).filter(pod::matches).filter(PodLabelWriter::hasLeaderLabel);
     }
 
     private JsonNode findOwnPod(JsonNode pods) throws ApiException {

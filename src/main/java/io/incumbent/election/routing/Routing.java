@@ -26,7 +26,7 @@ public class Routing {
     private final Optional<ServiceMonitor> serviceMonitor;
     private final Ticker ticker;
 
-    /** @throws io.quarkus.runtime.configuration.ConfigurationException if a setting required by the mode is missing */
+    /** Throws a {@code ConfigurationException} if a setting that the mode requires is missing. */
     Routing(
             RunMode runMode,
             KubernetesWriters writers,

@@ -144,10 +144,10 @@ final class RoutingLoop {
         loop.run(() -> !stopping, () -> {
             var term = leadership.term();
             var delay = reconcile(term);
-            recordEvents(term); // Events are recorded last because the routing is more urgent.
+            recordTermChange(term); // This comes last because the routing is more urgent.
             loop.await(delay);
         });
-        recordEvents(leadership.term());
+        recordTermChange(leadership.term());
         try {
             if (writeAttempted) {
                 handOver();
@@ -185,7 +185,8 @@ final class RoutingLoop {
         }
     }
 
-    private void recordEvents(Optional<Term> term) {
+    /** Notes when this instance lost leadership, for {@link #handOver}, and records the Kubernetes Events. */
+    private void recordTermChange(Optional<Term> term) {
         if (term.equals(lastRecordedTerm)) {
             return;
         }
@@ -206,9 +207,7 @@ final class RoutingLoop {
     private void handOver() throws InterruptedException {
         long now = ticker.nanos();
         var withdrawDeadline = Deadline.after(HANDOVER_TIMEOUT, now);
-        boolean wasRecentlyRouted = recentLeaderDeadline
-                .filter(deadline -> !deadline.hasPassed(now))
-                .isPresent();
+        boolean wasRecentlyRouted = Deadline.isPending(recentLeaderDeadline, now);
         while (true) {
             try {
                 if (!writer.routesToThisPod()) {

@@ -27,7 +27,6 @@ final class RoutingMeters {
         List.of(KubernetesFailure.values()).forEach(this::failureCounter);
     }
 
-    /** Records that the routing is up to date for the given term. */
     void recordSuccess(RoutingWriter writer, Term term) {
         routedTerms.put(writer, term);
     }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * Finds the reasons why a Service does not send its traffic to the leader alone. It only reads from the API.
  *
- * @param ownPorts see {@link ServicePorts}
+ * @param ownPorts the purpose of each port that Incumbent listens on, except for the proxy's
  */
 record ServiceInspector(
         ApiServer api, Mode mode, PodIdentity pod, RoutedService service, Map<Integer, String> ownPorts) {
@@ -31,13 +31,25 @@ record ServiceInspector(
         }
         var selector = found.get().at("/spec/selector");
         var ports = found.get().at("/spec/ports");
-        return mode == Mode.LABEL
-                ? inspectLabelRouting(selector, ports, isLeader)
-                : inspectSliceRouting(selector, ports, isLeader);
+        var problems = new ArrayList<>(
+                mode == Mode.LABEL ? inspectAgainstOwnPod(selector, ports) : inspectAgainstSlices(ports));
+        boolean requiresLeaderLabel =
+                selector.path(PodLabelWriter.LABEL).asText().equals(PodLabelWriter.LEADER);
+        if (requiresLeaderLabel) {
+            if (isLeader) { // On a standby, the other pod could be the leader.
+                slicesWithOtherPods().forEach(slice -> problems.add(strayEndpoint(slice)));
+            }
+        } else if (mode == Mode.LABEL) {
+            problems.add(problem("it does not follow the leader. Add " + LEADER_LABEL + " to its selector."));
+        } else {
+            // The leader writes the endpoints itself, so the selector matters only if it adds other pods.
+            slicesWithOtherPods().forEach(slice -> problems.add(explainOtherPods(selector, slice)));
+        }
+        return List.copyOf(problems);
     }
 
-    /** Kubernetes derives the endpoints from the selector, which must match this pod and require the leader label. */
-    private List<ServiceProblem> inspectLabelRouting(JsonNode selector, JsonNode ports, boolean isLeader)
+    /** With label routing, Kubernetes derives the endpoints from the pods, so the Service must match this pod. */
+    private List<ServiceProblem> inspectAgainstOwnPod(JsonNode selector, JsonNode ports)
             throws ApiException, InterruptedException {
         var portCheck = new ServicePorts(service, ownPorts);
         var problems = new ArrayList<ServiceProblem>();
@@ -48,32 +60,15 @@ record ServiceInspector(
             }
             checkSelectsPod(selector, ownPod.get()).map(this::problem).ifPresent(problems::add);
         }
-        if (requiresLeaderLabel(selector)) {
-            problems.addAll(findStrayEndpoints(isLeader));
-        } else {
-            problems.add(problem("it does not follow the leader. Add " + LEADER_LABEL + " to its selector."));
-        }
-        return List.copyOf(problems);
+        return problems;
     }
 
-    /** The leader writes the endpoints itself, so the selector matters only if it adds other pods. */
-    private List<ServiceProblem> inspectSliceRouting(JsonNode selector, JsonNode ports, boolean isLeader)
-            throws ApiException, InterruptedException {
-        var portCheck = new ServicePorts(service, ownPorts);
-        var problems = new ArrayList<ServiceProblem>();
-        for (var port : ports) {
-            portCheck.checkAgainstSlices(port).map(this::problem).ifPresent(problems::add);
-        }
-        if (requiresLeaderLabel(selector)) {
-            problems.addAll(findStrayEndpoints(isLeader));
-        } else {
-            slicesWithOtherPods().forEach(slice -> problems.add(explainOtherPods(selector, slice)));
-        }
-        return List.copyOf(problems);
-    }
-
-    private static boolean requiresLeaderLabel(JsonNode selector) {
-        return selector.path(PodLabelWriter.LABEL).asText().equals(PodLabelWriter.LEADER);
+    private List<ServiceProblem> inspectAgainstSlices(JsonNode ports) {
+        return ports.valueStream()
+                .map(new ServicePorts(service, ownPorts)::checkAgainstSlices)
+                .flatMap(Optional::stream)
+                .map(this::problem)
+                .toList();
     }
 
     private static Optional<String> checkSelectsPod(JsonNode selector, JsonNode ownPod) {
@@ -87,11 +82,6 @@ record ServiceInspector(
                 ? Optional.empty()
                 : Optional.of("its selector does not match this pod, which lacks " + String.join(",", missing)
                         + ". Correct the selector or the pod's labels.");
-    }
-
-    /** Reports endpoints of other pods. A standby skips this check, because the other pod could be the leader. */
-    private List<ServiceProblem> findStrayEndpoints(boolean isLeader) throws ApiException, InterruptedException {
-        return isLeader ? slicesWithOtherPods().map(this::strayEndpoint).toList() : List.of();
     }
 
     /** Explains why a slice contains other pods, for a selector that lacks the leader label. */

@@ -85,6 +85,7 @@ final class ServiceMonitor {
         if (forbidden == inspectors.size()) {
             return FORBIDDEN_INTERVAL;
         }
+        // While a warning is pending, inspect again as soon as the shortest grace period can have ended.
         return pendingWarnings.isEmpty() ? INTERVAL : ServiceProblem.APPLY_GRACE;
     }
 

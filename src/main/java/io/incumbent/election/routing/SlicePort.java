@@ -29,7 +29,6 @@ record SlicePort(String name, int number, String protocol) {
         return List.of(new SlicePort("http", number, TCP));
     }
 
-    /** Parses the entries of the setting with the given key. */
     static List<SlicePort> parseAll(String key, List<String> entries) {
         var ports = entries.stream().map(entry -> parse(key, entry.strip())).toList();
         long uniqueNames = ports.stream()

@@ -20,8 +20,7 @@ import java.util.Optional;
 /** Reports what is wrong with the election itself: there is no leader, or it may be about to lose its term. */
 record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
 
-    /** Returns what threatens the term of a leader, if anything does. */
-    Optional<Finding> withLeader(Leader current) {
+    Optional<Finding> threatTo(Leader current) {
         if (isRidingThrough(current)) {
             return Optional.of(ridingThrough(current));
         }
@@ -44,9 +43,9 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
 
     /** A standby is not notified when a ride-through ends, so a recent renewal overrides the standby's report. */
     boolean isRidingThrough(Leader current) {
-        boolean mayLackRenewal =
-                evidence.snapshot().isEmpty() || overdueRenewal(current).isPresent();
-        return Roles.isRidingThrough(evidence.local(), current.term()) && mayLackRenewal;
+        boolean renewedRecently =
+                evidence.snapshot().isPresent() && overdueRenewal(current).isEmpty();
+        return Roles.isRidingThrough(evidence.local(), current.term()) && !renewedRecently;
     }
 
     private static Finding ridingThrough(Leader current) {
@@ -82,6 +81,7 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
         if (!hasCandidate()) {
             sentences.add(standbys.describeOtherInstances());
         }
+        // A pause is left out here, because StatusEvaluator adds a sentence about it.
         var waitingFor = waitingFor().filter(wait -> !wait.code().equals(Blocker.PAUSED.code()));
         var lockHolder = evidence.claimBlocker().map(LockHolder::diagnosis);
         if (lockHolder.isPresent()) {
@@ -143,7 +143,7 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
         }
         return state.leader()
                 .map(holder -> "%s was last seen holding the lease for term %s. "
-                        .formatted(InstanceNames.of(holder.instance()), holder.term()))
+                        .formatted(InstanceStatus.shortName(holder.instance()), holder.term()))
                 .orElse("");
     }
 
@@ -177,7 +177,9 @@ record ElectionFindings(Evidence evidence, StandbyFindings standbys) {
     }
 
     private String reporterName() {
-        return evidence.local().map(state -> InstanceNames.of(state.instance())).orElse("This process");
+        return evidence.local()
+                .map(state -> InstanceStatus.shortName(state.instance()))
+                .orElse("This process");
     }
 
     private static String withPeriod(String text) {

@@ -29,6 +29,7 @@ record FailureHistory(WorkSnapshot snapshot) {
             if (isEarlyExit(failure)) {
                 continue;
             }
+            // A failure without a known ready time counts only if it came soon after the start.
             boolean counts = failure.readyFor().isPresent() || failure.quick();
             boolean isLatest = streak.isEmpty();
             boolean recovered =

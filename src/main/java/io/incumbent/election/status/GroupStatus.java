@@ -84,7 +84,12 @@ public record GroupStatus(
     }
 
     @RegisterForReflection
-    public record Leader(String instance, String name, String hostname, long term, Instant since) {}
+    public record Leader(String instance, String name, String hostname, long term, Instant since) {
+
+        static Leader of(String instance, String hostname, long term, Instant since) {
+            return new Leader(instance, InstanceStatus.shortName(instance), hostname, term, since);
+        }
+    }
 
     /**
      * Whether the leader could ride through a PostgreSQL outage that began now.

@@ -6,6 +6,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** An item of {@code GET /instances}. The fields are documented in META-INF/openapi.yaml. */
@@ -31,6 +32,13 @@ public record InstanceStatus(
         String roleLabel,
         @Nullable StoreError storeError,
         List<String> actions) {
+
+    private static final Pattern RANDOM_SUFFIX = Pattern.compile("-[0-9a-f]{8}$");
+
+    /** Returns an instance ID without the random suffix that distinguishes one process from the next. */
+    static String shortName(String instance) {
+        return RANDOM_SUFFIX.matcher(instance).replaceFirst("");
+    }
 
     /** The role of an instance in its group. */
     @RegisterForReflection

@@ -8,13 +8,18 @@ import io.incumbent.election.history.JobRecord;
 import io.incumbent.election.history.JobRun;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.GroupStatus.Leader;
+import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
+import io.incumbent.platform.database.locks.LockHolder;
+import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 
-/** Determines whether a group is running an {@code incumbent run --once} job, or is idle between two of its runs. */
+/** Reports whether the {@code incumbent run --once} job of a group is running, between runs, failed or overdue. */
 record JobActivity(Evidence evidence, Optional<Leader> leader) {
 
     /** Returns whether the leader holds its term for a run of the job. */
@@ -34,11 +39,6 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
         // The history is newer than the snapshot, so the gap after the snapshot's term may already have ended.
         boolean hasIdleGap = evidence.history().stream().anyMatch(gap -> gap.idle() && gap.term() == row.term());
         return hasIdleGap && !needsLeader(row, evidence.snapshot().orElseThrow(), evidence.local());
-    }
-
-    List<Finding> findings() {
-        return status().map(job -> new JobFindings(job, evidence, isIdle()).findings())
-                .orElse(List.of());
     }
 
     /** Old runs alone do not make a job, because the group may now be used for something else. */
@@ -84,7 +84,7 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
                 .withState(State.IDLE);
     }
 
-    static String lastRunSentence(String owner, JobRun run) {
+    private static String lastRunSentence(String owner, JobRun run) {
         return "%s last run, on %s, %s.".formatted(owner, run.hostname(), describeResult(run));
     }
 
@@ -99,5 +99,87 @@ record JobActivity(Evidence evidence, Optional<Leader> leader) {
             case JobRun.UNKNOWN -> "has an unknown outcome, because its term ended before a result was recorded";
             default -> "ended (" + run.outcome().replace('_', ' ') + ")";
         };
+    }
+
+    /** Reports a job that has failed, is overdue or cannot start. */
+    List<Finding> findings() {
+        var job = status().orElse(null);
+        if (job == null) {
+            return List.of();
+        }
+        var findings = new ArrayList<Finding>();
+        // A group without a leader already names its blocker. An idle group's blocker would stop the next run.
+        if (isIdle() && evidence.claimBlocker().isPresent()) {
+            var blocker = LockHolder.diagnosis(evidence.claimBlocker().get());
+            findings.add(Finding.of(blocker.problem()).withAction(blocker.fix()));
+        }
+        if (job.failed()) {
+            findings.add(finding(job, Problem.JOB_FAILED, "last run failed", failureSentence())
+                    .withRunbook("IncumbentJobFailed"));
+        }
+        if (job.overdue()) {
+            findings.add(finding(job, Problem.JOB_OVERDUE, "job overdue", overdueSentence(job))
+                    .withRunbook("IncumbentJobOverdue"));
+        }
+        return findings;
+    }
+
+    private Finding finding(JobStatus job, Problem problem, String label, String reason) {
+        return Finding.degraded(problem, label, reason)
+                .withState(isIdle() ? State.IDLE : State.DEGRADED)
+                .withAction(action(job));
+    }
+
+    /** Describes the failure. An idle group's last run is left out, because {@link #idle} describes it. */
+    private String failureSentence() {
+        var sentences = new StringJoiner(" ");
+        if (missedLastRun()) {
+            sentences.add(evidence.job()
+                    .flatMap(JobRecord::missedCause)
+                    .or(() -> evidence.claimBlocker().map(_ -> "the election was blocked"))
+                    .map(cause -> "The job could not start, because " + cause + ".")
+                    .orElse("The job could not start before its deadline, for example because Redis was unreachable."));
+        }
+        if (!isIdle()) {
+            failedRun().ifPresent(run -> sentences.add(lastRunSentence("The job's", run)));
+        }
+        return sentences.toString();
+    }
+
+    private static String overdueSentence(JobStatus job) {
+        var interval = job.expectEveryMillis();
+        if (interval != null) {
+            return "The job should succeed every %s, and is overdue."
+                    .formatted(DurationText.of(Duration.ofMillis(interval)));
+        }
+        return job.expectCron() != null
+                ? "The job should succeed on the schedule '%s', and is overdue.".formatted(job.expectCron())
+                : "The job is still running without --timeout, and at least three later runs have been skipped.";
+    }
+
+    private String action(JobStatus job) {
+        if (missedLastRun()) {
+            return "Check the output of 'incumbent run' for the cause, and then run the job again.";
+        }
+        var ifOverdue = isIdle()
+                ? "Check that the scheduler still starts the job, and check the output of 'incumbent run'."
+                : "Check why the leader has not finished. No other run can start until it does.";
+        var action = failedRun()
+                .map(run -> "Check the job's output on %s.".formatted(run.hostname()))
+                .orElse(ifOverdue);
+        boolean isOverdueWithoutSchedule = job.overdue() && job.expectEveryMillis() == null && job.expectCron() == null;
+        return isOverdueWithoutSchedule
+                ? action + " If the job may run this long, set --timeout to its longest normal run."
+                : action;
+    }
+
+    private boolean missedLastRun() {
+        return evidence.job()
+                .filter(stored -> stored.missedLastRun(evidence.runs()))
+                .isPresent();
+    }
+
+    private Optional<JobRun> failedRun() {
+        return JobRun.lastWithResult(evidence.runs()).filter(run -> !run.succeeded());
     }
 }

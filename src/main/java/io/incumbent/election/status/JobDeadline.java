@@ -55,7 +55,7 @@ record JobDeadline(JobRecord job, List<JobRun> runs) {
                 Duration.between(scheduled, following).toSeconds() / GRACE_DIVISOR,
                 MIN_CRON_GRACE.toSeconds(),
                 MAX_CRON_GRACE.toSeconds());
-        return allowForPunctualRun(scheduled.plusSeconds(grace), following);
+        return allowForPunctualRun(scheduled.plusSeconds(grace), /* limitWithoutTimeout= */ following);
     }
 
     /** Postpones the deadline while a run that started before it is within its timeout. */

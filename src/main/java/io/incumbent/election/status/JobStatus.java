@@ -18,11 +18,7 @@ public record JobStatus(
         boolean failed,
         boolean overdue) {
 
-    /**
-     * Evaluates a job at a time on the database clock.
-     *
-     * @param runs the most recent runs, newest first
-     */
+    /** Evaluates a job and its most recent runs, newest first, at a time on the database clock. */
     static JobStatus of(JobRecord job, List<JobRun> runs, Instant now) {
         var deadline = new JobDeadline(job, runs);
         var overdueAt = deadline.overdueAt();

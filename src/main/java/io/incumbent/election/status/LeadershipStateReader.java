@@ -19,39 +19,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Describes this instance's view of the election, from memory. This class is thread-safe. */
-public final class LeadershipStateReader {
-
-    private final InstanceIdentity identity;
-    private final Timing timing;
-    private final Ticker ticker;
-    private final CurrentRole currentRole;
-    private final StoreCalls calls;
-    private final Eligibility eligibility;
-    private final Optional<ApplicationHealth> application;
-    private final WaitDiagnosis diagnosis;
-    private final Optional<ConsentDriver> consent;
-    private final StateObserver observer = new StateObserver();
-
-    public LeadershipStateReader(
-            InstanceIdentity identity,
-            Timing timing,
-            Ticker ticker,
-            CurrentRole currentRole,
-            StoreCalls calls,
-            Eligibility eligibility,
-            Optional<ApplicationHealth> application,
-            WaitDiagnosis diagnosis,
-            Optional<ConsentDriver> consent) {
-        this.identity = identity;
-        this.timing = timing;
-        this.ticker = ticker;
-        this.currentRole = currentRole;
-        this.calls = calls;
-        this.eligibility = eligibility;
-        this.application = application;
-        this.diagnosis = diagnosis;
-        this.consent = consent;
-    }
+public record LeadershipStateReader(
+        InstanceIdentity identity,
+        Timing timing,
+        Ticker ticker,
+        CurrentRole currentRole,
+        StoreCalls calls,
+        Eligibility eligibility,
+        Optional<ApplicationHealth> application,
+        WaitDiagnosis diagnosis,
+        Optional<ConsentDriver> consent,
+        StateObserver observer) {
 
     public LeadershipState read() {
         var role = currentRole.get();

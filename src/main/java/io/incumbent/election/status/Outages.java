@@ -7,6 +7,7 @@ import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Entry;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.InstanceStatus.Role;
+import io.incumbent.election.status.StatusReader.HistoryEntry;
 import io.incumbent.platform.logging.DurationText;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,12 +101,11 @@ final class Outages {
         return new Outage(from, null, millisBetween(from, snapshot.now()), /* ongoing= */ true, planned, description);
     }
 
+    /** A leader that releases a term after it has expired had already stopped acting, so that is not graceful. */
     private static Optional<Instant> gracefulRelease(TermRow term) {
-        if (term.releaseReason().filter(GRACEFUL::contains).isEmpty()) {
-            return Optional.empty();
-        }
-        // A leader that releases a term after it has expired had already stopped acting.
-        return term.releasedAt().filter(at -> !at.isAfter(Roles.expiry(term)));
+        boolean hasGracefulReason =
+                term.releaseReason().filter(GRACEFUL::contains).isPresent();
+        return term.releasedAt().filter(at -> hasGracefulReason && !at.isAfter(Roles.expiry(term)));
     }
 
     private static boolean isPlanned(Optional<String> releaseReason) {
@@ -118,6 +118,7 @@ final class Outages {
 
     private static String describe(
             String instance, String lossReason, Optional<Blocker> blocker, boolean holderIsRunning, boolean ongoing) {
+        // An expired term suggests a crash, unless the holder still runs or something else kept it from renewing.
         boolean mayBeRunning =
                 holderIsRunning || blocker.filter(Blocker::preventsRenewal).isPresent();
         var loss =
@@ -136,7 +137,7 @@ final class Outages {
                     case "split_brain" -> "lost leadership because the stores disagreed";
                     default -> "lost leadership (" + lossReason.replace('_', ' ') + ")";
                 };
-        return InstanceNames.of(instance) + " " + loss
+        return InstanceStatus.shortName(instance) + " " + loss
                 + blocker.map(condition -> ", and " + condition.describe(ongoing))
                         .orElse("");
     }

@@ -9,6 +9,7 @@ import io.incumbent.election.history.GroupSnapshot.TermRow;
 import io.incumbent.election.status.GroupStatus.Leader;
 import io.incumbent.election.status.InstanceStatus.Role;
 import io.incumbent.election.store.StoreError;
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,21 +40,22 @@ public final class Roles {
         if (self.isPresent() && self.get().term() >= latestTerm) {
             return self;
         }
+        // This instance is not the leader, so a term that PostgreSQL still lists for it does not count.
         var ownId = local.map(LeadershipState::instance);
         return snapshot.term()
                 .filter(term -> term.releasedAt().isEmpty() && !ownId.equals(Optional.of(term.instance())))
                 .filter(term -> mayBeValid(term, snapshot) || isRidingThrough(local, term.term()))
-                .map(term -> leader(term.instance(), term.hostname(), term.term(), term.electedAt()));
+                .map(term -> Leader.of(term.instance(), term.hostname(), term.term(), term.electedAt()));
     }
 
     /** Returns the given instance if it is the verified leader. */
     static Optional<Leader> selfAsLeader(LeadershipState state) {
-        return state.term().isPresent() ? state.leader().map(Roles::leader) : Optional.empty();
+        return state.term().isPresent() ? state.leader().map(Roles::toLeader) : Optional.empty();
     }
 
     /** Returns the leader that the given instance knows to be riding through a PostgreSQL outage. */
     static Optional<Leader> ridingLeader(LeadershipState state) {
-        return state.ridingThrough() ? state.leader().map(Roles::leader) : Optional.empty();
+        return state.ridingThrough() ? state.leader().map(Roles::toLeader) : Optional.empty();
     }
 
     /** Returns whether the local instance knows that the leader of the given term is riding through. */
@@ -61,12 +63,8 @@ public final class Roles {
         return local.flatMap(Roles::ridingLeader).map(Leader::term).equals(Optional.of(term));
     }
 
-    private static Leader leader(LeaderRecord record) {
-        return leader(record.instance(), record.hostname(), record.term().number(), record.since());
-    }
-
-    private static Leader leader(String instance, String hostname, long term, Instant since) {
-        return new Leader(instance, InstanceNames.of(instance), hostname, term, since);
+    private static Leader toLeader(LeaderRecord record) {
+        return Leader.of(record.instance(), record.hostname(), record.term().number(), record.since());
     }
 
     private static boolean mayBeValid(TermRow term, GroupSnapshot snapshot) {
@@ -97,11 +95,7 @@ public final class Roles {
                 .count();
     }
 
-    /**
-     * Describes every instance.
-     *
-     * @param staleAfter overrides each instance's own threshold for the {@code stale} field. It does not affect roles.
-     */
+    /** @param staleAfter overrides each instance's own threshold for the {@code stale} field, but not for its role */
     List<InstanceStatus> instances(Optional<Duration> staleAfter) {
         return snapshot.instances().stream()
                 .map(row -> describe(row, staleAfter.orElse(row.staleAfter())))
@@ -179,9 +173,9 @@ public final class Roles {
 
     /** A heartbeat that is far in the future, because the database clock was set back, also counts as overdue. */
     private boolean heartbeatIsOverdue(InstanceRow row) {
-        var limit = row.ttl()
-                .filter(ttl -> row.frequentHeartbeats() && ttl.compareTo(row.staleAfter()) < 0)
-                .orElse(row.staleAfter());
+        var limit = row.frequentHeartbeats() && row.ttl().isPresent()
+                ? Durations.min(row.ttl().get(), row.staleAfter())
+                : row.staleAfter();
         return heartbeatAge(row).abs().compareTo(limit) > 0;
     }
 

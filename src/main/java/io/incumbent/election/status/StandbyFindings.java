@@ -50,8 +50,8 @@ record StandbyFindings(List<InstanceStatus> instances) {
                 var sentence = instance.role() == Role.NO_HEARTBEAT
                         ? "%s could not use %s (%s) at its last heartbeat."
                         : "%s cannot use %s (%s).";
-                sentences.add(
-                        sentence.formatted(InstanceNames.of(instance.instance()), error.storeName(), error.code()));
+                sentences.add(sentence.formatted(
+                        InstanceStatus.shortName(instance.instance()), error.storeName(), error.code()));
             }
         }
         if (sentences.isEmpty()) {
@@ -72,7 +72,7 @@ record StandbyFindings(List<InstanceStatus> instances) {
                 .sorted(comparing(InstanceStatus::instance)) // Otherwise, the text would change with every heartbeat.
                 .map(instance -> "%s (%s)"
                         .formatted(
-                                InstanceNames.of(instance.instance()),
+                                InstanceStatus.shortName(instance.instance()),
                                 instance.role().label().toLowerCase(Locale.ROOT)))
                 .collect(joining(", "));
         return others.isEmpty() ? "No other instance is running." : "No instance can take over: " + others + ".";

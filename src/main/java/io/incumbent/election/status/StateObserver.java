@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Assigns a revision number to each change in this instance's view of the election, and tracks how long the instance
  * has been waiting for its current blocking condition. This class is thread-safe.
  */
-final class StateObserver {
+public final class StateObserver {
 
     private @Nullable Snapshot lastSnapshot;
     private long revision;
@@ -28,11 +28,7 @@ final class StateObserver {
             boolean eligible,
             Optional<Pause> pause) {}
 
-    /**
-     * The result of an observation.
-     *
-     * @param number increases with each observed change
-     */
+    /** @param number increases with each observed change */
     record Revision(long number, Optional<WaitingFor> waitingFor) {}
 
     synchronized Revision observe(Snapshot snapshot, Optional<Wait> wait) {

@@ -115,7 +115,7 @@ public final class StatusEvaluator {
     /** Lists the findings, the most urgent one first. */
     private List<Finding> findingsWithLeader(Leader current) {
         var findings = new ArrayList<Finding>();
-        var threat = election.withLeader(current);
+        var threat = election.threatTo(current);
         threat.ifPresent(findings::add);
         findings.addAll(work.findings(leaderWithKnownWork()));
         // The status says nothing about a failover while something more urgent is wrong, or while it is paused.

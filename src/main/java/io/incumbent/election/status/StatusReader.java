@@ -1,5 +1,7 @@
 package io.incumbent.election.status;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.incumbent.election.LeadershipState;
 import io.incumbent.election.history.AllGroupsQuery;
 import io.incumbent.election.history.GroupSnapshot;
@@ -11,32 +13,35 @@ import io.incumbent.election.history.WorkSnapshot;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.query.DatabaseUnavailableException;
 import io.incumbent.platform.database.query.QueryRunner;
+import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the evidence. Unless noted otherwise, a method throws {@link DatabaseUnavailableException}
  * or {@link PoolExhaustedException} if PostgreSQL cannot be queried.
+ *
+ * @param localState supplies the state of this instance, or empty if this process is not part of the election
  */
-public final class StatusReader {
+public record StatusReader(LeadershipQueries queries, Supplier<Optional<LeadershipState>> localState) {
 
     /** The number of history entries that are searched for the most recent outage. */
     private static final int RECENT_ENTRIES = 10;
 
     private static final int RECENT_RUNS = 5;
 
-    private final LeadershipQueries queries;
-    private final Supplier<Optional<LeadershipState>> localState;
+    /** An item of {@code GET /leadership/history}: the stored entry and, for a gap that is not idle, the outage. */
+    @RegisterForReflection
+    public record HistoryEntry(
+            @JsonUnwrapped Entry entry,
 
-    /** @param localState supplies the state of this instance, or empty if this process is not part of the election */
-    public StatusReader(LeadershipQueries queries, Supplier<Optional<LeadershipState>> localState) {
-        this.queries = queries;
-        this.localState = localState;
-    }
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Outage outage) {}
 
     /** Returns the evidence for the status of the group. See {@link Evidence} for the parameters. */
     public Evidence evidence(String group, Optional<String> leaderlessImpact) {
@@ -85,12 +90,7 @@ public final class StatusReader {
                 Optional.empty());
     }
 
-    /**
-     * Returns all registered instances.
-     *
-     * @param staleAfter how long an instance can go without a heartbeat before it is stale, or empty to use the
-     *     threshold that each instance registered
-     */
+    /** @param staleAfter the heartbeat age at which an instance is stale, or empty for its own threshold */
     public List<InstanceStatus> instances(Optional<Duration> staleAfter) {
         var snapshot = queries.snapshot();
         return new Roles(snapshot, localState.get()).instances(staleAfter);

@@ -37,7 +37,7 @@ record Verdict(String subject, List<Finding> findings) {
         return all(Finding::action).findFirst();
     }
 
-    /** If the finding that determines the state has no runbook, that of a less urgent one would be misleading. */
+    /** Returns the first runbook, but never that of a finding less urgent than the one that determines the state. */
     Optional<String> runbook() {
         return findings.stream()
                 .filter(finding ->

@@ -19,6 +19,7 @@ import io.incumbent.platform.logging.Diagnosis;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.logging.OutageLog;
 import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,7 +42,7 @@ public final class WaitDiagnosis implements TransitionListener {
     private volatile Optional<Rejection> lastRejection = Optional.empty();
 
     /** Whether the most recent read found that a claim may have to wait after a promotion. */
-    private volatile boolean inherited;
+    private volatile boolean termInherited;
 
     /** Whether a leader has been observed since this instance last tried to verify a term. */
     private volatile boolean leaderSeenSinceVerification;
@@ -77,7 +78,7 @@ public final class WaitDiagnosis implements TransitionListener {
         var role = step.role();
         lastRejection = rejectionAfter(event, role, now);
         if (event instanceof Event.TermRead(var _, var response)) {
-            inherited = response == ReadResponse.INHERITED;
+            termInherited = response == ReadResponse.INHERITED;
         }
         if (before instanceof Role.Verifying) {
             leaderSeenSinceVerification = false;
@@ -92,10 +93,10 @@ public final class WaitDiagnosis implements TransitionListener {
         boolean awaitsPromotion = role instanceof Role.Claiming claiming && claiming.awaitsPromotion();
         return switch (event) {
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected) ->
-                Optional.of(toRejection(rejected, now));
+                Optional.of(leaseRejection(rejected, now));
             case Event.TermResponded(var _, var _, TermResponse.Rejected rejected)
             when rejected.holder().isPresent() ->
-                Optional.of(toRejection(rejected, rejected.holder().get(), now));
+                Optional.of(termRejection(rejected, rejected.holder().get(), now));
             case Event.TermResponded(var _, var _, TermResponse.Inherited response) ->
                 Optional.of(new Rejection(Code.PROMOTION, PROMOTION, Deadline.after(response.remaining(), now)))
                         .filter(rejection -> !rejection.expiresAt().hasPassed(now));
@@ -108,7 +109,7 @@ public final class WaitDiagnosis implements TransitionListener {
         };
     }
 
-    private static Rejection toRejection(LeaseResponse.Rejected rejected, long now) {
+    private static Rejection leaseRejection(LeaseResponse.Rejected rejected, long now) {
         var holder = LogText.sanitizeValue(rejected.holder().bid().toString());
         var expiresAt = Deadline.after(rejected.remaining(), now);
         return switch (rejected.holder().origin()) {
@@ -126,7 +127,7 @@ public final class WaitDiagnosis implements TransitionListener {
         };
     }
 
-    private static Rejection toRejection(TermResponse.Rejected rejected, LeaderRecord holder, long now) {
+    private static Rejection termRejection(TermResponse.Rejected rejected, LeaderRecord holder, long now) {
         var expiresAt = Deadline.after(rejected.remaining(), now);
         var bid = LogText.sanitizeValue(holder.bid().toString());
         var description = "term " + holder.term() + " held by " + bid;
@@ -184,7 +185,7 @@ public final class WaitDiagnosis implements TransitionListener {
     }
 
     private Optional<Wait> waitWhilePaused() {
-        // Only the former leader gets this rejection in maintenance mode, and it is elected after the wait.
+        // In maintenance mode, only the former leader can be waiting after a promotion. The pause does not block it.
         if (hasCode(lastRejection, Code.PROMOTION)) {
             return Optional.empty();
         }
@@ -240,15 +241,14 @@ public final class WaitDiagnosis implements TransitionListener {
 
     private Optional<Wait> waitAfterRejectedBid(long now) {
         var latest = lastRejection;
-        if (inherited && hasCode(latest, Code.LEASE)) {
+        if (termInherited && hasCode(latest, Code.LEASE)) {
             return indefiniteWait(Code.PROMOTION, PROMOTION); // The candidate that holds the lease is waiting.
         }
-        return latest.map(rejection -> new Wait(
-                rejection.code(),
-                rejection.detail(),
-                rejection.expiresAt().hasPassed(now)
-                        ? Optional.empty()
-                        : Optional.of(rejection.expiresAt().remaining(now))));
+        return latest.map(rejection -> {
+            var remaining = rejection.expiresAt().remaining(now);
+            return new Wait(
+                    rejection.code(), rejection.detail(), Optional.of(remaining).filter(Duration::isPositive));
+        });
     }
 
     private static boolean hasCode(Optional<Rejection> rejection, Code code) {

@@ -150,7 +150,7 @@ public final class WorkHealth {
 
     private String describeLatest() {
         var latest = inARow.getFirst();
-        return "on %s (%s).".formatted(InstanceNames.of(latest.instance()), describeCause(latest));
+        return "on %s (%s).".formatted(InstanceStatus.shortName(latest.instance()), describeCause(latest));
     }
 
     private static Finding overdue(Leader leader) {
@@ -169,9 +169,9 @@ public final class WorkHealth {
             reason += " No standby has taken over.";
         } else if (!exitLoop.isEmpty()) {
             action += " Set --exit-zero=failure to fail over, or --exit-zero=expected if the exits are normal.";
-        } else if (isInState(leader, WorkState.RUNNING)) {
+        } else if (isInState(leader, WorkState.RUNNING)) { // The only remaining cause is a failure in inARow.
             var latest = inARow.getFirst();
-            boolean moved = !InstanceNames.of(latest.instance()).equals(leader.name());
+            boolean moved = !InstanceStatus.shortName(latest.instance()).equals(leader.name());
             var time = hasReachedLimit()
                     ? WorkFailure.recoveryTime(latest.readyFor().orElse(Duration.ZERO))
                     : WorkFailure.STABLE_RUN_TIME;

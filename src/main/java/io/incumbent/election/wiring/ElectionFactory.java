@@ -44,6 +44,7 @@ import io.incumbent.election.redis.OtherDatabaseGuard;
 import io.incumbent.election.restart.RuntimeDirectory;
 import io.incumbent.election.session.Sessions;
 import io.incumbent.election.status.LeadershipStateReader;
+import io.incumbent.election.status.StateObserver;
 import io.incumbent.election.status.WaitDiagnosis;
 import io.incumbent.election.store.ClaimPreparation;
 import io.incumbent.election.store.ElectionStores;
@@ -204,7 +205,16 @@ public final class ElectionFactory {
                 subscription,
                 notifier,
                 new LeadershipStateReader(
-                        identity, timing, ticker, currentRole, calls, eligibility, application, diagnosis, consent),
+                        identity,
+                        timing,
+                        ticker,
+                        currentRole,
+                        calls,
+                        eligibility,
+                        application,
+                        diagnosis,
+                        consent,
+                        new StateObserver()),
                 handover,
                 handoverWindow,
                 poller,
