@@ -1,7 +1,7 @@
 package io.incumbent.election.consent;
 
 import io.incumbent.election.protocol.ConsentRequest;
-import io.incumbent.election.protocol.TakeoverResult;
+import io.incumbent.election.protocol.Event.TakeoverResult;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;

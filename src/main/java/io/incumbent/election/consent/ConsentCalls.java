@@ -3,7 +3,7 @@ package io.incumbent.election.consent;
 import io.incumbent.election.protocol.ConsentMailbox;
 import io.incumbent.election.protocol.ConsentReply;
 import io.incumbent.election.protocol.Event;
-import io.incumbent.election.protocol.TakeoverResult;
+import io.incumbent.election.protocol.Event.TakeoverResult;
 import io.incumbent.election.store.ClaimPreparation;
 import io.incumbent.election.store.ConsentStore;
 import io.incumbent.election.store.ElectionStores;

@@ -1,7 +1,7 @@
 package io.incumbent.election.history;
 
 import io.incumbent.election.loop.BlockingTask;
-import io.incumbent.election.store.GapCause;
+import io.incumbent.election.store.TermStore.GapCause;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;

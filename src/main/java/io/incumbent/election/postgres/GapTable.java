@@ -1,6 +1,6 @@
 package io.incumbent.election.postgres;
 
-import io.incumbent.election.store.GapCause;
+import io.incumbent.election.store.TermStore.GapCause;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;

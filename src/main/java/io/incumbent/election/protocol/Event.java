@@ -128,4 +128,12 @@ public sealed interface Event {
 
     /** A promise not to bid has ended while the lease is free. */
     record PromiseEnded() implements ConsentEvent {}
+
+    /** The result of a standby's test of everything that a takeover needs from PostgreSQL. */
+    enum TakeoverResult {
+        POSSIBLE,
+        /** The standby can commit durably and log in, but a claim would have to wait for the group's row. */
+        ROW_LOCKED,
+        FAILED
+    }
 }

@@ -1,6 +1,9 @@
 package io.incumbent.election.store;
 
 import io.incumbent.election.RecentFailures;
+import io.incumbent.election.protocol.Member;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,4 +18,43 @@ public record Poll(
         Peers peers,
         RecentFailures failures,
         long lastSavedFailure,
-        Optional<Membership> membership) {}
+        Optional<Membership> membership) {
+
+    /**
+     * What one instance knows about the others from PostgreSQL. All of it is a hint, on which safety does not depend.
+     *
+     * @param standbys the rank of every other live, eligible instance that does not hold the latest term
+     * @param holderMayResume whether another instance holds the latest term, has not released it, and is eligible
+     * @param awaitingSuccessor whether this instance has handed over its latest term, and no other instance has taken over
+     * @param reservedForSelf whether the latest term has just been released to this instance
+     * @param handoverMessage the latest message of the nominee that was asked for, or otherwise of the leader
+     */
+    public record Peers(
+            Map<String, Rank> standbys,
+            boolean holderMayResume,
+            boolean awaitingSuccessor,
+            boolean reservedForSelf,
+            Optional<String> handoverMessage) {
+
+        public static final Peers NONE = new Peers(Map.of(), false, false, false, Optional.empty());
+    }
+
+    /**
+     * What a leader that rides through PostgreSQL outages reads with each poll.
+     *
+     * @param members the other instances
+     * @param prospects how each of them would respond to a request for consent. Only the status uses this.
+     * @param redisReplicas the most online Redis replicas that any instance has recorded
+     */
+    public record Membership(List<Member> members, Map<String, Prospect> prospects, int redisReplicas) {
+
+        /** What an instance's row says about its consent. The poll statement returns these names. */
+        public enum Prospect {
+            CONSENTS,
+            CANNOT_CONSENT,
+            SILENT,
+            /** The instance runs a release that does not report whether it can consent. */
+            UNREPORTED
+        }
+    }
+}

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.incumbent.election.history.GapReport.Reason;
-import io.incumbent.election.store.GapCause;
+import io.incumbent.election.store.TermStore.GapCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

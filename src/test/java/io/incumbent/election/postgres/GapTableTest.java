@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
-import io.incumbent.election.store.GapCause;
+import io.incumbent.election.store.TermStore.GapCause;
 import io.incumbent.stores.NeedsServers;
 import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;

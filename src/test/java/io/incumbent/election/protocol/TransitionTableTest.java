@@ -24,6 +24,7 @@ import io.incumbent.election.protocol.Event.LeaseReleased;
 import io.incumbent.election.protocol.Event.ReleaseNotified;
 import io.incumbent.election.protocol.Event.StepDownRequested;
 import io.incumbent.election.protocol.Event.StopRequested;
+import io.incumbent.election.protocol.Event.TakeoverResult;
 import io.incumbent.election.protocol.Event.TermReleased;
 import io.incumbent.election.protocol.Event.Tick;
 import io.incumbent.election.protocol.Role.Bidding;
