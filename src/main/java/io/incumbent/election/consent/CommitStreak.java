@@ -4,6 +4,7 @@ import io.incumbent.election.protocol.ConsentRequest;
 import io.incumbent.election.protocol.Event.TakeoverResult;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -46,8 +47,7 @@ record CommitStreak(Optional<Long> since, Duration length, boolean rowWasLocked,
      * times are subject to a minimum interval.
      */
     CommitStreak withNextTest(ConsentRequest request, Timing timing, long now) {
-        var next =
-                Deadline.after(request.renewInterval().dividedBy(2), now).later(Deadline.after(MIN_TEST_INTERVAL, now));
+        var next = Deadline.after(Durations.max(request.renewInterval().dividedBy(2), MIN_TEST_INTERVAL), now);
         if (since.isPresent() && !justifiesVetoOf(request, timing)) {
             next = next.earlier(Deadline.after(timing.vetoDelay(request), since.get()));
         }

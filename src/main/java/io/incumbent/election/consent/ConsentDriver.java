@@ -102,6 +102,7 @@ public final class ConsentDriver implements TransitionListener {
 
     private void bidIfPromiseEnded(Role role, Event event) {
         if (event instanceof Event.LeaseResponded responded) {
+            // A probe gets this response whenever the lease is free, even if it is not reserved.
             leaseIsFree = responded.response() instanceof LeaseResponse.Reserved;
         }
         if (bidWithheld && leaseIsFree && mayBid() && role instanceof Role.Standby) {

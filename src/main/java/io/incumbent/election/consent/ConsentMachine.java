@@ -15,6 +15,7 @@ import io.incumbent.platform.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides how an instance replies to a leader that cannot renew its term, and how long it must then refrain from
@@ -42,7 +43,7 @@ record ConsentMachine(Timing timing) {
 
     Result next(ConsentState before, Event event, Context context) {
         long now = context.now();
-        var state = reply(observe(before, event, context), context);
+        var state = decideReply(observe(before, event, context), context);
         state = state.withPromise(state.promisedUntil().filter(until -> !until.hasPassed(now)));
         var calls = new ArrayList<Call>();
         // If the lease is suddenly free, a release may have ended the promise, and the election is waiting for that.
@@ -50,17 +51,20 @@ record ConsentMachine(Timing timing) {
                 && !before.reads().leaseExpiry().hasPassed(now)
                 && state.reads().leaseExpiry().hasPassed(now);
         boolean hasNewReply = !state.reply().equals(before.reply());
-        if (hasNewReply || mayBeReleased || isDue(nextRead(state, context), now)) {
+        if (hasNewReply || mayBeReleased || Deadline.isDue(nextRead(state, context), now)) {
             // The reply is repeated, because Redis may have lost it.
             calls.add(new ReadMailbox(state.open(now).isPresent() ? state.reply() : Optional.empty()));
             state = state.withReads(state.reads().afterRead(hasNewReply, now));
         }
-        if (isDue(nextTest(state, context), now)) {
+        if (Deadline.isDue(nextTest(state, context), now)) {
             calls.add(new TestTakeover());
+            // The result of the test schedules the next one. This deadline applies only if no result arrives.
             var timeout = timing.renewInterval().plus(timing.callTimeout());
             state = state.withCommits(state.commits().withNextTestAt(Deadline.after(timeout, now)));
         }
-        var wakeAt = earliest(state.promisedUntil(), earliest(nextRead(state, context), nextTest(state, context)));
+        var wakeAt = Stream.of(state.promisedUntil(), nextRead(state, context), nextTest(state, context))
+                .flatMap(Optional::stream)
+                .reduce(Deadline::earlier);
         return new Result(state, List.copyOf(calls), wakeAt);
     }
 
@@ -115,7 +119,7 @@ record ConsentMachine(Timing timing) {
     }
 
     /** A veto does not end an earlier promise, and is withdrawn if this instance can no longer take over. */
-    private ConsentState reply(ConsentState state, Context context) {
+    private ConsentState decideReply(ConsentState state, Context context) {
         var received = state.open(context.now());
         if (received.isEmpty()) {
             return state;
@@ -156,15 +160,5 @@ record ConsentMachine(Timing timing) {
                 && context.canTakeOver()
                 && !state.reads().databaseFailing();
         return shouldTest ? Optional.of(state.commits().nextTestAt()) : Optional.empty();
-    }
-
-    private static boolean isDue(Optional<Deadline> deadline, long now) {
-        return deadline.filter(at -> at.hasPassed(now)).isPresent();
-    }
-
-    private static Optional<Deadline> earliest(Optional<Deadline> first, Optional<Deadline> second) {
-        return first.isEmpty()
-                ? second
-                : Optional.of(second.map(first.get()::earlier).orElse(first.get()));
     }
 }

@@ -25,7 +25,7 @@ record ConsentState(
     /**
      * A request from the leader.
      *
-     * @param firstReadAt when this instance first read this stamp
+     * @param firstReadAt when this instance first read the request with this bid and number
      * @param open whether Redis still had a request at the latest read
      */
     record Received(ConsentRequest request, long firstReadAt, boolean open) {

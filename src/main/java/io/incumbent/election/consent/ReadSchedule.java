@@ -42,7 +42,7 @@ record ReadSchedule(
     ReadSchedule after(Event event, long now) {
         return switch (event) {
             case Event.ConsentRequested() ->
-                new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, true, lastReadAt);
+                new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, /* notified= */ true, lastReadAt);
             case Event.TermRead(var _, var response) ->
                 new ReadSchedule(leaseExpiry, retryingBids, response == ReadResponse.FAILED, notified, lastReadAt);
             case Event.LeaseResponded responded -> afterBid(responded.response(), now);
@@ -53,20 +53,19 @@ record ReadSchedule(
     /** A new reply is sent without a delay, so it takes the place of the next read. This limits the request rate. */
     ReadSchedule afterRead(boolean hasNewReply, long now) {
         long countedAt = hasNewReply ? now + Timing.CONSENT_POLL_INTERVAL.toNanos() : now;
-        return new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, false, countedAt);
+        return new ReadSchedule(leaseExpiry, retryingBids, databaseFailing, /* notified= */ false, countedAt);
     }
 
     private ReadSchedule afterBid(LeaseResponse response, long now) {
-        return switch (response) {
-            case LeaseResponse.Rejected rejected
-            when rejected.holder().record().isPresent() -> withLease(Deadline.after(rejected.remaining(), now), false);
-            case LeaseResponse.Rejected _, LeaseResponse.Reserved _ -> withLease(new Deadline(now), false);
-            case LeaseResponse.Granted _ -> withLease(new Deadline(now), true);
-            case LeaseResponse.Failed _ -> withLease(leaseExpiry, true);
-        };
-    }
-
-    private ReadSchedule withLease(Deadline expiry, boolean retrying) {
+        var expiry =
+                switch (response) {
+                    case LeaseResponse.Rejected rejected
+                    when rejected.holder().record().isPresent() -> Deadline.after(rejected.remaining(), now);
+                    case LeaseResponse.Rejected _, LeaseResponse.Reserved _, LeaseResponse.Granted _ ->
+                        new Deadline(now);
+                    case LeaseResponse.Failed _ -> leaseExpiry;
+                };
+        boolean retrying = response instanceof LeaseResponse.Granted || response instanceof LeaseResponse.Failed;
         return new ReadSchedule(expiry, retrying, databaseFailing, notified, lastReadAt);
     }
 }

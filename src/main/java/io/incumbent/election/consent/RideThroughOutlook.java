@@ -73,7 +73,7 @@ public final class RideThroughOutlook implements PollListener {
                 .filter(leader -> highestTerm.isGreaterThan(leader.term()))
                 .isPresent();
         boolean canConsent = reachesRedis() && !knowsHigherTerm && !usesOtherLease;
-        boolean assessed = !obstacle.equals(initialObstacle());
+        boolean assessed = !obstacle.equals(initialObstacle()); // Only a leader's assessment replaces the initial one.
         var report = new RideThroughReport(canConsent, obstacle, warning, assessed, replicas.mostSeen());
         // An instance with another lease needs no extra write, because its repeated claims include the report.
         boolean urgent = event instanceof Event.MembersPolled

@@ -69,11 +69,7 @@ public final class Advertisement {
         return rideThrough;
     }
 
-    /**
-     * Replaces the report.
-     *
-     * @param urgent whether a change is worth a write of its own. Otherwise, the next heartbeat or claim includes it.
-     */
+    /** @param urgent whether a change needs a write of its own. Otherwise, the next heartbeat or claim includes it. */
     public synchronized void setRideThrough(RideThroughReport report, boolean urgent) {
         boolean changed = !report.equals(rideThrough);
         rideThrough = report;

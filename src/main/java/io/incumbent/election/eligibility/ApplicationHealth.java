@@ -64,15 +64,15 @@ public final class ApplicationHealth {
     public void check(long run) throws InterruptedException {
         var current = work.current().run();
         var kind = current.awaitsCheck() && settings.probes().containsKey(Kind.STARTUP) ? Kind.STARTUP : Kind.LIVENESS;
-        var result = run(kind, current);
+        var result = runProbe(kind, current);
         if (result instanceof Probe.Passed && current.awaitsReadiness()) {
             kind = Kind.READINESS;
-            result = run(kind, current);
+            result = runProbe(kind, current);
         }
         recordResult(run, kind, result);
     }
 
-    private Probe.Result run(Kind kind, WorkRun current) throws InterruptedException {
+    private Probe.Result runProbe(Kind kind, WorkRun current) throws InterruptedException {
         var probe = settings.probe(kind);
         boolean delayed = current.age().compareTo(probe.initialDelay()) < 0;
         if (delayed && kind != Kind.LIVENESS) {
@@ -106,11 +106,7 @@ public final class ApplicationHealth {
             failingSince = now;
         }
         var healthySince = before.isHealthy() ? status.since() : now;
-        var detail =
-                switch (result) {
-                    case Probe.Passed _ -> "healthy";
-                    case Probe.Failed failed -> failed.problem();
-                };
+        var detail = result instanceof Probe.Failed failed ? failed.problem() : "healthy";
         status = new LeadershipState.Application(healthy, detail, healthy ? healthySince : failingSince);
         if (settings.policy().checksProgram()) {
             logProgram(kind, result, before.run(), after.run());
@@ -136,7 +132,7 @@ public final class ApplicationHealth {
             LOG.warn("the program has failed its health check" + result);
         } else if (lateRun != run.number() && isAliveButLate(run)) {
             lateRun = run.number();
-            slowRun = run.number();
+            slowRun = run.number(); // This warning replaces the one about a slow start.
             LOG.warn("the program is not ready after incumbent.application.start-timeout, but keeps running" + result);
         } else if (slowRun != run.number() && startsSlowly) {
             slowRun = run.number();

@@ -48,8 +48,6 @@ public final class Eligibility {
     private final AtomicLong version = new AtomicLong();
 
     /**
-     * Creates the eligibility of a new instance.
-     *
      * @param inbox wakes the election loop after a change
      * @param enabled false if this instance must never become the leader
      */
@@ -155,7 +153,7 @@ public final class Eligibility {
             version.incrementAndGet();
         }
         if (blocksElection(before) && !blocksElection(after)) {
-            return Optional.of(new Event.ReleaseNotified());
+            return Optional.of(new Event.ReleaseNotified()); // This event makes a standby bid.
         }
         return candidacyChanged ? Optional.of(new Event.Tick()) : Optional.empty();
     }

@@ -35,7 +35,8 @@ public record HealthSettings(Map<Probe.Kind, Probe> probes, HealthPolicy policy)
         var policy = new HealthPolicy(
                 config.healthInterval().orElse(renewInterval),
                 config.healthFailureThreshold(),
-                program.map(_ -> config.startTimeout()));
+                program.isPresent(),
+                config.startTimeout());
         return probes.isEmpty() ? Optional.empty() : Optional.of(new HealthSettings(probes, policy));
     }
 

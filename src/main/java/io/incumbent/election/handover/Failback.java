@@ -10,9 +10,8 @@ import io.incumbent.election.store.Rank;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +40,7 @@ public final class Failback implements PollListener {
     public Failback(Duration delay, Timing timing, int priority, Handover handover) {
         this.delay = delay;
         // An attempt can interrupt the work, so even a short delay must not make it repeat continuously.
-        this.retryDelay = Collections.max(List.of(delay, timing.ttl()));
+        this.retryDelay = Durations.max(delay, timing.ttl());
         this.renewInterval = timing.renewInterval();
         this.priority = priority;
         this.handover = handover;

@@ -1,8 +1,12 @@
 package io.incumbent.election.handover;
 
+import io.incumbent.election.LeaderRecord;
+import io.incumbent.election.Term;
+import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.loop.NotificationListener;
 import io.incumbent.election.loop.PeriodicTask;
 import io.incumbent.election.loop.PollListener;
+import io.incumbent.election.loop.TransitionListener;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
@@ -29,6 +33,12 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     /** Limits the polling rate, because a process that resumes after a pause may receive many notifications at once. */
     private static final Duration MIN_POLL_INTERVAL = HandoverMachine.RESEND_INTERVAL;
 
+    /** Gives a former leader time to save its failure. */
+    private static final Duration FIRST_RANK_DELAY = Duration.ofMillis(150);
+
+    /** Gives a former leader time to become a standby again if its application restarts. */
+    private static final Duration SECOND_RANK_DELAY = Duration.ofMillis(1_500);
+
     private final InstanceIdentity identity;
     private final Timing timing;
     private final Ticker ticker;
@@ -41,7 +51,11 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
     private volatile Peers peers = Peers.NONE;
     private volatile Deadline dueAt;
     private volatile Deadline earliestNextPoll;
+
+    /** The times of additional polls, in ascending order. Only the election thread uses them. */
     private final List<Deadline> extraPolls = new ArrayList<>();
+
+    private Term latestLeaderTerm = Term.NONE;
     private long lastSentPoll;
     private long lastAppliedPoll;
 
@@ -80,13 +94,40 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
         }
     }
 
-    boolean knowsFailedStandby() {
-        return peers.standbys().values().stream()
-                .anyMatch(rank -> rank.failures().count() > 0);
+    /**
+     * Returns a listener that makes a new leader send its next poll early, because it cannot ride through a PostgreSQL
+     * outage before it has read the other instances.
+     */
+    public TransitionListener memberRefresh() {
+        return (before, _, step, now) -> {
+            if (step.role() instanceof Role.Leader && !(before instanceof Role.Leader)) {
+                replaceExtraPolls(List.of(new Deadline(now)));
+            }
+        };
     }
 
-    /** Replaces the additional polls, which must be in ascending order. Only the election thread may call this. */
-    void requestPollsAt(List<Deadline> times) {
+    /**
+     * Returns a listener that polls after each change of leader while any instance has failures. Failing work can end a
+     * term before the next regular poll, and the election that follows needs the current ranks.
+     */
+    public TransitionListener rankRefresh(Eligibility eligibility) {
+        return (_, _, step, now) -> {
+            var term = step.role().knownLeader(now).map(LeaderRecord::term).orElse(latestLeaderTerm);
+            if (!term.equals(latestLeaderTerm) && anyInstanceHasFailures(eligibility)) {
+                replaceExtraPolls(
+                        List.of(Deadline.after(FIRST_RANK_DELAY, now), Deadline.after(SECOND_RANK_DELAY, now)));
+            }
+            latestLeaderTerm = term;
+        };
+    }
+
+    private boolean anyInstanceHasFailures(Eligibility eligibility) {
+        return eligibility.backoff().failures().count() > 0
+                || peers.standbys().values().stream()
+                        .anyMatch(rank -> rank.failures().count() > 0);
+    }
+
+    private void replaceExtraPolls(List<Deadline> times) {
         extraPolls.clear();
         extraPolls.addAll(times);
     }
@@ -98,12 +139,12 @@ public final class GroupPoller implements PeriodicTask, NotificationListener {
 
     @Override
     public Deadline dueAt() {
-        var regular = extraPolls.isEmpty()
+        var scheduled = extraPolls.isEmpty()
                 ? dueAt
                 : extraPolls.getFirst().later(earliestNextPoll).earlier(dueAt);
         return handover.pollFrom()
-                .map(from -> from.later(earliestNextPoll).earlier(regular))
-                .orElse(regular);
+                .map(from -> from.later(earliestNextPoll).earlier(scheduled))
+                .orElse(scheduled);
     }
 
     @Override

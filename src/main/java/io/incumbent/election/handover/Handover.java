@@ -20,10 +20,13 @@ import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.Notification.HandoverMessage;
 import io.incumbent.election.store.Threads;
 import io.incumbent.platform.config.InstanceIdentity;
+import io.incumbent.platform.logging.Log;
+import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -33,12 +36,19 @@ import java.util.function.Consumer;
  */
 public final class Handover implements TransitionListener, NotificationListener, ProgramExitListener {
 
+    private static final Log LOG = Log.of(Handover.class);
+
     private final Timing timing;
     private final Ticker ticker;
     private final CurrentRole currentRole;
     private final ElectionStores stores;
     private final HandoverDriver driver;
-    private final ReleaseWait releaseWait;
+    private final Threads threads;
+    private final Releases releases;
+    private final CompletableFuture<Boolean> waitsCanceled = new CompletableFuture<>();
+
+    /** The end of this instance's latest validity period. Its term expires soon afterward, even without a release. */
+    private volatile Deadline trustedUntil;
 
     public Handover(
             InstanceIdentity identity,
@@ -56,10 +66,12 @@ public final class Handover implements TransitionListener, NotificationListener,
         this.ticker = ticker;
         this.currentRole = currentRole;
         this.stores = stores;
+        this.threads = threads;
+        this.releases = releases;
         var executor = new HandoverExecutor(
                 identity, threads, advertisement, inbox, stores, preparation, departure, this::handle);
         this.driver = new HandoverDriver(identity, timing, ticker, threads, currentRole, executor);
-        this.releaseWait = new ReleaseWait(releases, ticker, threads);
+        this.trustedUntil = new Deadline(ticker.nanos());
     }
 
     /**
@@ -88,8 +100,24 @@ public final class Handover implements TransitionListener, NotificationListener,
         var request = StepDownRequest.shutdown(stepDownDelay, successorTimeout);
         var deadline = Deadline.after(stepDownDelay.plus(request.searchTimeout(timing)), ticker.nanos());
         boolean wasLeader = stepDownAndWait(request).wasLeader();
-        releaseWait.await(deadline);
+        awaitReleases(deadline);
         return wasLeader;
+    }
+
+    /**
+     * Delays the shutdown of a former leader while its {@link Releases} are retried. No other instance can retry them,
+     * so the successor would otherwise have to wait for the term and the lease to expire. An instance that has not been
+     * the leader recently does not wait.
+     */
+    private void awaitReleases(Deadline deadline) throws InterruptedException {
+        var over = CompletableFuture.anyOf(releases.finished(), waitsCanceled);
+        var remaining = deadline.earlier(trustedUntil).remaining(ticker.nanos());
+        if (!over.isDone() && remaining.isPositive()) {
+            LOG.warn(LogMessage.of("a store has not confirmed the release of leadership; retrying before the shutdown."
+                            + " Send SIGTERM or SIGINT again to stop waiting.")
+                    .with("atMostMs", remaining.toMillis()));
+            var _ = threads.await(over, remaining);
+        }
     }
 
     /**
@@ -103,7 +131,7 @@ public final class Handover implements TransitionListener, NotificationListener,
     @Override
     public void cancelWaits() {
         handle(new HandoverEvent.WaitsCanceled());
-        releaseWait.cancel();
+        waitsCanceled.complete(true);
     }
 
     @Override
@@ -125,7 +153,7 @@ public final class Handover implements TransitionListener, NotificationListener,
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
         if (step.role() instanceof Role.Leader leader) {
-            releaseWait.onLeadership(leader);
+            trustedUntil = leader.trustedUntil();
         }
         if (step.role() != before) {
             driver.onRoleChanged();

@@ -98,7 +98,7 @@ final class HandoverExecutor {
             case HandoverCommand.MarkSteppingDown(var steppingDown)
             when steppingDown ->
                 eligibility.reportQuietly(Source.HANDOVER, Optional.of(new Ineligibility.SteppingDown()));
-            case HandoverCommand.MarkSteppingDown _ -> {
+            case HandoverCommand.MarkSteppingDown _ -> { // The step-down is over.
                 advertisement.setHandoverMessage(Optional.empty());
                 eligibility.report(Source.HANDOVER, Optional.empty());
             }

@@ -2,9 +2,9 @@ package io.incumbent.election.handover;
 
 import io.incumbent.election.handover.HandoverState.PendingRequest;
 import io.incumbent.election.protocol.Role;
-import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.Notification.HandoverMessage;
 import io.incumbent.election.store.Notification.HandoverMessage.Kind;
+import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,14 +15,14 @@ import java.util.Optional;
 final class HandoverTransition {
 
     private final HandoverMachine machine;
-    private final Timing timing;
+
     private final long now;
     private final DraftStep draft;
     private final SuccessorTransitions successors;
 
     HandoverTransition(HandoverMachine machine, HandoverState state, long now) {
         this.machine = machine;
-        this.timing = machine.timing();
+
         this.now = now;
         this.draft = new DraftStep(machine.timing(), state, now);
         this.successors = new SuccessorTransitions(machine, draft, now);
@@ -63,7 +63,7 @@ final class HandoverTransition {
                 }
             }
             case HandoverEvent.ClaimPrepared(var request, var canTakeOver) ->
-                apply(draft.nominee.onClaimPrepared(request, canTakeOver, now));
+                applyToNominee(draft.nominee.onClaimPrepared(request, canTakeOver, now));
             case HandoverEvent.HeartbeatWritten _ -> {
                 if (draft.phase instanceof Phase.WritingHeartbeat) {
                     draft.phase = new Phase.Left();
@@ -82,8 +82,7 @@ final class HandoverTransition {
 
     /** Ends the current phase if its wait is over, given the current role and time. */
     private void advance() {
-        boolean due =
-                draft.phase.wakeAt().isPresent() && draft.phase.wakeAt().get().hasPassed(now);
+        boolean due = Deadline.isDue(draft.phase.wakeAt(), now);
         switch (draft.phase) {
             case Phase.Idle _ when !draft.requests.isEmpty() -> startRequest();
             case Phase.AwaitingElection awaiting -> awaitElection(awaiting);
@@ -155,7 +154,7 @@ final class HandoverTransition {
 
     private void onMessage(HandoverMessage message) {
         if (message.isRequest() && message.successor().equals(machine.instance())) {
-            apply(draft.nominee.onRequest(message, now));
+            applyToNominee(draft.nominee.onRequest(message, now));
         } else if (draft.phase instanceof Phase.AwaitingReply awaiting && message.isReplyTo(awaiting.request())) {
             successors.onReply(awaiting, message);
         } else if (draft.phase instanceof Phase.AwaitingRouting awaiting
@@ -164,15 +163,15 @@ final class HandoverTransition {
         }
     }
 
-    private void apply(Nominee.Step step) {
+    private void applyToNominee(Nominee.Step step) {
         draft.nominee = step.nominee();
         step.commands().forEach(draft::emit);
     }
 
     private void startRequest() {
         if (draft.request().isShutdown()) {
-            var bidDeadline = draft.after(timing.callTimeout());
-            draft.phase = new Phase.AwaitingElection(bidDeadline, bidDeadline);
+            var bidDeadline = draft.after(machine.timing().callTimeout());
+            draft.phase = new Phase.AwaitingElection(bidDeadline, /* until= */ bidDeadline);
         } else {
             startHandover();
         }
@@ -182,8 +181,10 @@ final class HandoverTransition {
     private void awaitElection(Phase.AwaitingElection awaiting) {
         boolean bidding = draft.role instanceof Role.Candidate
                 && draft.role.knownLeader(now).isEmpty();
-        var until = draft.nominee.accepted().map(Nominee.Accepted::expiresAt).orElse(awaiting.bidDeadline());
-        boolean mayBeElected = draft.nominee.accepted().isPresent() || (bidding && !until.hasPassed(now));
+        var nominationExpiry = draft.nominee.accepted().map(Nominee.Accepted::expiresAt);
+        var until = nominationExpiry.orElse(awaiting.bidDeadline());
+        boolean mayBeElected = nominationExpiry.isPresent()
+                || (bidding && !awaiting.bidDeadline().hasPassed(now));
         if (draft.isVerifiedLeader()) {
             long id = draft.requests.getFirst().id();
             draft.requests.set(0, new PendingRequest(id, draft.request(), /* wasLeader= */ true));

@@ -50,7 +50,7 @@ public final class HandoverWindow implements TransitionListener {
     public boolean isOpen(Role role, long now) {
         return isPlannedStepDown(role)
                 || (role instanceof Role.Stopped && hasSteppedDown)
-                || closesAt.filter(deadline -> !deadline.hasPassed(now)).isPresent();
+                || Deadline.isPending(closesAt, now);
     }
 
     private static boolean isPlannedStepDown(Role role) {

@@ -82,7 +82,7 @@ record Nominee(
         }
         // An acceptance is not repeated after its nomination has ended.
         var validReply = reply.filter(sent -> sent.kind() != Kind.ACCEPTED || accepted.isPresent());
-        boolean tooSoon = nextResend.isPresent() && !nextResend.get().hasPassed(now);
+        boolean tooSoon = Deadline.isPending(nextResend, now);
         if (!isRepeated || validReply.isEmpty() || tooSoon) {
             return new Step(this, List.of());
         }

@@ -56,7 +56,8 @@ sealed interface Phase {
      * The instance is shutting down, but has accepted a nomination or has a bid in progress. It may be about to become
      * the leader, possibly as the successor that the previous leader is relying on.
      *
-     * @param bidDeadline when to stop waiting for a bid. A nomination is awaited until it expires.
+     * @param bidDeadline the limit for waiting for a bid, which is fixed when the phase begins
+     * @param until the limit that applies now: the expiry of an accepted nomination, or otherwise {@code bidDeadline}
      */
     record AwaitingElection(Deadline bidDeadline, Deadline until) implements Timed {}
 

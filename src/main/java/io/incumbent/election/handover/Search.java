@@ -88,10 +88,7 @@ record Search(Deadline deadline, Deadline preferenceUntil, Duration backoff, Lis
 
     /** Gives another chance to the standbys whose failure did not interrupt the work. */
     Search withoutHarmlessFailures() {
-        return new Search(
-                deadline,
-                preferenceUntil,
-                backoff,
-                failures.stream().filter(Failure::drained).toList());
+        var interruptions = failures.stream().filter(Failure::drained).toList();
+        return new Search(deadline, preferenceUntil, backoff, interruptions);
     }
 }

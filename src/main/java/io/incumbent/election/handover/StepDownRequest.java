@@ -99,16 +99,13 @@ record StepDownRequest(
 
     /** Returns the leadership that this request is meant to end, even if its validity period has lapsed. */
     Optional<LeaderRecord> leadershipIn(Role role) {
-        return role instanceof Role.Leader leader && appliesTo(leader.record())
+        return role instanceof Role.Leader leader
+                        && (term.isEmpty() || term.get().equals(leader.record().term()))
                 ? Optional.of(leader.record())
                 : Optional.empty();
     }
 
-    private boolean appliesTo(LeaderRecord leadership) {
-        return term.orElse(leadership.term()).equals(leadership.term());
-    }
-
     boolean allowsSuccessor(String instance) {
-        return successor.orElse(instance).equals(instance);
+        return successor.isEmpty() || successor.get().equals(instance);
     }
 }

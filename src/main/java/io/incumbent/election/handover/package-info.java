@@ -23,7 +23,7 @@
  *       soon as it accepts. The leader waits up to {@code incumbent.shutdown.drain-delay} for Kubernetes to probe it.
  *   <li><b>Release.</b> The leader stops acting, lets fenced transactions finish, releases the term and the lease, and
  *       notifies the other instances. {@code Releases} retries a release that a store does not confirm, and
- *       {@code ReleaseWait} delays a shutdown for those retries.
+ *       a shutdown waits for those retries.
  *   <li><b>Elect.</b> The successor must win a normal election, but the other standbys wait 2 seconds to give it a head
  *       start. Until a successor has claimed its term, the former leader can also be elected again, even if its
  *       application is unhealthy or it was given a cooldown. A cordoned instance is never elected.

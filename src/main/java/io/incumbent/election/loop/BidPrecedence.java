@@ -47,6 +47,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     private Optional<Long> freeSince = Optional.empty();
 
     private Optional<Outage> outage = Optional.empty();
+    /** Whether the lease has been reserved for this instance since there was last a leader. */
     private boolean isSuccessor;
 
     /** Whether the latest request was only a probe because of these rules, in which case a bid has to follow. */
@@ -59,7 +60,12 @@ public final class BidPrecedence implements TransitionListener, PollListener {
      *     the outage, because all heartbeats are overdue then.
      * @param recoveredAt when both stores had responded again
      */
-    private record Outage(boolean outranked, Optional<Long> recoveredAt) {}
+    private record Outage(boolean outranked, Optional<Long> recoveredAt) {
+
+        Outage recoveredBy(long now) {
+            return new Outage(outranked, Optional.of(recoveredAt.orElse(now)));
+        }
+    }
 
     private record Polled(Peers peers, long at) {}
 
@@ -75,46 +81,46 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     }
 
     public boolean mayBid(long now) {
-        return earliestBid(now).filter(at -> at.hasPassed(now)).isPresent();
+        return Deadline.isDue(earliestBid(now), now);
     }
 
     /** Returns when this instance may bid, or empty if its wait has not begun yet. */
     private Optional<Deadline> earliestBid(long now) {
-        var known = polled.peers();
+        var peers = polled.peers();
         if (isSuccessor) {
             return Optional.of(new Deadline(now));
         }
         var byRank = earliestBidByRank(now);
-        boolean defersToPreviousLeader = outage.isPresent() && known.holderMayResume();
+        boolean defersToPreviousLeader = outage.isPresent() && peers.holderMayResume();
         return defersToPreviousLeader
                 ? byRank.flatMap(at -> endOfWait(outage.get()).map(at::later))
                 : byRank;
     }
 
     private Optional<Deadline> earliestBidByRank(long now) {
-        int betterRanks = betterRanks(now);
-        if (betterRanks == 0) {
-            return Optional.of(new Deadline(now));
-        }
-        var delay = FIRST_DELAY.plus(DELAY_STEP.multipliedBy(Math.min(betterRanks - 1, MAX_STEPS)));
-        return freeSince.map(since -> Deadline.after(delay, since));
+        var delay = delayByRank(now);
+        return delay.isZero() ? Optional.of(new Deadline(now)) : freeSince.map(since -> Deadline.after(delay, since));
     }
 
     /**
-     * Counts the distinct ranks above this instance's. A failed instance takes the longest delay if a standby has not
-     * failed, because that standby may not know of the failure yet and may still be deferring to this instance.
+     * Returns how long to leave a free lease to others. The delay grows with the number of distinct ranks above this
+     * instance's, and is zero if there is none. A failed instance takes the longest delay if a standby has not failed,
+     * because that standby may not know of the failure yet and may still be deferring to this instance.
      */
-    private int betterRanks(long now) {
+    private Duration delayByRank(long now) {
         var known = polled;
         var interval = timing.renewInterval();
         var own = advertisement.rank();
         var ranks = new TreeSet<>(Rank.order(interval));
         known.peers().standbys().values().forEach(rank -> ranks.add(rank.after(Duration.ofNanos(now - known.at()))));
         var better = ranks.tailSet(own, false);
-        boolean yieldsToWorking = own.failures().ranksLast(interval)
-                && !better.isEmpty()
-                && !better.last().failures().ranksLast(interval);
-        return yieldsToWorking ? MAX_STEPS + 1 : better.size();
+        if (better.isEmpty()) {
+            return Duration.ZERO;
+        }
+        boolean yieldsToWorking =
+                own.failures().ranksLast(interval) && !better.last().failures().ranksLast(interval);
+        int steps = yieldsToWorking ? MAX_STEPS : Math.min(better.size() - 1, MAX_STEPS);
+        return FIRST_DELAY.plus(DELAY_STEP.multipliedBy(steps));
     }
 
     private Optional<Deadline> endOfWait(Outage recent) {
@@ -134,33 +140,27 @@ public final class BidPrecedence implements TransitionListener, PollListener {
         switch (event) {
             case Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)
             when rejected.holder().record().isPresent() -> onLeader(Deadline.after(rejected.remaining(), now));
+            // A probe gets this response whenever the lease is free, even if it is not reserved.
             case Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _) ->
                 freeSince = freeSince.or(() -> Optional.of(now));
-            // A standby reads the term only after the lease store has responded.
-            case Event.TermRead(var _, var response)
-            when response != ReadResponse.FAILED ->
-                outage = outage.map(
-                        it -> new Outage(it.outranked(), it.recoveredAt().or(() -> Optional.of(now))));
             case Event.LeaseResponded(var _, var _, LeaseResponse.Failed _),
-                    Event.TermResponded(var _, var _, TermResponse.Failed _),
-                    Event.TermRead _ -> onFailure(now);
+                    Event.TermResponded(var _, var _, TermResponse.Failed _) -> onFailure(now);
+            case Event.TermRead(var _, var response) when response == ReadResponse.FAILED -> onFailure(now);
+            // The read has succeeded. A standby sends it only after the lease store has responded, so both stores work.
+            case Event.TermRead _ -> outage = outage.map(it -> it.recoveredBy(now));
             case Event.ReleaseNotified(boolean reservedForSelf, var _) -> isSuccessor |= reservedForSelf;
             case Event _ -> {}
         }
-        if (hasPassed(outage.flatMap(this::endOfWait), now)) {
+        if (Deadline.isDue(outage.flatMap(this::endOfWait), now)) {
             outage = Optional.empty();
         }
         if (step.role() instanceof Role.Leader) {
             onLeader(new Deadline(now));
             outage = Optional.empty();
-        } else if (hasPassed(wakeAt(step.role(), now), now)) {
+        } else if (Deadline.isDue(wakeAt(step.role(), now), now)) {
             isDeferring = false;
             inbox.accept(new Event.ReleaseNotified()); // The wait is over, so trigger the bid.
         }
-    }
-
-    private static boolean hasPassed(Optional<Deadline> deadline, long now) {
-        return deadline.isPresent() && deadline.get().hasPassed(now);
     }
 
     private void onLeader(Deadline leaseExpiry) {
@@ -170,9 +170,10 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     }
 
     private void onFailure(long now) {
-        boolean hadLeader = leaderKnownUntil.isPresent() && !hasPassed(leaderKnownUntil, now);
+        boolean hadLeader = Deadline.isPending(leaderKnownUntil, now);
         if (outage.isPresent() || hadLeader) {
-            boolean outranked = outage.map(Outage::outranked).orElse(betterRanks(now) > 0);
+            boolean outranked =
+                    outage.map(Outage::outranked).orElse(delayByRank(now).isPositive());
             outage = Optional.of(new Outage(outranked, Optional.empty()));
         }
     }

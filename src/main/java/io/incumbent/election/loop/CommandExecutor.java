@@ -66,7 +66,7 @@ public final class CommandExecutor implements Consumer<Command> {
             case Command.AcquireLease(var bid, var record, var timeout) ->
                 submit(CallKind.LEASE_GRANT, timeout, () -> stores.lease().acquire(bid, record, timeout), result -> {
                     var response = result.orElse(new LeaseResponse.Failed());
-                    if (record.isEmpty()) {
+                    if (record.isEmpty()) { // This was a bid, not a renewal.
                         prepareClaimIfRenewalOverdue(bid, response);
                     }
                     return new Event.LeaseResponded(bid, sentAt, response);

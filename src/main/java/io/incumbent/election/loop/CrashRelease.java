@@ -9,6 +9,7 @@ import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.List;
@@ -58,21 +59,17 @@ public final class CrashRelease implements PeriodicTask {
     public void run(Role role, long now) {
         var giveUpAt = Deadline.after(
                 timing.ttl().multipliedBy(2), directory.releaseAt().nanos());
-        var nextAttempt =
-                Deadline.after(timing.renewInterval().dividedBy(3), now).later(Deadline.after(MIN_RETRY_INTERVAL, now));
+        var nextAttempt = Deadline.after(Durations.max(timing.renewInterval().dividedBy(3), MIN_RETRY_INTERVAL), now);
         retryAt = giveUpAt.hasPassed(now) ? never : nextAttempt;
         var instances = directory.crashedInstances();
-        stores.execute(
-                CallKind.TERM,
-                () -> stores.terms().releaseCrashed(instances),
-                () -> releaseLease(instances, timing.callTimeout()));
+        stores.execute(CallKind.TERM, () -> stores.terms().releaseCrashed(instances), () -> releaseLease(instances));
     }
 
-    private void releaseLease(List<String> instances, Duration timeout) {
+    private void releaseLease(List<String> instances) {
         stores.execute(
                 CallKind.LEASE,
-                () -> instances.forEach(
-                        instance -> stores.lease().release(Bid.allOf(instance), Optional.empty(), timeout)),
+                () -> instances.forEach(instance ->
+                        stores.lease().release(Bid.allOf(instance), Optional.empty(), timing.callTimeout())),
                 () -> onReleased(instances));
     }
 

@@ -66,8 +66,7 @@ public final class ElectionDriver {
 
     /** Returns whether a tick is due. A due tick takes precedence over queued events. */
     public boolean isTickDue(long now) {
-        return joined.isDone()
-                && role().wakeAt().filter(at -> at.hasPassed(now)).isPresent();
+        return joined.isDone() && Deadline.isDue(currentRole.get().wakeAt(), now);
     }
 
     /**
@@ -78,7 +77,7 @@ public final class ElectionDriver {
         if (!joined.isDone()) {
             return STARTUP_POLL_INTERVAL;
         }
-        var role = role();
+        var role = currentRole.get();
         var deadline = Deadline.after(MAX_WAIT, now);
         deadline = role.wakeAt().map(deadline::earlier).orElse(deadline);
         for (var listener : listeners) {
@@ -97,19 +96,16 @@ public final class ElectionDriver {
         if (clockJumps.hasJumped()) {
             step(new Event.ClockJumped(), ticker.nanos());
         }
+        // The sender of a tick does not know whether this instance may bid, so that is filled in here.
         step(event instanceof Event.Tick ? new Event.Tick(mayBid.getAsBoolean()) : event, ticker.nanos());
     }
 
-    private Role role() {
-        return currentRole.get();
-    }
-
     private void step(Event event, long now) {
-        if (!(joined.isDone() || event instanceof Event.StopRequested)) {
+        if (!joined.isDone() && !(event instanceof Event.StopRequested)) {
             tryJoin(now);
             return;
         }
-        var before = role();
+        var before = currentRole.get();
         var step = election.next(before, event, now);
         currentRole.publish(step.role());
         step.commands().forEach(executor);
@@ -125,7 +121,7 @@ public final class ElectionDriver {
      * ID.
      */
     private void tryJoin(long now) {
-        if (!(role() instanceof Role.Stopped) && registrar.ensureRegistered(now)) {
+        if (!(currentRole.get() instanceof Role.Stopped) && registrar.ensureRegistered(now)) {
             currentRole.publish(election.start(registrar.instance(), now));
             listeners.forEach(TransitionListener::onJoined);
             joined.complete(null);

@@ -7,6 +7,7 @@ import io.incumbent.election.protocol.Role;
 import io.incumbent.election.work.WorkMachine;
 import io.incumbent.election.work.WorkTracker;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -52,7 +53,7 @@ public final class HealthCheckTask implements PeriodicTask {
             // The end of the check, or the start of the program, wakes the election loop.
             return Deadline.after(Deadline.MAX_DELAY, ticker.nanos());
         }
-        return Deadline.after(interval(current), startedAt).later(Deadline.after(minSpacing(current), startedAt));
+        return Deadline.after(Durations.max(interval(current), minSpacing(current)), startedAt);
     }
 
     /**

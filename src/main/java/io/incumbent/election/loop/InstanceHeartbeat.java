@@ -6,6 +6,7 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
@@ -53,8 +54,9 @@ public final class InstanceHeartbeat implements PeriodicTask {
     private Duration nextDelay(long version) {
         if (writtenVersion == version) {
             // Retry a failed write early, because the status reports PostgreSQL as unreachable until one succeeds.
-            return failed && timing.renewInterval().compareTo(interval) < 0 ? timing.renewInterval() : interval;
+            return failed ? Durations.min(timing.renewInterval(), interval) : interval;
         }
+        // A change has not been stored. Retry it once per renew interval, unless this is its first attempt.
         return attemptedVersion == version ? timing.renewInterval() : MIN_INTERVAL;
     }
 

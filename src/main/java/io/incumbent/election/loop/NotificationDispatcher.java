@@ -7,25 +7,14 @@ import io.incumbent.platform.config.InstanceIdentity;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Interprets the messages that a {@link NotificationSubscription} receives. Its methods never block. */
-public final class NotificationDispatcher {
-
-    private final InstanceIdentity identity;
-    private final Consumer<Event> inbox;
-    private final List<NotificationListener> listeners;
-
-    /**
-     * Creates the dispatcher.
-     *
-     * @param listeners receive notifications about handovers, consent and operator commands. Any other message makes
-     *     this instance bid.
-     */
-    public NotificationDispatcher(
-            InstanceIdentity identity, Consumer<Event> inbox, List<NotificationListener> listeners) {
-        this.identity = identity;
-        this.inbox = inbox;
-        this.listeners = listeners;
-    }
+/**
+ * Interprets the messages that a {@link NotificationSubscription} receives. Its methods never block.
+ *
+ * @param listeners receive notifications about handovers, consent and operator commands. Any other message makes this
+ *     instance bid.
+ */
+public record NotificationDispatcher(
+        InstanceIdentity identity, Consumer<Event> inbox, List<NotificationListener> listeners) {
 
     public void onMessage(String text) {
         var notification = Notification.parse(text);

@@ -97,7 +97,7 @@ public final class Releases implements TransitionListener {
 
     /** An election needs both stores, so nothing is gained by retrying a later release while the oldest fails. */
     private synchronized Optional<Release> takeDue(long now) {
-        if (retryAt.isEmpty() || !retryAt.get().hasPassed(now)) {
+        if (!Deadline.isDue(retryAt, now)) {
             return Optional.empty();
         }
         retryAt = Optional.empty();

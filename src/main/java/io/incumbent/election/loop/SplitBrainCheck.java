@@ -104,9 +104,7 @@ public final class SplitBrainCheck implements PeriodicTask {
             pendingMismatch =
                     Optional.of(new PendingMismatch(mismatch.get(), Deadline.after(maxTransientMismatch, now)));
             dueAt = Deadline.after(timing.renewInterval(), now);
-        } else if (pendingMismatch
-                .filter(it -> it.transientUntil().hasPassed(now))
-                .isPresent()) {
+        } else if (Deadline.isDue(pendingMismatch.map(PendingMismatch::transientUntil), now)) {
             log.recordSplitBrain(mismatch.get());
         }
     }

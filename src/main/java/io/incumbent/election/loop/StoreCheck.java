@@ -10,8 +10,8 @@ import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.election.store.StoreCalls.Target;
 import io.incumbent.election.store.StoreError;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -54,7 +54,7 @@ public final class StoreCheck implements PeriodicTask {
         this.attempt = attempt;
         this.timing = timing;
         this.advertisement = advertisement;
-        this.interval = Collections.min(List.of(timing.renewInterval().multipliedBy(RENEWALS_PER_CHECK), MAX_INTERVAL));
+        this.interval = Durations.min(timing.renewInterval().multipliedBy(RENEWALS_PER_CHECK), MAX_INTERVAL);
         // The offset keeps this check from logging in at the same time as the split-brain check.
         this.dueAt = Deadline.after(interval.dividedBy(2), now);
     }
@@ -99,6 +99,7 @@ public final class StoreCheck implements PeriodicTask {
             reset(now);
             return;
         }
+        // Assume a failure, which is retried sooner. A passed check postpones the next one to the full interval.
         dueAt = Deadline.after(timing.renewInterval(), now);
         if (!inProgress) {
             inProgress = true;

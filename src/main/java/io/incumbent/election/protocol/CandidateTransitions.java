@@ -42,14 +42,7 @@ record CandidateTransitions(
             when term.isEmpty() -> stepDownTransitions.stepDown(role, reason, now);
             case Event.StopRequested _ -> stepDownTransitions.shutDown(role, Optional.empty(), now);
             case Event.ReleaseNotified _
-            when role instanceof Bidding bidding ->
-                Step.to(new Bidding(
-                        bidding.bid(),
-                        bidding.giveUpAt(),
-                        Optional.empty(),
-                        /* notified= */ true,
-                        bidding.notBefore(),
-                        bidding.failedVerifications()));
+            when role instanceof Bidding bidding -> Step.to(bidding.afterReleaseNotification());
             // The lease or term granted to this bid may have expired during the clock jump.
             case Event.ClockJumped() -> stepDownTransitions.abandonCandidacy(role, now);
             case Event.ReleaseNotified _, Event.HolderMismatch _, Event.StepDownRequested _ -> Step.to(role);
@@ -74,7 +67,7 @@ record CandidateTransitions(
                     case LeaseResponse.Granted(var highestTerm, var witness)
                     when highestTerm.equals(verifying.record().term()) ->
                         becomeLeaderIfVerified(verifying.withStored(deadlines.trust(sentAt), witness), now);
-                    // This is a duplicate response to the original lease request.
+                    // A grant without the new term, or a reservation, is a duplicate response to the bid.
                     case LeaseResponse.Granted _, LeaseResponse.Reserved _ -> Step.to(role);
                     case LeaseResponse.Rejected _, LeaseResponse.Failed _ ->
                         stepDownTransitions.abandonCandidacy(role, now);
@@ -87,7 +80,7 @@ record CandidateTransitions(
         };
     }
 
-    /** Repeats the claim, which names the new timeline if the renewed lease shows that Redis vouches for it. */
+    /** Repeats the claim, which names the new timeline if Redis has vouched for it; see {@link Continuity}. */
     private Step claimAfterPromotion(Claiming role, LeaseResponse response, long sentAt, long now) {
         if (!(response instanceof LeaseResponse.Granted granted)
                 || role.leaseTrust().hasPassed(now)) {
@@ -122,18 +115,15 @@ record CandidateTransitions(
      */
     private Step onBidRejected(Bidding role, LeaseResponse.Rejected rejection, long sentAt, long now) {
         var notBefore = deadlines.earliestBidIfNotified(now);
-        var readTerm = new ReadTerm(role.bid(), deadlines.timing().callTimeout());
         if (role.notified()) {
-            return Step.to(
-                    new Standby(role.bid(), notBefore, notBefore, Optional.empty(), role.failedVerifications()),
-                    readTerm);
+            return toStandbyAndReadTerm(role, notBefore, notBefore, Optional.empty());
         }
         var leaseExpiry = Deadline.after(rejection.remaining(), sentAt);
         var leader = rejection.holder().record().map(record -> new KnownLeader(record, leaseExpiry));
         var defaultBidTime = deadlines.nextBid(rejection.remaining(), now);
         boolean electionInProgress = leader.isEmpty() && deadlines.wasJustGranted(rejection.remaining());
         var bidAt = electionInProgress ? defaultBidTime.earlier(deadlines.nextPollAfterElection(now)) : defaultBidTime;
-        return Step.to(new Standby(role.bid(), bidAt, notBefore, leader, role.failedVerifications()), readTerm);
+        return toStandbyAndReadTerm(role, bidAt, notBefore, leader);
     }
 
     /**
@@ -151,8 +141,12 @@ record CandidateTransitions(
         var bidAt = bidsEarly ? earliest : deadlines.nextBid(remaining, now);
         var ignoreNotificationsUntil = role.notBefore().earlier(bidAt);
         var notBefore = earliest.later(ignoreNotificationsUntil);
+        return toStandbyAndReadTerm(role, bidAt, notBefore, Optional.empty());
+    }
+
+    private Step toStandbyAndReadTerm(Bidding role, Deadline bidAt, Deadline notBefore, Optional<KnownLeader> leader) {
         return Step.to(
-                new Standby(role.bid(), bidAt, notBefore, Optional.empty(), role.failedVerifications()),
+                new Standby(role.bid(), bidAt, notBefore, leader, role.failedVerifications()),
                 new ReadTerm(role.bid(), deadlines.timing().callTimeout()));
     }
 
@@ -263,24 +257,20 @@ record CandidateTransitions(
     private Step retryIfDue(Candidate role, long now) {
         return switch (role) {
             case Claiming claiming
-            when isDue(claiming.retryAt(), now) && claiming.awaitsPromotion() ->
+            when Deadline.isDue(claiming.retryAt(), now) && claiming.awaitsPromotion() ->
                 Step.to(
                         claiming.withSchedule(deadlines.responseDeadline(claiming.leaseTrust(), now), Optional.empty()),
                         new AcquireLease(
                                 claiming.bid(), Optional.empty(), deadlines.callTimeout(claiming.leaseTrust(), now)));
             case Claiming claiming
-            when isDue(claiming.retryAt(), now) ->
+            when Deadline.isDue(claiming.retryAt(), now) ->
                 claim(claiming, claiming.highestTerm(), claiming.leaseTrust(), claiming.continuity(), now);
             case Verifying verifying
-            when isDue(verifying.retryAt(), now) ->
+            when Deadline.isDue(verifying.retryAt(), now) ->
                 Step.to(
                         verifying.withRetryAt(Optional.empty()),
                         new Verify(verifying.bid(), deadlines.callTimeout(verifying.giveUpAt(), now)));
             case Bidding _, Claiming _, Verifying _ -> Step.to(role);
         };
-    }
-
-    private static boolean isDue(Optional<Deadline> retryAt, long now) {
-        return retryAt.isPresent() && retryAt.get().hasPassed(now);
     }
 }

@@ -14,7 +14,6 @@ public sealed interface Command {
      * Acquires the lease in Redis if it is free, or extends it if this bid holds it, and stores the term alongside it.
      *
      * @param record the leader record to store, or empty while the candidate has no term
-     * @param timeout the timeout of the call
      */
     record AcquireLease(Bid bid, Optional<LeaderRecord> record, Duration timeout) implements Command {}
 

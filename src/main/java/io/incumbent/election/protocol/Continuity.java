@@ -7,6 +7,9 @@ import java.util.Optional;
  * What a bid knows about promotions of PostgreSQL. A promoted replica may have lost the latest terms, so a bid must
  * rule out that the leader of such a term is still active. The package documentation explains how, under "Promotions".
  *
+ * <p>A <em>witness</em> identifies a Redis primary and its data. If Redis grants the lease after the promotion with the
+ * witness that PostgreSQL has stored, it has seen every leader since then, and <em>vouches</em> that no term was lost.
+ *
  * @param witness the {@link LeaseResponse.Granted#witness} of the latest grant, which PostgreSQL stores with the term
  * @param timeline the PostgreSQL timeline for which this bid has ruled out such a leader, or zero
  * @param unconfirmed the latest promotion for which this bid has not ruled out such a leader

@@ -27,11 +27,7 @@ public final class Election {
     private final PromotionTransitions promotionTransitions;
     private final StepDownTransitions stepDownTransitions;
 
-    /**
-     * Creates the state machine.
-     *
-     * @param random the source of jitter and nonces. A seeded generator makes the election deterministic.
-     */
+    /** @param random the source of jitter and nonces. A seeded generator makes the election deterministic. */
     public Election(Timing timing, RandomGenerator random) {
         this.deadlines = new ElectionDeadlines(timing, random);
         this.stepDownTransitions = new StepDownTransitions(deadlines);
@@ -90,20 +86,14 @@ public final class Election {
                 var bidAt = isSuccessor || leaderReleased
                         ? new Deadline(now)
                         : deadlines.bidAfter(Duration.ZERO, now).later(role.notBefore());
-                yield Step.to(new Standby(
-                        role.bid(),
-                        role.bidAt().earlier(bidAt),
-                        role.notBefore().earlier(bidAt),
-                        Optional.empty(),
-                        role.failedVerifications()));
+                var sooner = role.withSchedule(
+                        role.bidAt().earlier(bidAt), role.notBefore().earlier(bidAt));
+                yield Step.to(sooner.withoutKnownLeader());
             }
-            // Bid immediately. The standby sent a probe instead of this bid, and that probe observed the rate limit.
-            case Event.PromiseEnded() ->
-                Step.to(new Standby(
-                        role.bid(), new Deadline(now), new Deadline(now), role.leader(), role.failedVerifications()));
-            case Event.ClockJumped() ->
-                Step.to(new Standby(
-                        role.bid(), role.bidAt(), role.notBefore(), Optional.empty(), role.failedVerifications()));
+            // The standby had promised a leader not to bid, so it sent a probe when its last bid was due. That probe
+            // observed the rate limit, so the bid can follow immediately.
+            case Event.PromiseEnded() -> Step.to(role.withSchedule(new Deadline(now), new Deadline(now)));
+            case Event.ClockJumped() -> Step.to(role.withoutKnownLeader());
             case Event.StopRequested _ -> Step.to(new Stopped(role.bid()));
             case Event.Tick _, Event.StepDownRequested _, Event.HolderMismatch _ -> Step.to(role);
             case Event.LeaseRead _, Event.TermRead _, Event.ConsentEvent _ -> Step.to(role);

@@ -2,6 +2,7 @@ package io.incumbent.election.protocol;
 
 import io.incumbent.election.protocol.Timing.RedisOutage;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -48,7 +49,7 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
 
     /** Returns the timeout for a call, capped at the time remaining until the {@code trust} deadline. */
     Duration callTimeout(Deadline trust, long now) {
-        return min(trust.remaining(now), timing.callTimeout());
+        return Durations.min(trust.remaining(now), timing.callTimeout());
     }
 
     /** Returns the deadline for the response to a request that a candidate sends now. */
@@ -73,7 +74,7 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
      * a bid is moved earlier, or skipped if there is no room for it.
      */
     Deadline nextBid(Duration leaseRemaining, long now) {
-        var remaining = min(leaseRemaining, Deadline.MAX_DELAY).plus(Timing.LEASE_RESOLUTION);
+        var remaining = Durations.min(leaseRemaining, Deadline.MAX_DELAY).plus(Timing.LEASE_RESOLUTION);
         var expiry = afterExpiry(remaining, now);
         var poll = nextRenewal(now);
         var timeToSpare = remaining.minus(Timing.MIN_REQUEST_INTERVAL.multipliedBy(2));
@@ -158,9 +159,5 @@ record ElectionDeadlines(Timing timing, RandomGenerator random) {
     private Duration withJitter(Duration delay) {
         long nanos = delay.toNanos();
         return Duration.ofNanos(nanos - random.nextLong(nanos / 2 + 1));
-    }
-
-    private static Duration min(Duration first, Duration second) {
-        return first.compareTo(second) < 0 ? first : second;
     }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
  * The transitions of a leader after a PostgreSQL replica has been promoted. The former primary may have issued later
  * terms that the replica lacks, so the leader keeps its term only if it can rule that out. These transitions are
  * applied after {@link LeaderTransitions}, so they see the trust that a response has extended.
+ * {@link Continuity} explains the witness, and how Redis vouches that no term was lost.
  */
 record PromotionTransitions(LeaderTransitions leaderTransitions, StepDownTransitions stepDownTransitions) {
 

@@ -51,6 +51,14 @@ public sealed interface Role {
         public Optional<Deadline> wakeAt() {
             return Optional.of(bidAt);
         }
+
+        Standby withSchedule(Deadline nextBid, Deadline earliest) {
+            return new Standby(bid, nextBid, earliest, leader, failedVerifications);
+        }
+
+        Standby withoutKnownLeader() {
+            return new Standby(bid, bidAt, notBefore, Optional.empty(), failedVerifications);
+        }
     }
 
     /**
@@ -94,11 +102,16 @@ public sealed interface Role {
             boolean notified,
             Deadline notBefore,
             int failedVerifications)
-            implements Candidate {}
+            implements Candidate {
+
+        Bidding afterReleaseNotification() {
+            return new Bidding(bid, giveUpAt, Optional.empty(), /* notified= */ true, notBefore, failedVerifications);
+        }
+    }
 
     /**
      * The candidate holds the lease and is claiming a term. It retries if the predecessor's term is about to expire.
-     * After a promotion, it renews the lease before each retry.
+     * After a promotion of PostgreSQL, it renews the lease before each retry; see {@link Continuity}.
      *
      * @param retried whether this bid has already sent its claim more than once
      */
@@ -113,7 +126,7 @@ public sealed interface Role {
             Continuity continuity)
             implements Candidate {
 
-        /** Returns whether the latest claim was rejected because of a promotion that Redis has not vouched for. */
+        /** Returns whether PostgreSQL has been promoted, and this bid cannot yet rule out a leader of a lost term. */
         public boolean awaitsPromotion() {
             return continuity.unconfirmed().isPresent();
         }
@@ -135,6 +148,7 @@ public sealed interface Role {
      *
      * @param stored whether Redis has stored the term
      * @param verified whether the read-back has returned the term
+     * @param witness identifies the Redis primary that granted the lease last; see {@link Continuity}
      */
     record Verifying(
             Bid bid,
@@ -295,6 +309,14 @@ public sealed interface Role {
         @Override
         public Optional<Deadline> wakeAt() {
             return Optional.of(until);
+        }
+
+        SteppingDown withPhase(StepDownPhase next, Deadline endOfPhase) {
+            return new SteppingDown(bid, reason, next, endOfPhase, stopping, successor, failedVerifications);
+        }
+
+        SteppingDown thenStop() {
+            return new SteppingDown(bid, reason, phase, until, /* stopping= */ true, successor, failedVerifications);
         }
     }
 

@@ -64,11 +64,9 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
                     case Standby _, SteppingDown _, Stopped _ ->
                         throw new IllegalStateException("this role has no lease or term to release: " + role);
                 };
-        return enter(
-                new SteppingDown(
-                        role.bid(), reason, phase, new Deadline(now), stopping, successor, failedVerifications),
-                phase,
-                now);
+        var unscheduled = new SteppingDown(
+                role.bid(), reason, phase, new Deadline(now), stopping, successor, failedVerifications);
+        return enter(unscheduled, phase, now);
     }
 
     Step next(SteppingDown role, Event event, long now) {
@@ -79,15 +77,7 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
             when isInPhase(role, StepDownPhase.RELEASING_TERM, bid) -> advance(role, now);
             case Event.LeaseReleased(var bid)
             when isInPhase(role, StepDownPhase.RELEASING_LEASE, bid) -> advance(role, now);
-            case Event.StopRequested _ ->
-                Step.to(new SteppingDown(
-                        role.bid(),
-                        role.reason(),
-                        role.phase(),
-                        role.until(),
-                        /* stopping= */ true,
-                        role.successor(),
-                        role.failedVerifications()));
+            case Event.StopRequested _ -> Step.to(role.thenStop());
             case Event.LeaseResponded(var bid, var _, var _)
             when isBeforePhase(role, StepDownPhase.RELEASING_LEASE, bid) -> Step.to(role);
             case Event.TermResponded(var bid, var _, var _)
@@ -165,24 +155,16 @@ record StepDownTransitions(ElectionDeadlines deadlines) {
         return new Standby(role.bid(), bidAt, notBefore, Optional.empty(), role.failedVerifications());
     }
 
+    /** Starts a phase: sets its deadline and sends its command. */
     private Step enter(SteppingDown previous, StepDownPhase phase, long now) {
         var timeout = phase == StepDownPhase.DRAINING
                 ? deadlines.timing().drainTimeout()
                 : deadlines.timing().callTimeout();
-        var bid = previous.bid();
-        var successor = previous.successor();
-        var role = new SteppingDown(
-                bid,
-                previous.reason(),
-                phase,
-                Deadline.after(timeout, now),
-                previous.stopping(),
-                successor,
-                previous.failedVerifications());
+        var role = previous.withPhase(phase, Deadline.after(timeout, now));
         return switch (phase) {
-            case DRAINING -> Step.to(role, new Drain(bid, timeout));
-            case RELEASING_TERM -> Step.to(role, new ReleaseTerm(bid, previous.reason(), successor, timeout));
-            case RELEASING_LEASE -> Step.to(role, new ReleaseLease(bid, successor, timeout));
+            case DRAINING -> Step.to(role, new Drain(role.bid(), timeout));
+            case RELEASING_TERM -> Step.to(role, new ReleaseTerm(role.bid(), role.reason(), role.successor(), timeout));
+            case RELEASING_LEASE -> Step.to(role, new ReleaseLease(role.bid(), role.successor(), timeout));
         };
     }
 

@@ -1,9 +1,11 @@
 package io.incumbent.election.protocol;
 
 import io.incumbent.platform.time.Backoff;
+import io.incumbent.platform.time.Durations;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The timing parameters of an election. The constructor rejects combinations that cannot work.
@@ -157,7 +159,7 @@ public record Timing(
      */
     public boolean allowsPeriodicAcknowledgments() {
         var wait = REPLICA_ACKNOWLEDGMENT_INTERVAL.plus(CONSENT_POLL_INTERVAL);
-        var beforeRequest = max(renewInterval.plus(callTimeout), wait);
+        var beforeRequest = Durations.max(renewInterval.plus(callTimeout), wait);
         return beforeRequest.plus(wait).compareTo(untilStopSignal(trust())) < 0;
     }
 
@@ -172,7 +174,7 @@ public record Timing(
     }
 
     private static Duration consentInterval(Duration renewInterval) {
-        return max(renewInterval.dividedBy(2), CONSENT_POLL_INTERVAL.multipliedBy(2));
+        return Durations.max(renewInterval.dividedBy(2), CONSENT_POLL_INTERVAL.multipliedBy(2));
     }
 
     /**
@@ -188,7 +190,7 @@ public record Timing(
                 .plus(request.ttl())
                 .plus(TAKEOVER_ALLOWANCE);
         var latestVeto = request.ttl().multipliedBy(3).minus(untilFirstTest).minus(untilTakeover);
-        return max(latestVeto, interval.multipliedBy(2));
+        return Durations.max(latestVeto, interval.multipliedBy(2));
     }
 
     /** Returns the leadership validity period, which starts when the claim or renewal request is sent. */
@@ -201,7 +203,7 @@ public record Timing(
      * the leadership validity period expires.
      */
     Duration retryInterval() {
-        return max(renewInterval.dividedBy(3), MIN_REQUEST_INTERVAL.multipliedBy(2));
+        return Durations.max(renewInterval.dividedBy(3), MIN_REQUEST_INTERVAL.multipliedBy(2));
     }
 
     /**
@@ -209,8 +211,8 @@ public record Timing(
      * failure, because every claimed term adds a row to the history.
      */
     Duration candidacyBackoff(int failedVerifications) {
-        var initial = max(retryInterval(), MIN_CANDIDACY_BACKOFF);
-        return Backoff.doubled(initial, failedVerifications, max(initial, ttl));
+        var initial = Durations.max(retryInterval(), MIN_CANDIDACY_BACKOFF);
+        return Backoff.doubled(initial, failedVerifications, Durations.max(initial, ttl));
     }
 
     /**
@@ -220,7 +222,7 @@ public record Timing(
      */
     public boolean isRenewalOverdue(Duration leaseRemaining) {
         var remainingAfterTwoMisses = ttl.minus(renewInterval.multipliedBy(2));
-        return leaseRemaining.compareTo(max(remainingAfterTwoMisses, renewInterval)) < 0;
+        return leaseRemaining.compareTo(Durations.max(remainingAfterTwoMisses, renewInterval)) < 0;
     }
 
     /**
@@ -232,8 +234,8 @@ public record Timing(
      *     recovery later
      */
     public Duration resumeWindow(boolean outranked) {
-        var window = min(callTimeout.plus(retryInterval().multipliedBy(2)), ttl.dividedBy(2));
-        return outranked ? min(window.plus(reservation()), ttl.minus(renewInterval)) : window;
+        var window = Durations.min(callTimeout.plus(retryInterval().multipliedBy(2)), ttl.dividedBy(2));
+        return outranked ? Durations.min(window.plus(reservation()), ttl.minus(renewInterval)) : window;
     }
 
     /** Returns the longest time without a leader after a crash, provided that both stores are available. */
@@ -246,15 +248,7 @@ public record Timing(
      * group has no leader for this period.
      */
     public Duration reservation() {
-        return min(RESERVATION, ttl);
-    }
-
-    private static Duration min(Duration first, Duration second) {
-        return first.compareTo(second) < 0 ? first : second;
-    }
-
-    private static Duration max(Duration first, Duration second) {
-        return first.compareTo(second) > 0 ? first : second;
+        return Durations.min(RESERVATION, ttl);
     }
 
     private static void requirePositive(String key, Duration value) {
@@ -263,11 +257,8 @@ public record Timing(
 
     private static void require(boolean condition, String message, Object... values) {
         if (!condition) {
-            var formatted = new Object[values.length];
-            for (int i = 0; i < values.length; i++) {
-                formatted[i] = values[i] instanceof Duration duration ? formatSeconds(duration) : values[i];
-            }
-            throw new IllegalArgumentException(message.formatted(formatted));
+            var formatted = Stream.of(values).map(it -> it instanceof Duration duration ? formatSeconds(duration) : it);
+            throw new IllegalArgumentException(message.formatted(formatted.toArray()));
         }
     }
 

@@ -33,8 +33,6 @@ public final class RuntimeDirectory {
     private volatile Deadline releaseAt;
 
     /**
-     * Creates the directory state without opening the file.
-     *
      * @param opener opens the file, and is called only if this process joins the election. It returns empty if no
      *     directory is configured, and throws if the directory cannot be used.
      */
@@ -53,7 +51,7 @@ public final class RuntimeDirectory {
         try {
             var opened = opener.call();
             if (opened.isPresent()) {
-                initialize(instance, opened.get());
+                load(instance, opened.get());
             }
         } catch (Exception e) {
             LOG.warn(LogMessage.of("incumbent.instance.runtime-directory cannot be used. If this process"
@@ -63,7 +61,7 @@ public final class RuntimeDirectory {
         }
     }
 
-    private void initialize(String instance, RestartFile opened) throws IOException {
+    private void load(String instance, RestartFile opened) throws IOException {
         var storedRecord = RestartRecord.decode(opened.read(), opened.fileId()).orElse(record);
         releaseAt = new Deadline(storedRecord.reportedUntil()).later(releaseAt);
         crashedInstances = storedRecord.withoutInstances(List.of(instance)).instances();
@@ -81,11 +79,12 @@ public final class RuntimeDirectory {
     public void recordValidityPeriod(Duration trustedFor) {
         long until = ticker.nanos() + trustedFor.toNanos();
         if (trustedFor.isPositive() && until - record.reportedUntil() > 0) {
-            recordValidityPeriod(until);
+            extendReportedUntil(until);
         }
     }
 
-    private synchronized void recordValidityPeriod(long until) {
+    /** Repeats the comparison under the lock, because another thread may have saved a later deadline. */
+    private synchronized void extendReportedUntil(long until) {
         if (until - record.reportedUntil() > 0) {
             save(record.withReportedUntil(until + DEADLINE_PADDING.toNanos()));
         }
@@ -110,9 +109,7 @@ public final class RuntimeDirectory {
     }
 
     private void save(RestartRecord next) {
-        if (file.isPresent()) {
-            write(file.get(), next);
-        }
+        file.ifPresent(target -> write(target, next));
         record = next;
     }
 

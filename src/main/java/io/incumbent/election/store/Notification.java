@@ -92,6 +92,7 @@ public sealed interface Notification {
 
     /**
      * Parses a notification. Returns empty for a text that should only trigger a bid, which includes any unknown text.
+     * {@link StepDownAnnounced} is deliberately not parsed, because a standby confirms its availability by bidding.
      */
     static Optional<Notification> parse(String text) {
         if (text.equals(COMMAND_ISSUED_TEXT)) {

@@ -79,7 +79,6 @@ public interface StoreCalls {
     /**
      * Starts a call and returns immediately. A call that fails or times out may still have taken effect.
      *
-     * @param timeout how long to wait for the response
      * @param call blocks until the store responds, and throws if it does not
      * @param callback is invoked once, on any thread, with the response, or with empty if there was none in time
      */

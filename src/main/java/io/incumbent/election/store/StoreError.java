@@ -6,7 +6,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
  * Why a standby may be unable to take over. It is serialized directly in HTTP responses.
  *
  * @param store {@code redis} or {@code postgres}
- * @param code a {@link io.incumbent.platform.logging.FailureKind#code()}
+ * @param code a {@code FailureKind} code
  */
 @RegisterForReflection
 public record StoreError(String store, String code) {

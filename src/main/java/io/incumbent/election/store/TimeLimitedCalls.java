@@ -46,8 +46,6 @@ public final class TimeLimitedCalls implements StoreCalls {
     private final Map<Store, OutageLog> checkLogs = new EnumMap<>(Store.class);
 
     /**
-     * Creates the executor for store calls.
-     *
      * @param minOutage how long failures must persist to count as an outage, since the first calls of a process are
      *     slow on a busy machine
      */
@@ -87,14 +85,16 @@ public final class TimeLimitedCalls implements StoreCalls {
 
     @Override
     public <T> void submit(CallKind kind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
-        start(timeout, call, () -> recordSuccess(kind), cause -> recordFailure(kind, cause), callback);
+        Consumer<Throwable> onFailure =
+                cause -> outageLog(kind.store(leaseStore)).recordFailure(kind.name(), cause);
+        start(timeout, call, () -> recordSuccess(kind), onFailure, callback);
     }
 
     @Override
     public void check(CallKind kind, Duration timeout, Runnable call, Consumer<Optional<String>> callback) {
         var store = kind.store(leaseStore);
         var log = Objects.requireNonNull(checkLogs.get(store));
-        var code = new AtomicReference<>("timeout");
+        var code = new AtomicReference<>("timeout"); // Remains if the call ends without a reported failure.
         Consumer<Throwable> onFailure = cause -> {
             code.set(messageFor(store).kind(cause).code());
             if (!hasLoggedOutage(store)) {
@@ -152,10 +152,6 @@ public final class TimeLimitedCalls implements StoreCalls {
                 outageLog(other.store(leaseStore)).recordSuccess(other.name());
             }
         }
-    }
-
-    private void recordFailure(CallKind kind, Throwable cause) {
-        outageLog(kind.store(leaseStore)).recordFailure(kind.name(), cause);
     }
 
     private <T> Optional<T> callWithTimeout(

@@ -11,8 +11,6 @@ import io.incumbent.election.handover.FailingLeader;
 import io.incumbent.election.handover.GroupPoller;
 import io.incumbent.election.handover.Handover;
 import io.incumbent.election.handover.HandoverWindow;
-import io.incumbent.election.handover.MemberRefresh;
-import io.incumbent.election.handover.RankRefresh;
 import io.incumbent.election.history.GapReport;
 import io.incumbent.election.loop.BidPrecedence;
 import io.incumbent.election.loop.BlockingTask;
@@ -149,10 +147,10 @@ public final class ElectionFactory {
         guard.ifPresent(listeners::add);
         consent.ifPresent(it -> listeners.addAll(List.of(it, departure)));
         timing.databaseOutageLimit()
-                .ifPresent(limit -> listeners.addAll(List.of(new MemberRefresh(poller), new RideThroughLog(limit))));
+                .ifPresent(limit -> listeners.addAll(List.of(poller.memberRefresh(), new RideThroughLog(limit))));
         listeners.addAll(List.of(
                 failingLeader,
-                new RankRefresh(eligibility, poller),
+                poller.rankRefresh(eligibility),
                 new LeadershipLog(
                         identity,
                         timing,

@@ -64,7 +64,8 @@ public final class WorkTracker implements WorkMonitor {
             return Optional.empty();
         }
         var elapsed = current.run().age().plusNanos(ticker.nanos() - current.asOf());
-        return Optional.of(new WorkStart(elapsed, current.health().flatMap(HealthPolicy::startTimeout)));
+        var timeout = current.health().filter(HealthPolicy::checksProgram).map(HealthPolicy::startTimeout);
+        return Optional.of(new WorkStart(elapsed, timeout));
     }
 
     /** An application that Incumbent knows nothing about is active for the whole term. */

@@ -48,7 +48,7 @@ final class WorkTransition {
             case WorkEvent.Failed(var failure, boolean restarts) -> onFailed(failure, restarts);
             case WorkEvent.ChecksEnabled(var policy) -> {
                 health = Optional.of(policy);
-                failedChecks = policy.failureThreshold();
+                failedChecks = policy.failureThreshold(); // The work counts as unhealthy until a check passes.
             }
             case WorkEvent.Checked(long number, boolean passed) -> onChecked(number, passed);
             case WorkEvent.NotReady(long number) -> {
@@ -108,7 +108,7 @@ final class WorkTransition {
     private void beginRun(Term term, WorkState state) {
         run = run.next(term, state, before.checksProgram());
         if (run.awaitsCheck()) {
-            failedChecks = health.orElseThrow().failureThreshold();
+            failedChecks = health.orElseThrow().failureThreshold(); // Not healthy until its first check passes.
         } else {
             failedTerm = Optional.empty();
         }
@@ -136,8 +136,7 @@ final class WorkTransition {
     private void onFailedCheck() {
         var policy = health.orElseThrow();
         failedChecks = Math.min(failedChecks + 1, policy.failureThreshold());
-        boolean startTimedOut =
-                run.awaitsCheck() && run.age().compareTo(policy.startTimeout().orElseThrow()) >= 0;
+        boolean startTimedOut = run.awaitsCheck() && run.age().compareTo(policy.startTimeout()) >= 0;
         if (startTimedOut && canFail()) {
             onUnhealthy(WorkFailure.Cause.NOT_READY);
         }
@@ -176,13 +175,16 @@ final class WorkTransition {
         if (!canFail()) {
             return;
         }
-        if (failure.cause() != WorkFailure.Cause.EXITED_EARLY) {
-            record(failure, WorkRun.Verdict.ENDING);
-            if (restarts && (failedInEarlierTerm || failuresInTerm.hasReachedLimit())) {
-                failedTerm = Optional.of(new FailedTerm(failure.term(), EndReason.FAILED, run.number()));
+        if (failure.cause() == WorkFailure.Cause.EXITED_EARLY) {
+            // The caller reports this cause without knowing whether the exit was in fact early.
+            if (run.awaitsReadiness() || run.age().compareTo(WorkFailure.EARLY_EXIT_TIME) < 0) {
+                record(failure, WorkRun.Verdict.ENDING);
             }
-        } else if (run.awaitsReadiness() || run.age().compareTo(WorkFailure.EARLY_EXIT_TIME) < 0) {
-            record(failure, WorkRun.Verdict.ENDING);
+            return;
+        }
+        record(failure, WorkRun.Verdict.ENDING); // This updates the counts that the next line reads.
+        if (restarts && (failedInEarlierTerm || failuresInTerm.hasReachedLimit())) {
+            failedTerm = Optional.of(new FailedTerm(failure.term(), EndReason.FAILED, run.number()));
         }
     }
 

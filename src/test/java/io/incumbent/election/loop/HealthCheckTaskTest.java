@@ -83,7 +83,7 @@ class HealthCheckTaskTest {
             now += duration.toNanos();
             return result;
         };
-        var policy = new HealthPolicy(INTERVAL, 3, startTimeout);
+        var policy = new HealthPolicy(INTERVAL, 3, startTimeout.isPresent(), startTimeout.orElse(Duration.ZERO));
         var health = new ApplicationHealth(eligibility, new HealthSettings(Map.of(Probe.Kind.LIVENESS, probe), policy));
         return new HealthCheckTask(health, work, () -> now, Runnable::run, _ -> {});
     }

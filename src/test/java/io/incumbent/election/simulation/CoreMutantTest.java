@@ -188,8 +188,8 @@ class CoreMutantTest {
             new CoreMutant(
                     "is not elected after a failure",
                     "loop/BidPrecedence",
-                    "return earliestBid(now).filter(",
-                    "return advertisement.rank().failures().count() == 0 && earliestBid(now).filter(",
+                    "return Deadline.isDue(earliestBid(now), now)",
+                    "return advertisement.rank().failures().count() == 0 && Deadline.isDue(earliestBid(now), now)",
                     Invariant.FAILURE_PREVENTS_NO_ELECTION),
             new CoreMutant(
                     "ranks last only during the backoff",

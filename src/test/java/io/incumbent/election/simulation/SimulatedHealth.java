@@ -40,8 +40,13 @@ final class SimulatedHealth {
             probes.put(Probe.Kind.STARTUP, this::probe);
             probes.put(Probe.Kind.READINESS, () -> ++readinessChecks % 2 == 0 ? probe() : new Probe.Failed("loading"));
         }
-        return Optional.of(
-                new HealthSettings(probes, new HealthPolicy(instance.timing().renewInterval(), 3, startTimeout)));
+        return Optional.of(new HealthSettings(
+                probes,
+                new HealthPolicy(
+                        instance.timing().renewInterval(),
+                        3,
+                        startTimeout.isPresent(),
+                        startTimeout.orElse(Duration.ZERO))));
     }
 
     void setHealthy(boolean isHealthy) {

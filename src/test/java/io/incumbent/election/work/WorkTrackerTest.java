@@ -87,7 +87,8 @@ class WorkTrackerTest {
 
     @Test
     void keepsFailingWhileLateOrUnhealthy() {
-        work.apply(new WorkEvent.ChecksEnabled(new HealthPolicy(RENEW_INTERVAL, 1, Optional.of(ofMinutes(5)))));
+        work.apply(new WorkEvent.ChecksEnabled(
+                new HealthPolicy(RENEW_INTERVAL, 1, /* checksProgram= */ true, ofMinutes(5))));
         work.reportState(WorkState.RUNNING, TERM);
         long run = work.current().run().number();
         work.apply(new WorkEvent.NotReady(run));
@@ -318,7 +319,8 @@ class WorkTrackerTest {
                 }
             });
         }
-        var check = new HealthSettings(probes, new HealthPolicy(RENEW_INTERVAL, 2, Optional.of(ofMinutes(5))));
+        var check = new HealthSettings(
+                probes, new HealthPolicy(RENEW_INTERVAL, 2, /* checksProgram= */ true, ofMinutes(5)));
         var health = new ApplicationHealth(eligibility, check);
         start();
         return new HealthCheckTask(health, work, () -> now, Runnable::run, _ -> {});
@@ -329,7 +331,8 @@ class WorkTrackerTest {
     }
 
     private void checkProgram() {
-        work.apply(new WorkEvent.ChecksEnabled(new HealthPolicy(RENEW_INTERVAL, 1, Optional.of(ofMinutes(5)))));
+        work.apply(new WorkEvent.ChecksEnabled(
+                new HealthPolicy(RENEW_INTERVAL, 1, /* checksProgram= */ true, ofMinutes(5))));
     }
 
     private long start() {
