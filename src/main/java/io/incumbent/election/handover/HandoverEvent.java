@@ -3,7 +3,7 @@ package io.incumbent.election.handover;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.Notification.HandoverMessage;
-import io.incumbent.election.store.Standbys;
+import io.incumbent.election.store.TermStore.Standbys;
 import java.util.Optional;
 
 /** An input to the {@link HandoverMachine}. An event that the current phase does not expect is ignored. */

@@ -1,7 +1,7 @@
 package io.incumbent.election.handover;
 
 import io.incumbent.election.store.Rank;
-import io.incumbent.election.store.Standbys;
+import io.incumbent.election.store.TermStore.Standbys;
 import io.incumbent.platform.time.Backoff;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;

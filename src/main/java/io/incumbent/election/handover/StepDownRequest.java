@@ -6,7 +6,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.store.ActiveCommands.StepDown;
+import io.incumbent.election.store.Poll.ActiveCommands.StepDown;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import io.incumbent.election.handover.Search.Successor;
 import io.incumbent.election.store.Notification;
 import io.incumbent.election.store.Notification.HandoverMessage;
 import io.incumbent.election.store.Notification.HandoverMessage.Kind;
-import io.incumbent.election.store.Standbys;
+import io.incumbent.election.store.TermStore.Standbys;
 import io.incumbent.platform.time.Deadline;
 import java.util.Optional;
 

@@ -7,7 +7,7 @@ import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.Advertisement;
 import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.store.Standbys;
+import io.incumbent.election.store.TermStore.Standbys;
 import io.incumbent.election.work.WorkTracker.WorkStart;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.Sql;

@@ -12,7 +12,7 @@ import io.incumbent.election.protocol.Step;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.status.Wait.Code;
-import io.incumbent.election.store.ActiveCommands.Pause;
+import io.incumbent.election.store.Poll.ActiveCommands.Pause;
 import io.incumbent.election.store.StoreCalls.Store;
 import io.incumbent.platform.database.schema.DatabaseReadiness;
 import io.incumbent.platform.logging.Diagnosis;

@@ -2,6 +2,7 @@ package io.incumbent.election.store;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
+import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
@@ -9,6 +10,7 @@ import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -143,4 +145,29 @@ public interface TermStore {
             boolean endedByThisInstance,
             Duration timeSinceStart,
             Duration timeSinceEnd) {}
+
+    /**
+     * The instances that could succeed the leader.
+     *
+     * @param confirmed the instances that responded to the leader, most recent first. They can reach both stores and are
+     *     participating in the election.
+     * @param alive all instances that could take over according to their last heartbeat, which may be out of date
+     * @param priorities the priority of each instance, except for instances of a release that has no priorities
+     * @param failures the failures of each instance that has any
+     */
+    record Standbys(
+            List<String> confirmed,
+            List<String> alive,
+            Map<String, Integer> priorities,
+            Map<String, RecentFailures> failures) {
+
+        public Rank rankOf(String instance) {
+            return new Rank(priorities.getOrDefault(instance, 0), failures.getOrDefault(instance, RecentFailures.NONE));
+        }
+
+        /** Returns whether an instance understands numbered handover messages, which were introduced with priorities. */
+        public boolean supportsPreparation(String instance) {
+            return priorities.containsKey(instance);
+        }
+    }
 }

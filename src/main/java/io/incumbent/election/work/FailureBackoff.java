@@ -2,6 +2,7 @@ package io.incumbent.election.work;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.work.WorkMachine.FailedRun;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkFailure;
 import io.incumbent.election.WorkState;
+import io.incumbent.election.work.WorkMachine.FailedRun;
 import io.incumbent.election.work.WorkMachine.FailedTerm;
 import io.incumbent.election.work.WorkMachine.Progress;
 import java.time.Duration;

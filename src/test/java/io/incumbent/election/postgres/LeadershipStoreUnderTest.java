@@ -6,7 +6,7 @@ import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
-import io.incumbent.election.store.Standbys;
+import io.incumbent.election.store.TermStore.Standbys;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -9,7 +9,7 @@ import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.VerifyResponse;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.simulation.SimulatedNetwork.Store;
-import io.incumbent.election.store.Standbys;
+import io.incumbent.election.store.TermStore.Standbys;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
