@@ -2,9 +2,5 @@ package io.incumbent.election;
 
 import java.util.Optional;
 
-/**
- * What this instance registers as its address.
- *
- * @param url the URL of its proxy, or empty if the proxy is disabled
- */
+/** The URL of this instance's proxy, which it registers as its address. It is empty if the proxy is disabled. */
 public record AdvertisedAddress(Optional<String> url) {}

@@ -22,7 +22,6 @@ public record Bid(String instance, long number, String nonce) {
         }
     }
 
-    /** Creates a bid without a nonce. */
     public Bid(String instance, long number) {
         this(instance, number, "");
     }

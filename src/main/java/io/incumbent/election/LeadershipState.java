@@ -8,9 +8,7 @@ import java.util.Optional;
 /**
  * A snapshot of the leadership state as seen by one instance.
  *
- * @param group the name of the election group
  * @param instance the ID of this instance
- * @param role the role of this instance
  * @param term the current term if this instance is the verified leader, otherwise empty
  * @param trustedFor the remaining validity period if this instance is the verified leader, otherwise zero
  * @param leader the current leader, or empty if it is unknown or the information may be stale

@@ -237,7 +237,7 @@ public final class TestCoordinator implements AutoCloseable {
 
     /** Steps down as leader or withdraws as candidate. The instance rejoins the election after a cooldown. */
     public void stepDown() {
-        inbox.accept(new Event.StepDownRequested(EndReason.STEPPED_DOWN));
+        inbox.accept(new Event.StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()));
     }
 
     public Handover handover() {

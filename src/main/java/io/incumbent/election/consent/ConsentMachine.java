@@ -24,8 +24,6 @@ import java.util.stream.Stream;
 record ConsentMachine(Timing timing) {
 
     /**
-     * The circumstances of a step.
-     *
      * @param role the role of this instance after the election has handled the event
      * @param canTakeOver whether this instance could be elected if the leader stopped
      */

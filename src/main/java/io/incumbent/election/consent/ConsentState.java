@@ -23,8 +23,6 @@ record ConsentState(
         ReadSchedule reads) {
 
     /**
-     * A request from the leader.
-     *
      * @param firstReadAt when this instance first read the request with this bid and number
      * @param open whether Redis still had a request at the latest read
      */

@@ -58,11 +58,7 @@ public class Fence {
     /** Each running transaction holds one permit, and {@link #drain} waits by acquiring all of them. */
     private final Semaphore inProgress = new Semaphore(Integer.MAX_VALUE);
 
-    /**
-     * Creates the fence from the configuration.
-     *
-     * @throws ConfigurationException if the pool's statement timeout would abort a transaction that the fence allows
-     */
+    /** @throws ConfigurationException if the pool's statement timeout would abort a fenced transaction too early */
     @Inject
     public Fence(
             ConnectionPool connections,

@@ -26,11 +26,7 @@ sealed interface HandoverEvent {
     /** A notification has arrived, or a poll has found a handover message. */
     record Notified(Notification notification) implements HandoverEvent {}
 
-    /**
-     * The query for standbys that was sent at {@code sentAt} has completed.
-     *
-     * @param standbys the result, or empty if the query failed
-     */
+    /** The query for standbys that was sent at {@code sentAt} has completed. The result is empty if it failed. */
     record StandbysListed(long sentAt, Optional<Standbys> standbys) implements HandoverEvent {}
 
     record DrainFinished(boolean succeeded) implements HandoverEvent {}
@@ -43,11 +39,7 @@ sealed interface HandoverEvent {
 
     record OverdueWorkStopped() implements HandoverEvent {}
 
-    /**
-     * The attempt to prepare the claim has completed.
-     *
-     * @param canTakeOver whether this instance is eligible, and could acquire the lease and verify a term
-     */
+    /** @param canTakeOver whether this instance is eligible, and could acquire the lease and verify a term */
     record ClaimPrepared(HandoverMessage request, boolean canTakeOver) implements HandoverEvent {}
 
     /** The attempt to write the final heartbeat has completed, successfully or not. */

@@ -55,8 +55,6 @@ final class HandoverExecutor {
     private TermWork work = NO_WORK;
 
     /**
-     * Creates an executor that has no work to drain yet.
-     *
      * @param inbox receives events for the election
      * @param departure announces in Redis that this instance has left the election, and then runs its argument
      * @param results receives the results of commands, on any thread

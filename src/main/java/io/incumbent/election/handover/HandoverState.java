@@ -20,11 +20,7 @@ record HandoverState(
         Nominee nominee,
         boolean waitsCanceled) {
 
-    /**
-     * A request that has no reply yet.
-     *
-     * @param wasLeader whether this instance was the verified leader when the request arrived or started
-     */
+    /** @param wasLeader whether this instance was the verified leader when the request arrived or started */
     record PendingRequest(long id, StepDownRequest request, boolean wasLeader) {}
 
     static HandoverState initial(Role role) {

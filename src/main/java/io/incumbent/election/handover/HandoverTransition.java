@@ -15,14 +15,12 @@ import java.util.Optional;
 final class HandoverTransition {
 
     private final HandoverMachine machine;
-
     private final long now;
     private final DraftStep draft;
     private final SuccessorTransitions successors;
 
     HandoverTransition(HandoverMachine machine, HandoverState state, long now) {
         this.machine = machine;
-
         this.now = now;
         this.draft = new DraftStep(machine.timing(), state, now);
         this.successors = new SuccessorTransitions(machine, draft, now);

@@ -59,7 +59,6 @@ record Nominee(
         }
     }
 
-    /** The new state, and what to do. */
     record Step(Nominee nominee, List<HandoverCommand> commands) {}
 
     Nominee stopAccepting() {

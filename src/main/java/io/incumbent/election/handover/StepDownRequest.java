@@ -28,7 +28,6 @@ record StepDownRequest(
         Optional<Duration> successorTimeout,
         boolean forced) {
 
-    /** Returns the request for a graceful shutdown. */
     static StepDownRequest shutdown(Duration stepDownDelay, Optional<Duration> successorTimeout) {
         return new StepDownRequest(
                 EndReason.SHUTDOWN, Optional.empty(), Optional.empty(), stepDownDelay, successorTimeout, true);
@@ -99,10 +98,13 @@ record StepDownRequest(
 
     /** Returns the leadership that this request is meant to end, even if its validity period has lapsed. */
     Optional<LeaderRecord> leadershipIn(Role role) {
-        return role instanceof Role.Leader leader
-                        && (term.isEmpty() || term.get().equals(leader.record().term()))
+        return role instanceof Role.Leader leader && appliesTo(leader.record())
                 ? Optional.of(leader.record())
                 : Optional.empty();
+    }
+
+    private boolean appliesTo(LeaderRecord leadership) {
+        return term.isEmpty() || term.get().equals(leadership.term());
     }
 
     boolean allowsSuccessor(String instance) {

@@ -47,6 +47,7 @@ public final class BidPrecedence implements TransitionListener, PollListener {
     private Optional<Long> freeSince = Optional.empty();
 
     private Optional<Outage> outage = Optional.empty();
+
     /** Whether the lease has been reserved for this instance since there was last a leader. */
     private boolean isSuccessor;
 

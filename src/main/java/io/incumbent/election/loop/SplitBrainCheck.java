@@ -35,12 +35,7 @@ public final class SplitBrainCheck implements PeriodicTask {
     private volatile Deadline dueAt;
     private volatile Optional<PendingMismatch> pendingMismatch = Optional.empty();
 
-    /**
-     * A mismatch that may still be transient.
-     *
-     * @param transientUntil when an abandoned lease or term must have expired. A mismatch that lasts longer is a split
-     *     brain.
-     */
+    /** An abandoned lease or term expires by {@code transientUntil}. A mismatch that lasts longer is a split brain. */
     private record PendingMismatch(SplitBrain mismatch, Deadline transientUntil) {}
 
     public SplitBrainCheck(

@@ -2,7 +2,7 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
-import io.incumbent.election.protocol.Member;
+import io.incumbent.election.protocol.Event.Member;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Poll.ActiveCommands;
 import io.incumbent.election.store.Poll.ActiveCommands.Pause;

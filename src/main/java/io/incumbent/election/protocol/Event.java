@@ -4,6 +4,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -85,12 +86,7 @@ public sealed interface Event {
      * @param term the term that the request applies to, or empty for any term
      * @param successor the instance to reserve leadership for, or empty for an open election
      */
-    record StepDownRequested(EndReason reason, Optional<Term> term, Optional<String> successor) implements Event {
-
-        public StepDownRequested(EndReason reason) {
-            this(reason, Optional.empty(), Optional.empty());
-        }
-    }
+    record StepDownRequested(EndReason reason, Optional<Term> term, Optional<String> successor) implements Event {}
 
     /**
      * A request to leave the election permanently. A leader steps down, and a candidate withdraws.
@@ -136,4 +132,13 @@ public sealed interface Event {
         ROW_LOCKED,
         FAILED
     }
+
+    /**
+     * Another instance of the group, as the leader has read it from PostgreSQL.
+     *
+     * @param heartbeat changes with every heartbeat. It is never compared with a clock.
+     * @param silenceLimit how long the instance must send no heartbeat before it counts as gone
+     * @param stopped whether its shutdown, or its release after a crash, has been recorded
+     */
+    record Member(String instance, String heartbeat, Duration silenceLimit, boolean stopped) {}
 }

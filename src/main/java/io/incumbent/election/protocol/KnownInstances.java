@@ -1,5 +1,6 @@
 package io.incumbent.election.protocol;
 
+import io.incumbent.election.protocol.Event.Member;
 import io.incumbent.platform.time.Deadline;
 import java.time.Duration;
 import java.util.Collections;

@@ -9,7 +9,6 @@ import java.util.Optional;
  * The holder of the lease, according to Redis.
  *
  * @param record the holder's leader record, or empty if it has no term yet
- * @param origin what kind of client wrote the lease
  */
 public record LeaseHolder(Bid bid, Optional<LeaderRecord> record, Origin origin) {
 

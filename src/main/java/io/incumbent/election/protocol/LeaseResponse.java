@@ -33,11 +33,9 @@ public sealed interface LeaseResponse {
             implements LeaseResponse {}
 
     /**
-     * The lease is free but briefly reserved for another instance. A probe by an ineligible instance also gets this
-     * response whenever the lease is free. Renewals never get this response, because reservations do not apply to an
-     * instance that holds a term.
-     *
-     * @param remaining the time until the reservation ends
+     * The lease is free but reserved for another instance for the remaining time. A probe also gets this response
+     * whenever the lease is free. Renewals never get it, because reservations do not apply to an instance that holds a
+     * term.
      */
     record Reserved(Duration remaining) implements LeaseResponse {}
 

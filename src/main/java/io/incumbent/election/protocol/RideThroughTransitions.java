@@ -1,5 +1,6 @@
 package io.incumbent.election.protocol;
 
+import io.incumbent.election.protocol.Event.Member;
 import io.incumbent.election.protocol.RideThrough.AwaitingConsent;
 import io.incumbent.election.protocol.RideThrough.AwaitingLease;
 import io.incumbent.election.protocol.RideThrough.Inactive;

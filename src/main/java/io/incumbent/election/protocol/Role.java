@@ -42,7 +42,6 @@ public sealed interface Role {
      * @param bidAt when to bid next
      * @param notBefore the earliest time at which the instance may bid, even after a release notification. Until then,
      *     it only queries the current leader.
-     * @param leader the last known leader, if any
      * @param failedVerifications the number of consecutive candidacies that were granted a term but could not verify it
      */
     record Standby(Bid bid, Deadline bidAt, Deadline notBefore, Optional<KnownLeader> leader, int failedVerifications)

@@ -18,11 +18,7 @@ public sealed interface TermResponse {
      */
     record Rejected(Optional<LeaderRecord> holder, Duration remaining) implements TermResponse {}
 
-    /**
-     * The term is free but briefly reserved for another instance. Only a claim can get this response.
-     *
-     * @param remaining the time until the reservation ends
-     */
+    /** The term is free, but reserved for another instance for the remaining time. Only a claim gets this response. */
     record Reserved(Duration remaining) implements TermResponse {}
 
     /**

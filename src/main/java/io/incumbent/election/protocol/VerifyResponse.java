@@ -7,11 +7,7 @@ import java.util.Optional;
 /** The response to {@link Command.Verify}, which is read on a new connection to the primary. */
 public sealed interface VerifyResponse {
 
-    /**
-     * The primary responded.
-     *
-     * @param holder the current leader, or empty if there is none
-     */
+    /** The primary responded. The holder is the current leader, or empty if there is none. */
     record Observed(Optional<LeaderRecord> holder) implements VerifyResponse {}
 
     /** The latest term has expired but has not been released. Its holder can renew it, and may be riding through. */

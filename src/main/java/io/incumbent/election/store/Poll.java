@@ -2,7 +2,7 @@ package io.incumbent.election.store;
 
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.Term;
-import io.incumbent.election.protocol.Member;
+import io.incumbent.election.protocol.Event.Member;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,7 +28,8 @@ public record Poll(
      *
      * @param standbys the rank of every other live, eligible instance that does not hold the latest term
      * @param holderMayResume whether another instance holds the latest term, has not released it, and is eligible
-     * @param awaitingSuccessor whether this instance has handed over its latest term, and no other instance has taken over
+     * @param awaitingSuccessor whether this instance has handed over its latest term, and no other instance has taken
+     *     over
      * @param reservedForSelf whether the latest term has just been released to this instance
      * @param handoverMessage the latest message of the nominee that was asked for, or otherwise of the leader
      */

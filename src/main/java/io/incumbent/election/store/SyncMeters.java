@@ -70,11 +70,7 @@ public class SyncMeters {
 
     private record OperationMeters(Counter attempts, Counter successes, Counter failures, Timer time) {}
 
-    /**
-     * A finished call.
-     *
-     * @param failures 1 if the call failed and 0 otherwise, so that the mean is the failure ratio
-     */
+    /** @param failures 1 if the call failed and 0 otherwise, so that the mean is the failure ratio */
     private record CompletedCall(long nanos, int failures) {}
 
     public SyncMeters(MeterRegistry registry, Ticker ticker, LeaseStoreType leaseStore) {

@@ -120,11 +120,7 @@ public interface TermStore {
     /** Writes an instance heartbeat, and the failures of the work that have not been saved yet. */
     void writeHeartbeat();
 
-    /**
-     * Records why there was no leader.
-     *
-     * @return the number of gaps that were updated
-     */
+    /** Records why there was no leader, and returns the number of gaps that were updated. */
     int recordGapCause(GapCause cause);
 
     /**
@@ -149,8 +145,8 @@ public interface TermStore {
     /**
      * The instances that could succeed the leader.
      *
-     * @param confirmed the instances that responded to the leader, most recent first. They can reach both stores and are
-     *     participating in the election.
+     * @param confirmed the instances that responded to the leader, most recent first. They can reach both stores and
+     *     are participating in the election.
      * @param alive all instances that could take over according to their last heartbeat, which may be out of date
      * @param priorities the priority of each instance, except for instances of a release that has no priorities
      * @param failures the failures of each instance that has any
@@ -165,7 +161,9 @@ public interface TermStore {
             return new Rank(priorities.getOrDefault(instance, 0), failures.getOrDefault(instance, RecentFailures.NONE));
         }
 
-        /** Returns whether an instance understands numbered handover messages, which were introduced with priorities. */
+        /**
+         * Returns whether an instance understands numbered handover messages, which were introduced with priorities.
+         */
         public boolean supportsPreparation(String instance) {
             return priorities.containsKey(instance);
         }

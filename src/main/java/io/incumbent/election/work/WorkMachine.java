@@ -146,8 +146,8 @@ public record WorkMachine(
     public record FailedRun(long number, WorkFailure failure, boolean quick, Duration readyFor) {
 
         /**
-         * Returns the time to store, or empty if the status must ignore this failure. That is the case if a session that
-         * may be unable to announce a stop was closed after a long run.
+         * Returns the time to store, or empty if the status must ignore this failure. That is the case if a session
+         * that may be unable to announce a stop was closed after a long run.
          */
         public Optional<Duration> storedReadyFor() {
             return failure.cause() == WorkFailure.Cause.CLOSED && !quick ? Optional.empty() : Optional.of(readyFor);

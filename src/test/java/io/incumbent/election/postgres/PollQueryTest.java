@@ -6,7 +6,7 @@ import io.incumbent.election.EndReason;
 import io.incumbent.election.RecentFailures;
 import io.incumbent.election.eligibility.RideThroughReport;
 import io.incumbent.election.postgres.LeadershipStoreFixture.Instance;
-import io.incumbent.election.protocol.Member;
+import io.incumbent.election.protocol.Event.Member;
 import io.incumbent.election.store.Poll.Membership;
 import io.incumbent.election.store.Poll.Peers;
 import io.incumbent.election.store.Rank;

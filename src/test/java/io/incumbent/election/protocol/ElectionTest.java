@@ -373,10 +373,14 @@ class ElectionTest {
 
     @Test
     void ignoresRepeatedStepDownRequest() {
-        var steppingDown = ELECTION.next(LEADER, new StepDownRequested(EndReason.STEPPED_DOWN), NOW)
+        var steppingDown = ELECTION.next(
+                        LEADER, new StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()), NOW)
                 .role();
 
-        assertThat(ELECTION.next(steppingDown, new StepDownRequested(EndReason.STEPPED_DOWN), NOW)
+        assertThat(ELECTION.next(
+                                steppingDown,
+                                new StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()),
+                                NOW)
                         .commands())
                 .isEmpty();
     }

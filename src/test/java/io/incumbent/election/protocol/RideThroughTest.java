@@ -7,6 +7,7 @@ import static io.incumbent.election.protocol.SampleRoles.deadlineIn;
 import static io.incumbent.election.protocol.SampleRoles.duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.election.protocol.Event.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -52,7 +52,8 @@ class StepDownTransitionsTest {
     @ParameterizedTest
     @MethodSource("responseMasks")
     void releasesInOrderEvenIfPhasesTimeOut(int responseMask) {
-        var step = ELECTION.next(LEADER, new StepDownRequested(EndReason.STEPPED_DOWN), NOW);
+        var step = ELECTION.next(
+                LEADER, new StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()), NOW);
 
         var sentCommands = completeStepDown(step, responseMask);
 
@@ -102,7 +103,11 @@ class StepDownTransitionsTest {
     @MethodSource("candidates")
     void candidateReleasesItsOwnBidOnStepDown(Role candidate, List<Class<? extends Command>> releases) {
         var sentCommands = completeStepDown(
-                ELECTION.next(candidate, new StepDownRequested(EndReason.STEPPED_DOWN), NOW), ALL_RESPOND);
+                ELECTION.next(
+                        candidate,
+                        new StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()),
+                        NOW),
+                ALL_RESPOND);
 
         assertThat(sentCommands.stream().<Class<?>>map(Object::getClass).toList())
                 .isEqualTo(releases);
@@ -122,7 +127,10 @@ class StepDownTransitionsTest {
     @ParameterizedTest
     @MethodSource("responseMasks")
     void hasNoVerifiedRecordWhileSteppingDown(int responseMask) {
-        completeStepDown(ELECTION.next(LEADER, new StepDownRequested(EndReason.STEPPED_DOWN), NOW), responseMask);
+        completeStepDown(
+                ELECTION.next(
+                        LEADER, new StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()), NOW),
+                responseMask);
 
         assertThat(visitedRoles)
                 .allSatisfy(role -> assertThat(role.verifiedRecord(NOW)).isEmpty());

@@ -57,7 +57,8 @@ class TransitionTableTest {
     private static final Leader POSTGRESQL_UNRESPONSIVE =
             LEADER.withRenewals(Renewals.GRANTED.withTerm(new RenewalState.Failed()));
 
-    private static final StepDownRequested STEP_DOWN = new StepDownRequested(EndReason.STEPPED_DOWN);
+    private static final StepDownRequested STEP_DOWN =
+            new StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty());
 
     record Transition(Role from, Event event, long now, Class<?> to, List<Class<?>> commands, boolean ignored) {}
 

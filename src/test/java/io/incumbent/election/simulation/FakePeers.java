@@ -8,7 +8,7 @@ import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.RideThroughReport;
-import io.incumbent.election.protocol.Member;
+import io.incumbent.election.protocol.Event.Member;
 import io.incumbent.election.store.Poll;
 import io.incumbent.election.store.Poll.ActiveCommands;
 import io.incumbent.election.store.Poll.ActiveCommands.StepDown;

@@ -38,7 +38,8 @@ final class FaultSchedule {
             case PAUSE -> pause(victim);
             case SUSPEND -> suspendMachine(victim);
             case CRASH -> crash(victim);
-            case STEP_DOWN -> send(victim, new Event.StepDownRequested(EndReason.STEPPED_DOWN));
+            case STEP_DOWN ->
+                send(victim, new Event.StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()));
             case STOP -> stop(victim);
             case LEASE_STORE_PARTITION -> partition(victim, victim.leaseStore());
             case POSTGRESQL_PARTITION -> partition(victim, Store.POSTGRESQL);

@@ -337,7 +337,7 @@ final class FaultScripts {
     }
 
     private static void stepDown(SimulatedInstance leader) {
-        leader.handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN));
+        leader.handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()));
     }
 
     private SimulatedInstance awaitLeader() {

@@ -11,6 +11,7 @@ import io.incumbent.election.store.StoreCalls.CallKind;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
@@ -98,7 +99,7 @@ final class OutageScripts {
         outages.stallCommits(ttl); // After failed reads, the standbys would also wait for the leader to resume.
 
         requireUninterrupted(leader, ttl.plus(leader.timing().renewInterval().multipliedBy(2)));
-        leader.handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN));
+        leader.handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()));
         recovery.runUntilReleasedAfter(Store.REDIS, simulation.stores().leaseReleasedAt(Store.REDIS));
         simulation.runFor(Duration.ofMillis(100));
         recovery.requireLeaderRecord("after a step-down");

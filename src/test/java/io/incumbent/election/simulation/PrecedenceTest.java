@@ -60,7 +60,9 @@ class PrecedenceTest {
     void onlyPreferredStandbyLogsInEarlyWhenSessionEnds() {
         simulate(Setup.of(Mode.REDIS, 0, 0, 5), group -> {
             group.runFor(FAILOVER);
-            group.instances().getFirst().handle(new Event.StepDownRequested(EndReason.DETACHED));
+            group.instances()
+                    .getFirst()
+                    .handle(new Event.StepDownRequested(EndReason.DETACHED, Optional.empty(), Optional.empty()));
             group.runFor(Duration.ofMillis(100));
             assertThat(leaderOf(group)).isEqualTo(2);
             assertThat(group.instances())

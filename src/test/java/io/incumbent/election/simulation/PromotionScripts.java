@@ -78,7 +78,7 @@ final class PromotionScripts {
     /** The promoted replica has the release of a term, but not the claim that followed it. */
     void loseClaimAfterRelease() {
         var leader = settle();
-        leader.handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN));
+        leader.handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()));
         await("a release", () -> redis.holder().isEmpty());
         long replicatedAt = now();
         redis.replicate();

@@ -10,6 +10,7 @@ import io.incumbent.election.simulation.SimulatedNetwork.Store;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Checks liveness after all faults are healed: a leader is elected, remains the leader, and is replaced in time when it
@@ -216,7 +217,7 @@ final class RecoveryCheck {
         var leader = leader();
         var oldRecord = requireLeaderRecord("after settling");
         var previousReleaseTime = simulation.stores().leaseReleasedAt(leader.leaseStore());
-        leader.handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN));
+        leader.handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()));
         runUntilReleasedAfter(leader.leaseStore(), previousReleaseTime);
         runFor(modes.notificationDelay().plusNanos(HANDOVER_NANOS));
         var newLeader = requireLeaderRecord("100 ms after a step-down");

@@ -95,7 +95,8 @@ final class ZoneScripts {
         simulation.stores().leadershipStore().timeline().hide();
         isolateLeaderWithPrimaries();
         for (int i = 0; i < 2; i++) {
-            recovery.leader().handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN));
+            recovery.leader()
+                    .handle(new Event.StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty()));
             simulation.runFor(ttl);
         }
         zones.stopIsolatedPostgres();
