@@ -9,8 +9,8 @@ import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.TermResponse;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.store.Membership.Prospect;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.Poll.Membership.Prospect;
 import io.incumbent.election.store.RedisReplicas;
 import io.incumbent.election.store.StoreCalls;
 import io.incumbent.election.store.StoreCalls.Store;
@@ -73,7 +73,7 @@ public final class RideThroughOutlook implements PollListener {
                 .filter(leader -> highestTerm.isGreaterThan(leader.term()))
                 .isPresent();
         boolean canConsent = reachesRedis() && !knowsHigherTerm && !usesOtherLease;
-        boolean assessed = !obstacle.equals(initialObstacle());
+        boolean assessed = !obstacle.equals(initialObstacle()); // Only a leader's assessment replaces the initial one.
         var report = new RideThroughReport(canConsent, obstacle, warning, assessed, replicas.mostSeen());
         // An instance with another lease needs no extra write, because its repeated claims include the report.
         boolean urgent = event instanceof Event.MembersPolled

@@ -55,8 +55,6 @@ final class HandoverExecutor {
     private TermWork work = NO_WORK;
 
     /**
-     * Creates an executor that has no work to drain yet.
-     *
      * @param inbox receives events for the election
      * @param departure announces in Redis that this instance has left the election, and then runs its argument
      * @param results receives the results of commands, on any thread
@@ -98,7 +96,7 @@ final class HandoverExecutor {
             case HandoverCommand.MarkSteppingDown(var steppingDown)
             when steppingDown ->
                 eligibility.reportQuietly(Source.HANDOVER, Optional.of(new Ineligibility.SteppingDown()));
-            case HandoverCommand.MarkSteppingDown _ -> {
+            case HandoverCommand.MarkSteppingDown _ -> { // The step-down is over.
                 advertisement.setHandoverMessage(Optional.empty());
                 eligibility.report(Source.HANDOVER, Optional.empty());
             }

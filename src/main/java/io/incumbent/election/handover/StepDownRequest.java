@@ -6,7 +6,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.protocol.Timing;
-import io.incumbent.election.store.ActiveCommands.StepDown;
+import io.incumbent.election.store.Poll.ActiveCommands.StepDown;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -28,7 +28,6 @@ record StepDownRequest(
         Optional<Duration> successorTimeout,
         boolean forced) {
 
-    /** Returns the request for a graceful shutdown. */
     static StepDownRequest shutdown(Duration stepDownDelay, Optional<Duration> successorTimeout) {
         return new StepDownRequest(
                 EndReason.SHUTDOWN, Optional.empty(), Optional.empty(), stepDownDelay, successorTimeout, true);
@@ -105,10 +104,10 @@ record StepDownRequest(
     }
 
     private boolean appliesTo(LeaderRecord leadership) {
-        return term.orElse(leadership.term()).equals(leadership.term());
+        return term.isEmpty() || term.get().equals(leadership.term());
     }
 
     boolean allowsSuccessor(String instance) {
-        return successor.orElse(instance).equals(instance);
+        return successor.isEmpty() || successor.get().equals(instance);
     }
 }

@@ -35,12 +35,7 @@ public final class SplitBrainCheck implements PeriodicTask {
     private volatile Deadline dueAt;
     private volatile Optional<PendingMismatch> pendingMismatch = Optional.empty();
 
-    /**
-     * A mismatch that may still be transient.
-     *
-     * @param transientUntil when an abandoned lease or term must have expired. A mismatch that lasts longer is a split
-     *     brain.
-     */
+    /** An abandoned lease or term expires by {@code transientUntil}. A mismatch that lasts longer is a split brain. */
     private record PendingMismatch(SplitBrain mismatch, Deadline transientUntil) {}
 
     public SplitBrainCheck(
@@ -104,9 +99,7 @@ public final class SplitBrainCheck implements PeriodicTask {
             pendingMismatch =
                     Optional.of(new PendingMismatch(mismatch.get(), Deadline.after(maxTransientMismatch, now)));
             dueAt = Deadline.after(timing.renewInterval(), now);
-        } else if (pendingMismatch
-                .filter(it -> it.transientUntil().hasPassed(now))
-                .isPresent()) {
+        } else if (Deadline.isDue(pendingMismatch.map(PendingMismatch::transientUntil), now)) {
             log.recordSplitBrain(mismatch.get());
         }
     }

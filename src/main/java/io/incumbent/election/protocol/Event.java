@@ -4,6 +4,7 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -85,12 +86,7 @@ public sealed interface Event {
      * @param term the term that the request applies to, or empty for any term
      * @param successor the instance to reserve leadership for, or empty for an open election
      */
-    record StepDownRequested(EndReason reason, Optional<Term> term, Optional<String> successor) implements Event {
-
-        public StepDownRequested(EndReason reason) {
-            this(reason, Optional.empty(), Optional.empty());
-        }
-    }
+    record StepDownRequested(EndReason reason, Optional<Term> term, Optional<String> successor) implements Event {}
 
     /**
      * A request to leave the election permanently. A leader steps down, and a candidate withdraws.
@@ -128,4 +124,21 @@ public sealed interface Event {
 
     /** A promise not to bid has ended while the lease is free. */
     record PromiseEnded() implements ConsentEvent {}
+
+    /** The result of a standby's test of everything that a takeover needs from PostgreSQL. */
+    enum TakeoverResult {
+        POSSIBLE,
+        /** The standby can commit durably and log in, but a claim would have to wait for the group's row. */
+        ROW_LOCKED,
+        FAILED
+    }
+
+    /**
+     * Another instance of the group, as the leader has read it from PostgreSQL.
+     *
+     * @param heartbeat changes with every heartbeat. It is never compared with a clock.
+     * @param silenceLimit how long the instance must send no heartbeat before it counts as gone
+     * @param stopped whether its shutdown, or its release after a crash, has been recorded
+     */
+    record Member(String instance, String heartbeat, Duration silenceLimit, boolean stopped) {}
 }

@@ -42,7 +42,6 @@ public sealed interface Role {
      * @param bidAt when to bid next
      * @param notBefore the earliest time at which the instance may bid, even after a release notification. Until then,
      *     it only queries the current leader.
-     * @param leader the last known leader, if any
      * @param failedVerifications the number of consecutive candidacies that were granted a term but could not verify it
      */
     record Standby(Bid bid, Deadline bidAt, Deadline notBefore, Optional<KnownLeader> leader, int failedVerifications)
@@ -50,6 +49,14 @@ public sealed interface Role {
         @Override
         public Optional<Deadline> wakeAt() {
             return Optional.of(bidAt);
+        }
+
+        Standby withSchedule(Deadline nextBid, Deadline earliest) {
+            return new Standby(bid, nextBid, earliest, leader, failedVerifications);
+        }
+
+        Standby withoutKnownLeader() {
+            return new Standby(bid, bidAt, notBefore, Optional.empty(), failedVerifications);
         }
     }
 
@@ -94,11 +101,16 @@ public sealed interface Role {
             boolean notified,
             Deadline notBefore,
             int failedVerifications)
-            implements Candidate {}
+            implements Candidate {
+
+        Bidding afterReleaseNotification() {
+            return new Bidding(bid, giveUpAt, Optional.empty(), /* notified= */ true, notBefore, failedVerifications);
+        }
+    }
 
     /**
      * The candidate holds the lease and is claiming a term. It retries if the predecessor's term is about to expire.
-     * After a promotion, it renews the lease before each retry.
+     * After a promotion of PostgreSQL, it renews the lease before each retry; see {@link Continuity}.
      *
      * @param retried whether this bid has already sent its claim more than once
      */
@@ -113,7 +125,7 @@ public sealed interface Role {
             Continuity continuity)
             implements Candidate {
 
-        /** Returns whether the latest claim was rejected because of a promotion that Redis has not vouched for. */
+        /** Returns whether PostgreSQL has been promoted, and this bid cannot yet rule out a leader of a lost term. */
         public boolean awaitsPromotion() {
             return continuity.unconfirmed().isPresent();
         }
@@ -135,6 +147,7 @@ public sealed interface Role {
      *
      * @param stored whether Redis has stored the term
      * @param verified whether the read-back has returned the term
+     * @param witness identifies the Redis primary that granted the lease last; see {@link Continuity}
      */
     record Verifying(
             Bid bid,
@@ -295,6 +308,14 @@ public sealed interface Role {
         @Override
         public Optional<Deadline> wakeAt() {
             return Optional.of(until);
+        }
+
+        SteppingDown withPhase(StepDownPhase next, Deadline endOfPhase) {
+            return new SteppingDown(bid, reason, next, endOfPhase, stopping, successor, failedVerifications);
+        }
+
+        SteppingDown thenStop() {
+            return new SteppingDown(bid, reason, phase, until, /* stopping= */ true, successor, failedVerifications);
         }
     }
 

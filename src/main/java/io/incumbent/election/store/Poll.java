@@ -1,6 +1,12 @@
 package io.incumbent.election.store;
 
 import io.incumbent.election.RecentFailures;
+import io.incumbent.election.Term;
+import io.incumbent.election.protocol.Event.Member;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,4 +21,67 @@ public record Poll(
         Peers peers,
         RecentFailures failures,
         long lastSavedFailure,
-        Optional<Membership> membership) {}
+        Optional<Membership> membership) {
+
+    /**
+     * What one instance knows about the others from PostgreSQL. All of it is a hint, on which safety does not depend.
+     *
+     * @param standbys the rank of every other live, eligible instance that does not hold the latest term
+     * @param holderMayResume whether another instance holds the latest term, has not released it, and is eligible
+     * @param awaitingSuccessor whether this instance has handed over its latest term, and no other instance has taken
+     *     over
+     * @param reservedForSelf whether the latest term has just been released to this instance
+     * @param handoverMessage the latest message of the nominee that was asked for, or otherwise of the leader
+     */
+    public record Peers(
+            Map<String, Rank> standbys,
+            boolean holderMayResume,
+            boolean awaitingSuccessor,
+            boolean reservedForSelf,
+            Optional<String> handoverMessage) {
+
+        public static final Peers NONE = new Peers(Map.of(), false, false, false, Optional.empty());
+    }
+
+    /**
+     * What a leader that rides through PostgreSQL outages reads with each poll.
+     *
+     * @param members the other instances
+     * @param prospects how each of them would respond to a request for consent. Only the status uses this.
+     * @param redisReplicas the most online Redis replicas that any instance has recorded
+     */
+    public record Membership(List<Member> members, Map<String, Prospect> prospects, int redisReplicas) {
+
+        /** What an instance's row says about its consent. The poll statement returns these names. */
+        public enum Prospect {
+            CONSENTS,
+            CANNOT_CONSENT,
+            SILENT,
+            /** The instance runs a release that does not report whether it can consent. */
+            UNREPORTED
+        }
+    }
+
+    /**
+     * The operator commands that currently apply to one instance.
+     *
+     * @param cordoned whether the instance is cordoned and must not be elected
+     * @param cooldown the remaining cooldown after a step-down, during which the instance is not elected
+     * @param stepDowns the pending step-down commands for this instance as the leader, oldest first
+     */
+    public record ActiveCommands(Optional<Pause> pause, boolean cordoned, Duration cooldown, List<StepDown> stepDowns) {
+
+        public static final ActiveCommands NONE = new ActiveCommands(Optional.empty(), false, Duration.ZERO, List.of());
+
+        /** Maintenance mode, in which no instance takes over from a crashed leader. */
+        public record Pause(Instant since, Optional<String> reason) {}
+
+        /**
+         * A command for the leader of {@code term} to step down.
+         *
+         * @param successor the instance to hand over to, or empty for any standby
+         * @param expired whether the command is so old that its sender no longer expects it to start
+         */
+        public record StepDown(long commandId, Term term, Optional<String> successor, boolean expired) {}
+    }
+}

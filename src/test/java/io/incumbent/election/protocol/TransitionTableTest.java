@@ -24,6 +24,7 @@ import io.incumbent.election.protocol.Event.LeaseReleased;
 import io.incumbent.election.protocol.Event.ReleaseNotified;
 import io.incumbent.election.protocol.Event.StepDownRequested;
 import io.incumbent.election.protocol.Event.StopRequested;
+import io.incumbent.election.protocol.Event.TakeoverResult;
 import io.incumbent.election.protocol.Event.TermReleased;
 import io.incumbent.election.protocol.Event.Tick;
 import io.incumbent.election.protocol.Role.Bidding;
@@ -56,7 +57,8 @@ class TransitionTableTest {
     private static final Leader POSTGRESQL_UNRESPONSIVE =
             LEADER.withRenewals(Renewals.GRANTED.withTerm(new RenewalState.Failed()));
 
-    private static final StepDownRequested STEP_DOWN = new StepDownRequested(EndReason.STEPPED_DOWN);
+    private static final StepDownRequested STEP_DOWN =
+            new StepDownRequested(EndReason.STEPPED_DOWN, Optional.empty(), Optional.empty());
 
     record Transition(Role from, Event event, long now, Class<?> to, List<Class<?>> commands, boolean ignored) {}
 

@@ -15,9 +15,9 @@ import io.incumbent.election.eligibility.HealthSettings;
 import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.loop.HealthCheckTask;
 import io.incumbent.election.protocol.Role;
-import io.incumbent.election.store.ActiveCommands;
-import io.incumbent.election.store.Peers;
 import io.incumbent.election.store.Poll;
+import io.incumbent.election.store.Poll.ActiveCommands;
+import io.incumbent.election.store.Poll.Peers;
 import io.incumbent.election.work.WorkMachine.FailedTerm;
 import io.incumbent.platform.probe.Probe;
 import io.incumbent.platform.probe.Probe.Kind;
@@ -87,7 +87,8 @@ class WorkTrackerTest {
 
     @Test
     void keepsFailingWhileLateOrUnhealthy() {
-        work.apply(new WorkEvent.ChecksEnabled(new HealthPolicy(RENEW_INTERVAL, 1, Optional.of(ofMinutes(5)))));
+        work.apply(new WorkEvent.ChecksEnabled(
+                new HealthPolicy(RENEW_INTERVAL, 1, /* checksProgram= */ true, ofMinutes(5))));
         work.reportState(WorkState.RUNNING, TERM);
         long run = work.current().run().number();
         work.apply(new WorkEvent.NotReady(run));
@@ -318,7 +319,8 @@ class WorkTrackerTest {
                 }
             });
         }
-        var check = new HealthSettings(probes, new HealthPolicy(RENEW_INTERVAL, 2, Optional.of(ofMinutes(5))));
+        var check = new HealthSettings(
+                probes, new HealthPolicy(RENEW_INTERVAL, 2, /* checksProgram= */ true, ofMinutes(5)));
         var health = new ApplicationHealth(eligibility, check);
         start();
         return new HealthCheckTask(health, work, () -> now, Runnable::run, _ -> {});
@@ -329,7 +331,8 @@ class WorkTrackerTest {
     }
 
     private void checkProgram() {
-        work.apply(new WorkEvent.ChecksEnabled(new HealthPolicy(RENEW_INTERVAL, 1, Optional.of(ofMinutes(5)))));
+        work.apply(new WorkEvent.ChecksEnabled(
+                new HealthPolicy(RENEW_INTERVAL, 1, /* checksProgram= */ true, ofMinutes(5))));
     }
 
     private long start() {
