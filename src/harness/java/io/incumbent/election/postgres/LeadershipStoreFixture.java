@@ -238,10 +238,9 @@ public final class LeadershipStoreFixture {
 
         /** Releases the term of a crashed instance, and returns the number of its signals that were requeued. */
         public int releaseCrashed(String crashedInstance) {
-            var crashed = new CrashedInstances(identity);
             return withConnection(connection -> {
-                crashed.release(connection, List.of(crashedInstance));
-                return crashed.expireSignalClaims(connection, List.of(crashedInstance));
+                instanceTable.releaseCrashed(connection, List.of(crashedInstance));
+                return instanceTable.expireSignalClaims(connection, List.of(crashedInstance));
             });
         }
 

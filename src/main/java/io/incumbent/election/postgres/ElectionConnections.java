@@ -9,6 +9,7 @@ import io.incumbent.election.store.SyncMeters.Store;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.connection.FreshConnections;
 import io.incumbent.platform.database.connection.MonitoredPool;
+import io.incumbent.platform.database.connection.PoolSession;
 import io.incumbent.platform.database.connection.PoolState;
 import io.incumbent.platform.database.connection.PoolStates;
 import io.incumbent.platform.database.connection.SearchPath;
@@ -105,7 +106,11 @@ public final class ElectionConnections implements PoolStates {
 
     /** Like {@link #runWithRetry}, but records each attempt in the metrics. */
     void updateWithRetry(Operation operation, Update update) {
-        retry(metered(operation, pooledUpdate(update)));
+        var call = pooled(connection -> {
+            update.run(connection);
+            return true;
+        });
+        retry(metered(operation, call));
     }
 
     /** Runs a call that manages its own connection and records it in the metrics. */
@@ -139,13 +144,6 @@ public final class ElectionConnections implements PoolStates {
         return () -> electionPool.withConnection(work);
     }
 
-    private Callable<Boolean> pooledUpdate(Update update) {
-        return pooled(connection -> {
-            update.run(connection);
-            return true;
-        });
-    }
-
     /** Evicts invalid connections. This is the only way for the pool to detect that its server has become a replica. */
     private void validateConnections() {
         coordination.flush(FlushMode.INVALID);
@@ -163,5 +161,15 @@ public final class ElectionConnections implements PoolStates {
     @FunctionalInterface
     interface Update {
         void run(Connection connection) throws SQLException;
+    }
+
+    /** Configures the sessions of the election's connection pool, so that the server also enforces the call timeout. */
+    @Singleton
+    @DataSource("coordination")
+    static class CoordinationSession extends PoolSession {
+
+        CoordinationSession(Timing timing, SearchPath searchPath) {
+            super(timing.callTimeout(), timing.callTimeout(), searchPath);
+        }
     }
 }

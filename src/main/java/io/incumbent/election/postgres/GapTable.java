@@ -19,10 +19,8 @@ record GapTable(InstanceIdentity identity) {
     private static final SqlStatement UPDATE_CAUSE = SqlStatement.load("election/history.sql", "update_gap_cause");
 
     /**
-     * Records why there was no leader. It has no effect if another instance has already done so, or if there is no
-     * matching gap.
-     *
-     * @return the number of gaps that were updated
+     * Records why there was no leader, and returns the number of updated gaps. It has no effect if another instance has
+     * already done so, or if there is no matching gap.
      */
     int recordCause(Connection connection, GapCause cause) throws SQLException {
         return UPDATE_CAUSE

@@ -17,11 +17,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 
 /**
- * The statements for the {@code instance_metadata} table.
+ * The statements for the {@code instance_metadata} table, and for cleaning up after crashed instances.
  *
  * @param maxConnections the number of PostgreSQL connections to reserve for this instance
  */
@@ -43,6 +44,10 @@ public record InstanceTable(
     private static final SqlStatement REGISTER = SqlStatement.load(FILE, "register");
     private static final SqlStatement UPSERT = SqlStatement.load(FILE, "upsert");
     private static final SqlStatement LIST_STANDBYS = SqlStatement.load(FILE, "list_standbys");
+
+    private static final String CRASHED_FILE = "election/crashed_instances.sql";
+    private static final SqlStatement RELEASE_CRASHED = SqlStatement.load(CRASHED_FILE, "release");
+    private static final SqlStatement EXPIRE_SIGNAL_CLAIMS = SqlStatement.load(CRASHED_FILE, "expire_signal_claims");
 
     /**
      * Registers this instance. This is idempotent, because a retry after a lost response finds its own nonce.
@@ -106,6 +111,20 @@ public record InstanceTable(
                 .then(LIST_STANDBYS.with("group_name", identity.group()).with("term", term.number()))
                 .query(connection, readInstance);
         return new Standbys(confirmed, standbys, priorities, failures);
+    }
+
+    /** Releases the term of crashed instances. Only this cleanup writes to the rows of another instance. */
+    void releaseCrashed(Connection connection, List<String> instances) throws SQLException {
+        withInstances(RELEASE_CRASHED, instances).execute(connection);
+    }
+
+    /** Expires the signal claims of crashed instances, and returns the number of signals that were requeued. */
+    int expireSignalClaims(Connection connection, List<String> instances) throws SQLException {
+        return withInstances(EXPIRE_SIGNAL_CLAIMS, instances).execute(connection);
+    }
+
+    private SqlStatement withInstances(SqlStatement statement, List<String> instances) {
+        return statement.with("group_name", identity.group()).with("instances", instances.toArray(String[]::new));
     }
 
     private SqlStatement withRow(SqlStatement statement) {

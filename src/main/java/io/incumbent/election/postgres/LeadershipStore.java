@@ -53,7 +53,6 @@ public final class LeadershipStore implements TermStore {
     private final InstanceTable instanceTable;
     private final FailureTable failureTable;
     private final GapTable gapTable;
-    private final CrashedInstances crashedInstances;
     private final PollQuery pollQuery;
     private volatile String databaseId = "";
     private volatile long crashesSavedAtVersion = -1;
@@ -82,7 +81,6 @@ public final class LeadershipStore implements TermStore {
         this.failureTable =
                 new FailureTable(identity, advertisement.eligibility().backoff());
         this.gapTable = new GapTable(identity);
-        this.crashedInstances = new CrashedInstances(identity);
         this.pollQuery = new PollQuery(identity, timing.ridesThroughDatabaseOutage(), advertisement::storeError);
         this.readBackConnection = new ReadBackConnection(connections.fresh(), ticker);
     }
@@ -137,19 +135,16 @@ public final class LeadershipStore implements TermStore {
 
     @Override
     public TermResponse claim(Bid bid, Term highestTerm, Continuity continuity) {
-        return connections.run(Operation.CLAIM, connection -> claim(connection, bid, highestTerm, continuity));
-    }
-
-    private TermResponse claim(Connection connection, Bid bid, Term highestTerm, Continuity continuity)
-            throws SQLException {
-        try {
-            return leadershipTable.claim(connection, bid, highestTerm, continuity);
-        } catch (SQLException e) {
-            if (SqlStates.isTimeout(e)) {
-                syncMeters.recordClaimLockTimeout();
+        return connections.run(Operation.CLAIM, connection -> {
+            try {
+                return leadershipTable.claim(connection, bid, highestTerm, continuity);
+            } catch (SQLException e) {
+                if (SqlStates.isTimeout(e)) {
+                    syncMeters.recordClaimLockTimeout();
+                }
+                throw e;
             }
-            throw e;
-        }
+        });
     }
 
     @Override
@@ -217,10 +212,11 @@ public final class LeadershipStore implements TermStore {
      */
     @Override
     public void releaseCrashed(List<String> instances) {
-        connections.updateWithRetry(Operation.RELEASE, connection -> crashedInstances.release(connection, instances));
+        connections.updateWithRetry(
+                Operation.RELEASE, connection -> instanceTable.releaseCrashed(connection, instances));
         Thread.startVirtualThread(() -> {
             try {
-                trafficPool.withConnection(connection -> crashedInstances.expireSignalClaims(connection, instances));
+                trafficPool.withConnection(connection -> instanceTable.expireSignalClaims(connection, instances));
             } catch (SQLException | RuntimeException e) {
                 LOG.debug("failed to release the signals claimed by crashed instances", e);
             }
@@ -243,7 +239,7 @@ public final class LeadershipStore implements TermStore {
             try {
                 saveFailures(connection);
             } finally {
-                leadershipTable.warmUp(connection);
+                leadershipTable.warmUp(connection); // This writes the heartbeat.
             }
         });
     }

@@ -2,6 +2,7 @@ package io.incumbent.election.postgres;
 
 import io.incumbent.election.Bid;
 import io.incumbent.election.EndReason;
+import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.protocol.Continuity;
 import io.incumbent.election.protocol.ReadResponse;
@@ -108,7 +109,7 @@ record LeadershipTable(
         }
         var row = LeadershipRow.of(result);
         if (row.isEmpty() || row.get().granted() || row.get().isHeld()) {
-            return toResponse(row);
+            return toGrantOrRejection(row);
         }
 
         // The term has no holder, so a reservation, maintenance mode or a promotion may have blocked the claim.
@@ -116,6 +117,7 @@ record LeadershipTable(
         if (successor != null && !successor.equals(identity.instance())) {
             return new TermResponse.Reserved(Duration.ofMillis(result.getLong("reserved_millis")));
         }
+        // Maintenance mode blocks only a failover, so it does not apply to the instance that led before a promotion.
         boolean isFailoverPaused =
                 successor == null && result.getBoolean("paused") && !row.get().released();
         boolean ledBeforePromotion =
@@ -125,7 +127,7 @@ record LeadershipTable(
         }
         return isInherited(result)
                 ? toInherited(result, Duration.ofMillis(result.getLong("wait_millis")))
-                : toResponse(row);
+                : toGrantOrRejection(row);
     }
 
     /** Returns whether the row was written before a promotion of PostgreSQL that the caller has not confirmed. */
@@ -167,7 +169,7 @@ record LeadershipTable(
             Connection connection, Bid bid, Term term, Optional<Duration> sinceExtension, Continuity continuity)
             throws SQLException {
         Sql.RowMapper<TermResponse> toRenewal =
-                row -> isInherited(row) ? toInherited(row, Duration.ZERO) : toResponse(LeadershipRow.of(row));
+                row -> isInherited(row) ? toInherited(row, Duration.ZERO) : toGrantOrRejection(LeadershipRow.of(row));
         return withContinuity(RENEW, continuity)
                 .with("group_name", identity.group())
                 .with("bid", bid.toString())
@@ -178,7 +180,7 @@ record LeadershipTable(
                 .with("ttl_ms", timing.ttl())
                 .with("stamp", newStamp())
                 .queryFirst(connection, toRenewal)
-                .orElseGet(() -> toResponse(Optional.empty()));
+                .orElseGet(() -> toGrantOrRejection(Optional.empty()));
     }
 
     void release(Connection connection, Bid bid, EndReason reason, Optional<String> successor) throws SQLException {
@@ -216,17 +218,22 @@ record LeadershipTable(
         return READ_BACK.with("group_name", identity.group()).queryOne(connection, LeadershipTable::toVerification);
     }
 
-    private static VerifyResponse toVerification(ResultSet row) throws SQLException {
-        boolean isPrimary = row.getBoolean("granted");
+    private static VerifyResponse toVerification(ResultSet result) throws SQLException {
+        boolean isPrimary = result.getBoolean("granted");
         if (!isPrimary) {
             return new VerifyResponse.Failed();
         }
-        return LeadershipRow.of(row)
-                .map(LeadershipRow::toVerification)
-                .orElse(new VerifyResponse.Observed(Optional.empty()));
+        var row = LeadershipRow.of(result);
+        if (row.isEmpty() || row.get().released()) {
+            return new VerifyResponse.Observed(Optional.empty());
+        }
+        var record = row.get().record();
+        return row.get().isHeld()
+                ? new VerifyResponse.Observed(Optional.of(record))
+                : new VerifyResponse.Expired(record);
     }
 
-    private static TermResponse toResponse(Optional<LeadershipRow> row) {
+    private static TermResponse toGrantOrRejection(Optional<LeadershipRow> row) {
         if (row.isPresent() && row.get().granted()) {
             return new TermResponse.Granted(row.get().record());
         }
@@ -234,5 +241,35 @@ record LeadershipTable(
         return new TermResponse.Rejected(
                 held.map(LeadershipRow::record),
                 held.map(LeadershipRow::remaining).orElse(Duration.ZERO));
+    }
+
+    /**
+     * A group's row in the {@code leadership} table, as returned by one statement.
+     *
+     * @param granted whether the statement took effect, or for a read-back, whether the server is the primary
+     * @param remaining the time until the term expires according to the database clock, or zero if it has expired
+     */
+    private record LeadershipRow(boolean granted, LeaderRecord record, boolean released, Duration remaining) {
+
+        /** Maps the current row. Returns empty if its columns are null, as in an outer join without a match. */
+        static Optional<LeadershipRow> of(ResultSet row) throws SQLException {
+            if (row.getString("bid") == null) {
+                return Optional.empty();
+            }
+            var record = new LeaderRecord(
+                    Bid.parse(row.getString("bid")),
+                    new Term(row.getLong("term")),
+                    row.getString("hostname"),
+                    Sql.optionalInstant(row, "elected_at").orElseThrow());
+            return Optional.of(new LeadershipRow(
+                    row.getBoolean("granted"),
+                    record,
+                    row.getBoolean("released"),
+                    Duration.ofMillis(row.getLong("left_millis"))));
+        }
+
+        boolean isHeld() {
+            return !released && remaining.isPositive();
+        }
     }
 }

@@ -7,11 +7,10 @@ import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseHolder.Origin;
 import io.incumbent.election.protocol.LeaseResponse;
 import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.time.Durations;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -83,7 +82,8 @@ record LeaseRow(
         if (grantedTerm.isPresent()) {
             return new LeaseResponse.Granted(grantedTerm.get());
         }
-        // Another holder's term does not block a renewal. A rejection names another holder in preference to this bid.
+        // Another holder's term does not block a renewal. A rejection names this bid's own lease only if
+        // there is no other holder.
         var otherLease = lease.filter(grant -> !grant.isHeldBy(bid));
         var otherTerm = term.filter(grant -> !hasTerm && !grant.isHeldBy(bid));
         var blocking = otherLease.or(() -> otherTerm).or(() -> lease);
@@ -110,7 +110,7 @@ record LeaseRow(
     private LeaseResponse rejection(Grant grant, Optional<Grant> blockingTerm) {
         var holder = grant.holder();
         var termRemaining = blockingTerm.map(Grant::remaining).orElse(grant.remaining());
-        var remaining = Collections.max(List.of(grant.remaining(), termRemaining));
+        var remaining = Durations.max(grant.remaining(), termRemaining);
         var highestTerm = holder.term().isGreaterThan(storedTerm) ? holder.term() : storedTerm;
         return new LeaseResponse.Rejected(holder, highestTerm, remaining, holder.bid() + " " + grant.expiry());
     }

@@ -43,8 +43,7 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
     private static final SqlStatement READ_NOTIFICATIONS = SqlStatement.load(FILE, "read_notifications");
 
     LeaseRow acquire(Connection connection, Bid bid, Optional<LeaderRecord> record) throws SQLException {
-        return prepareRow()
-                .then(capExpiry())
+        return prepareRowAndCapExpiry()
                 .then(ACQUIRE.with("group_name", group)
                         .with("bid", bid.toString())
                         .with("instance", bid.instance())
@@ -59,10 +58,7 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
     }
 
     LeaseRow read(Connection connection) throws SQLException {
-        return prepareRow()
-                .then(capExpiry())
-                .then(READ.with("group_name", group))
-                .queryOne(connection, LeaseRow::of);
+        return prepareRowAndCapExpiry().then(READ.with("group_name", group)).queryOne(connection, LeaseRow::of);
     }
 
     /** Returns whether the bid held the lease. */
@@ -108,8 +104,8 @@ record LeaseTable(String group, Duration ttl, Duration reservation) {
         return PREPARE_ROW.with("group_name", group);
     }
 
-    private SqlStatement capExpiry() {
-        return CAP_EXPIRY.with("group_name", group).with("ttl_ms", ttl);
+    private SqlStatement prepareRowAndCapExpiry() {
+        return prepareRow().then(CAP_EXPIRY.with("group_name", group).with("ttl_ms", ttl));
     }
 
     /**

@@ -15,11 +15,10 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.Loop;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import jakarta.inject.Singleton;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -57,7 +56,7 @@ public final class LockWatch {
         this.database = database;
         this.ticker = ticker;
         this.interval = interval(timing, fence.limit());
-        this.retryDelay = max(timing.callTimeout(), LockInspector.SHORT_INTERVAL);
+        this.retryDelay = Durations.max(timing.callTimeout(), LockInspector.SHORT_INTERVAL);
         var limits = StallLimits.forInstance(
                 fence.limit(), writeLimit(timing, fence.limit()), LockTimeouts.stallLimit(schema, timing.trust()));
         this.inspector = new LockInspector(identity.group(), limits, ticker);
@@ -67,21 +66,17 @@ public final class LockWatch {
     /** Returns the renew interval, or less if the fence limit would otherwise end after the term. */
     static Duration interval(Timing timing, Duration fenceLimit) {
         var spare = timeBudget(timing).minus(fenceLimit);
-        return max(Collections.min(List.of(spare, timing.renewInterval())), LockInspector.SHORT_INTERVAL);
+        return Durations.max(Durations.min(spare, timing.renewInterval()), LockInspector.SHORT_INTERVAL);
     }
 
     /** Returns the limit for unfenced writes, which is as long as the failover time allows. */
     static Duration writeLimit(Timing timing, Duration fenceLimit) {
-        return max(timeBudget(timing).minus(interval(timing, fenceLimit)), fenceLimit);
+        return Durations.max(timeBudget(timing).minus(interval(timing, fenceLimit)), fenceLimit);
     }
 
     /** Returns the time within which a lost host's transaction must end, so that it does not delay the failover. */
     private static Duration timeBudget(Timing timing) {
         return timing.ttl().minus(timing.renewInterval()).minus(Timing.TAKEOVER_ALLOWANCE);
-    }
-
-    private static Duration max(Duration first, Duration second) {
-        return first.compareTo(second) > 0 ? first : second;
     }
 
     public void start() {

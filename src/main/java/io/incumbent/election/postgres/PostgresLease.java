@@ -28,10 +28,6 @@ public final class PostgresLease implements LeaseStore {
     private final ElectionConnections connections;
     private final LeaseTable table;
 
-    /**
-     * @param ttl how long the lease lasts without a renewal
-     * @param reservation how long a released lease is reserved for the successor
-     */
     public PostgresLease(LeadershipStore store, String group, Duration ttl, Duration reservation) {
         this.store = store;
         this.connections = store.connections();

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Listens on the group's PostgreSQL channel. While that is not possible, because the connection has failed or goes
- * through a pooler, this class polls the recent notifications that are stored with the lease. Whenever either method
- * starts or resumes, it triggers a bid, in case it missed a release.
+ * through a pooler, this class polls the recent notifications that are stored with the lease. Whenever listening or
+ * polling starts or resumes, it triggers a bid, in case it missed a release.
  */
 public final class PostgresSubscription implements NotificationSubscription {
 
@@ -72,6 +72,7 @@ public final class PostgresSubscription implements NotificationSubscription {
     private void onPolled(Optional<RecentNotifications> result) {
         try {
             if (result.isPresent()) {
+                // Messages may have been missed if this is the first poll, or if some are no longer stored.
                 var newMessages = lastPoll.flatMap(result.get()::since);
                 lastPoll = result;
                 if (newMessages.isPresent()) {

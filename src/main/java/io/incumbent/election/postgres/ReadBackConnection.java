@@ -22,15 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadBackConnection {
 
-    /** How long a connection that was opened in advance counts as new. */
-    private static final Duration LIFETIME = ClaimPreparation.LIFETIME;
-
     private final FreshConnections freshConnections;
     private final Ticker ticker;
 
     /** Makes a bid wait for the login of {@link #openIfAbsent}, instead of starting another one. */
     private final ReentrantLock loginLock = new ReentrantLock();
 
+    // Guarded by this. At most one connection is stored, and the caller that removes it must store or close it.
     private @Nullable Opened stored;
     private long highestClosedBid;
 
@@ -59,7 +57,7 @@ final class ReadBackConnection {
      * @return the result of the check
      */
     boolean openInAdvance(ConnectionPool.Work<Boolean> check) throws SQLException {
-        var recent = removeUnassigned(LIFETIME.dividedBy(2));
+        var recent = removeUnassigned(ClaimPreparation.LIFETIME.dividedBy(2));
         if (recent != null) {
             try {
                 return checkAndStore(recent, check);
@@ -67,7 +65,7 @@ final class ReadBackConnection {
                 // The server has closed the connection in the meantime, but a new one may work.
             }
         }
-        return checkAndStore(connect(null), check);
+        return checkAndStore(connect(), check);
     }
 
     private boolean checkAndStore(Opened opened, ConnectionPool.Work<Boolean> check) throws SQLException {
@@ -97,14 +95,14 @@ final class ReadBackConnection {
         }
     }
 
-    /** Like {@link #open}, but for the next bid, which may begin at any moment. */
+    /** Opens an unassigned connection for a bid that may begin at any moment, unless one is open or being opened. */
     void openIfAbsent(ConnectionPool.Work<?> warmUp) throws SQLException {
         if (!loginLock.tryLock()) {
             return;
         }
         try {
             if (isVacant()) {
-                var opened = connect(null);
+                var opened = connect();
                 startInBackground(warmUp, opened.connection());
                 if (!storeIfVacant(opened)) {
                     closeQuietly(opened);
@@ -124,24 +122,20 @@ final class ReadBackConnection {
     void open(Bid bid, ConnectionPool.Work<?> warmUp) throws SQLException, InterruptedException {
         loginLock.lockInterruptibly();
         try {
-            assign(bid, warmUp);
+            var opened = remove(candidate -> bid.equals(candidate.bid()));
+            if (opened == null) {
+                opened = removeUnassigned(ClaimPreparation.LIFETIME);
+            }
+            if (opened == null) {
+                closeQuietly(remove(candidate -> candidate.belongsToBidBefore(bid)));
+                opened = connect();
+                startInBackground(warmUp, opened.connection());
+            }
+            var leftOver = storeForBid(opened, bid);
+            closeQuietly(leftOver);
         } finally {
             loginLock.unlock();
         }
-    }
-
-    private void assign(Bid bid, ConnectionPool.Work<?> warmUp) throws SQLException {
-        var opened = remove(candidate -> bid.equals(candidate.bid()));
-        if (opened == null) {
-            opened = removeUnassigned(LIFETIME);
-        }
-        if (opened == null) {
-            closeQuietly(remove(candidate -> candidate.belongsToBidBefore(bid)));
-            opened = connect(bid);
-            startInBackground(warmUp, opened.connection());
-        }
-        var leftOver = replace(new Opened(opened.connection(), opened.openedAt(), bid), bid);
-        closeQuietly(leftOver);
     }
 
     /** The driver runs the statements of a connection one at a time, so an early read-back waits for this one. */
@@ -173,8 +167,8 @@ final class ReadBackConnection {
         closeQuietly(remove(Opened::isUnassigned));
     }
 
-    private Opened connect(@Nullable Bid bid) throws SQLException {
-        return new Opened(freshConnections.open(), ticker.nanos(), bid);
+    private Opened connect() throws SQLException {
+        return new Opened(freshConnections.open(), ticker.nanos(), /* bid= */ null);
     }
 
     /** Removes the unassigned connection, if any, and returns it unless it is too old, in which case it is closed. */
@@ -208,13 +202,13 @@ final class ReadBackConnection {
         return vacant;
     }
 
-    /** Stores the connection of a bid that has not been closed, and returns the connection that is left over. */
-    private synchronized @Nullable Opened replace(Opened opened, Bid bid) {
+    /** Returns the connection to close: the replaced one, or the given one if its bid has already been closed. */
+    private synchronized @Nullable Opened storeForBid(Opened opened, Bid bid) {
         if (bid.number() <= highestClosedBid) {
             return opened;
         }
         var previous = stored;
-        stored = opened;
+        stored = new Opened(opened.connection(), opened.openedAt(), bid);
         return previous;
     }
 
