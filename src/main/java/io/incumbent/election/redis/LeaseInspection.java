@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads the lease and the user's permissions. Unlike {@link RedisLease#probe}, it never writes. */
-public final class LeaseInspection {
+public record LeaseInspection(RedisAPI redis, RedisKeys keys, Duration timeout) {
 
     /**
      * Tests each command against the ACL without running it, and returns the denied and the unknown commands. Redis 7.0
@@ -39,22 +39,11 @@ public final class LeaseInspection {
      */
     public record UnavailableCommands(List<String> denied, List<String> unknown) {}
 
-    private final RedisAPI redis;
-    private final RedisKeys keys;
-    private final Duration timeout;
-
-    public LeaseInspection(RedisAPI redis, RedisKeys keys, Duration timeout) {
-        this.redis = redis;
-        this.keys = keys;
-        this.timeout = timeout;
-    }
-
     /** Returns the Redis type of the lease key. In a cluster, this also selects the node for later commands. */
     public String keyType() {
         return redis.type(keys.lease()).await().atMost(timeout).toString();
     }
 
-    /** Returns the output of {@code INFO}. */
     public String serverInfo() {
         return redis.info(List.of()).await().atMost(timeout).toString();
     }

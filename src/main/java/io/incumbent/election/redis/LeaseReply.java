@@ -1,9 +1,15 @@
 package io.incumbent.election.redis;
 
+import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
+import io.incumbent.election.protocol.LeaseHolder;
+import io.incumbent.election.protocol.LeaseResponse;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The reply of {@link LeaseScripts#ACQUIRE} and {@link LeaseScripts#READ}, which describes the lease and the term. */
 record LeaseReply(List<String> fields) {
@@ -26,10 +32,7 @@ record LeaseReply(List<String> fields) {
     /** What PTTL returns for a key that does not exist. */
     private static final int PTTL_KEY_MISSING = -2;
 
-    /**
-     * Returns whether the fields came from {@link LeaseScripts#ACQUIRE} or {@link LeaseScripts#READ}. The other scripts
-     * return a single value.
-     */
+    /** Returns false for the replies of the release and notification scripts, which have a single value. */
     static boolean isLeaseReply(List<String> fields) {
         return fields.size() > 1;
     }
@@ -38,18 +41,14 @@ record LeaseReply(List<String> fields) {
         return fields.get(GRANTED).equals("1");
     }
 
-    /** Returns the value of the lease key, or an empty string if there is no lease. */
-    String rawValue() {
-        return fields.get(LEASE_VALUE);
-    }
-
     LeaseValue value() {
-        return new LeaseValue(pttl() == PTTL_KEY_MISSING ? null : rawValue());
+        return new LeaseValue(pttl() == PTTL_KEY_MISSING ? null : fields.get(LEASE_VALUE));
     }
 
-    /** Returns the time until the lease expires, or zero if there is no lease or it has no expiry. */
-    Duration remaining() {
-        return Duration.ofMillis(Math.max(0, pttl()));
+    LeaseResponse toRejection(LeaseHolder holder) {
+        // PTTL is negative if there is no lease or it has no expiry.
+        return new LeaseResponse.Rejected(
+                holder, term(), Duration.ofMillis(Math.max(0, pttl())), fields.get(LEASE_VALUE));
     }
 
     /** Returns the term that is cached in Redis, or {@link Term#NONE} if it is missing or invalid. */
@@ -57,16 +56,23 @@ record LeaseReply(List<String> fields) {
         return new Term(Long.parseLong(fields.get(TERM)));
     }
 
-    String termBid() {
-        return fields.get(TERM_BID);
+    /** Adds the leader record that is cached in Redis, if it belongs to the lease holder. */
+    LeaseHolder withCachedRecord(LeaseHolder holder) {
+        var bid = holder.bid();
+        if (!bid.toString().equals(fields.get(TERM_BID))) {
+            return holder;
+        }
+        var record = termStartTime().map(since -> new LeaderRecord(bid, term(), fields.get(TERM_HOSTNAME), since));
+        return new LeaseHolder(bid, record, holder.origin());
     }
 
-    String termHostname() {
-        return fields.get(TERM_HOSTNAME);
-    }
-
-    String termStartTime() {
-        return fields.get(TERM_SINCE);
+    /** Returns empty for an invalid timestamp, which another program may have written with a matching checksum. */
+    private Optional<Instant> termStartTime() {
+        try {
+            return Optional.of(Instant.parse(fields.get(TERM_SINCE)));
+        } catch (DateTimeParseException _) {
+            return Optional.empty();
+        }
     }
 
     /** Returns why the term that is cached in Redis was ignored, or an empty string if it is valid or absent. */

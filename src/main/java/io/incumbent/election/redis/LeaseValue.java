@@ -24,22 +24,17 @@ record LeaseValue(@Nullable String text) {
     private static final Pattern FORMAT =
             Pattern.compile("(?<bid>[\\w.-]+/\\d+/?[0-9A-Fa-f]*) (?<database>[\\w-]+) (?<ttl>\\d{1,7}) [0-9A-Fa-f]+");
 
-    /**
-     * Returns the lease holder, or empty if there is no lease.
-     *
-     * @param ownDatabase the ID of this instance's database
-     */
+    /** Returns the lease holder as seen by an instance of the given database, or empty if there is no lease. */
     Optional<LeaseHolder> holder(String ownDatabase) {
         if (text == null) {
             return Optional.empty();
         }
-        return Optional.of(parse().map(fields -> holder(fields, ownDatabase))
-                .orElseGet(() -> new LeaseHolder(Bid.parse(text), Optional.empty(), Origin.FOREIGN)));
-    }
-
-    private static LeaseHolder holder(MatchResult fields, String ownDatabase) {
-        var origin = fields.group("database").equals(ownDatabase) ? Origin.GROUP : Origin.OTHER_DATABASE;
-        return new LeaseHolder(Bid.parse(fields.group("bid")), Optional.empty(), origin);
+        var fields = parse();
+        if (fields.isEmpty()) {
+            return Optional.of(new LeaseHolder(Bid.parse(text), Optional.empty(), Origin.FOREIGN));
+        }
+        var origin = fields.get().group("database").equals(ownDatabase) ? Origin.GROUP : Origin.OTHER_DATABASE;
+        return Optional.of(new LeaseHolder(Bid.parse(fields.get().group("bid")), Optional.empty(), origin));
     }
 
     /** Returns the ID of the holder's database, or empty if the value was not written by Incumbent. */

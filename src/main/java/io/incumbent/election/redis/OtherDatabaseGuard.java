@@ -91,6 +91,7 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
         if (until.isEmpty()) {
             return response;
         }
+        // A held lease restarts the deferral. A free lease is reported as reserved until the deferral ends.
         if (response instanceof LeaseResponse.Rejected rejected) {
             deferUntil = deferralDeadline(now);
             return new LeaseResponse.Rejected(
@@ -102,10 +103,7 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
                 .orElse(response);
     }
 
-    /**
-     * Returns the time until which this instance must not bid. The delay is one TTL, which gives the other deployment
-     * enough time to replace or restart its leader.
-     */
+    /** The deferral lasts one TTL, which gives the other deployment enough time to replace or restart its leader. */
     private Optional<Deadline> deferralDeadline(long now) {
         return Optional.of(Deadline.after(timing.ttl(), now));
     }
@@ -153,7 +151,7 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
 
     private void onTermRead(ReadResponse response, long now) {
         if (response == ReadResponse.HELD) {
-            deferUntil = Optional.empty();
+            deferUntil = Optional.empty(); // This database has a leader, so the deferral is over.
         }
         if (response != ReadResponse.FREE) {
             suspect = Optional.empty();
@@ -196,6 +194,6 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
      */
     @Override
     public Optional<LeaseHolder> holder(Duration timeout) {
-        return lease.holder(timeout).map(holder -> deferUntil.isEmpty() ? holder : asOtherDatabase(holder));
+        return lease.holder(timeout).map(holder -> isDeferring() ? asOtherDatabase(holder) : holder);
     }
 }

@@ -20,8 +20,6 @@ import io.incumbent.election.store.SyncMeters.Store;
 import io.smallrye.mutiny.Uni;
 import io.vertx.mutiny.redis.client.RedisAPI;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -38,51 +36,27 @@ import java.util.random.RandomGenerator;
  * <p>The lock uses a unique value and compare-and-delete, following the single-instance pattern in the
  * <a href="https://redis.io/docs/latest/develop/use/patterns/distributed-locks/">Redis documentation</a>. The term in
  * PostgreSQL covers the risks described there, namely a lost key and a wall clock that jumps.
+ *
+ * @param ttl how long the lease lasts without a renewal
+ * @param reservation how long a released lease is reserved for the successor
+ * @param databaseId supplies the ID of this group's database, which is known before the first bid
+ * @param random generates the unique stamp in each lease value
+ * @param replicaCounter receives the state of the replication with each bid and renewal
  */
-public final class RedisLease implements LeaseStore {
+public record RedisLease(
+        RedisClient client,
+        RedisKeys keys,
+        Duration ttl,
+        Duration reservation,
+        Supplier<String> databaseId,
+        RandomGenerator random,
+        RedisRecordLog log,
+        SyncMeters syncMeters,
+        Optional<ReplicaCounter> replicaCounter)
+        implements LeaseStore {
 
     /** The reply of {@link LeaseScripts#RELEASE} if it deleted the lease. */
     private static final String RELEASED = "1";
-
-    private final RedisClient client;
-    private final RedisAPI redis;
-    private final RedisKeys keys;
-    private final Duration ttl;
-    private final Duration reservation;
-    private final Supplier<String> databaseId;
-    private final RandomGenerator random;
-    private final RedisRecordLog log;
-    private final SyncMeters syncMeters;
-    private final Optional<ReplicaCounter> replicaCounter;
-
-    /**
-     * @param ttl how long the lease lasts without a renewal
-     * @param reservation how long a released lease is reserved for the successor
-     * @param databaseId supplies the ID of this group's database, which is known before the first bid
-     * @param random generates the unique stamp in each lease value
-     * @param replicaCounter receives the state of the replication with each bid and renewal
-     */
-    public RedisLease(
-            RedisClient client,
-            RedisKeys keys,
-            Duration ttl,
-            Duration reservation,
-            Supplier<String> databaseId,
-            RandomGenerator random,
-            RedisRecordLog log,
-            SyncMeters syncMeters,
-            Optional<ReplicaCounter> replicaCounter) {
-        this.client = client;
-        this.redis = client.commands();
-        this.keys = keys;
-        this.ttl = ttl;
-        this.reservation = reservation;
-        this.databaseId = databaseId;
-        this.random = random;
-        this.log = log;
-        this.syncMeters = syncMeters;
-        this.replicaCounter = replicaCounter;
-    }
 
     @Override
     public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
@@ -101,14 +75,13 @@ public final class RedisLease implements LeaseStore {
             return new LeaseResponse.Reserved(reply.reservation());
         }
         // If there is no holder, the request was rejected because of a higher term or because this bid was released.
-        return rejection(holder.orElse(new LeaseHolder(bid, Optional.empty())), reply);
+        return reply.toRejection(holder.orElse(new LeaseHolder(bid, Optional.empty())));
     }
 
     private LeaseReply runAcquire(Bid bid, Optional<LeaderRecord> record, boolean reportsReplicas, Duration timeout) {
         var stamp = HexFormat.of().toHexDigits(random.nextLong());
         boolean needsLease = replicaCounter.isPresent() && replicaCounter.get().leaderNeedsLease();
         return new LeaseReply(eval(
-                redis,
                 ACQUIRE,
                 timeout,
                 bid.toString(),
@@ -127,61 +100,40 @@ public final class RedisLease implements LeaseStore {
         String[] arguments = {
             bid.toString(), keys.channel(), successor.orElse(""), Long.toString(reservation.toMillis())
         };
-        var fields = syncMeters.measure(Store.REDIS, Operation.RELEASE, () -> eval(redis, RELEASE, timeout, arguments));
+        var fields = syncMeters.measure(Store.REDIS, Operation.RELEASE, () -> eval(RELEASE, timeout, arguments));
         return fields.getFirst().equals(RELEASED);
     }
 
     @Override
     public void publish(Notification notification, Duration timeout) {
-        var error = eval(redis, NOTIFY, timeout, notification.text(), keys.channel())
-                .getFirst();
+        var error = eval(NOTIFY, timeout, notification.text(), keys.channel()).getFirst();
         log.logPublishError(error);
     }
 
     @Override
     public LeaseResponse probe(Duration timeout) {
-        var reply = new LeaseReply(eval(redis, READ, timeout, Long.toString(ttl.toMillis())));
+        var reply = new LeaseReply(eval(READ, timeout, Long.toString(ttl.toMillis())));
         var holder = readHolderAndLog(reply);
-        return holder.isPresent() ? rejection(holder.get(), reply) : new LeaseResponse.Reserved(reservation);
+        return holder.isPresent() ? reply.toRejection(holder.get()) : new LeaseResponse.Reserved(reservation);
     }
 
     /** A pooled connection outlives a rotated password or an expired certificate, so this uses a new one. */
     @Override
     public void checkAccess(Duration timeout) {
-        client.withNewConnection(fresh -> eval(fresh, CHECK_ACCESS, timeout, Long.toString(ttl.toMillis())));
-    }
-
-    private static LeaseResponse rejection(LeaseHolder holder, LeaseReply reply) {
-        return new LeaseResponse.Rejected(holder, reply.term(), reply.remaining(), reply.rawValue());
+        client.withNewConnection(fresh -> evalWith(fresh, CHECK_ACCESS, timeout, Long.toString(ttl.toMillis())));
     }
 
     /** Returns the holder of the lease, if any, and logs anything unexpected in the reply. */
     private Optional<LeaseHolder> readHolderAndLog(LeaseReply reply) {
         var value = reply.value();
-        var holder = value.holder(databaseId.get()).map(found -> withRecord(found, reply));
+        var holder = value.holder(databaseId.get()).map(reply::withCachedRecord);
         log.logAnomalies(value, holder, reply.cachedTermProblem());
         log.logPublishError(reply.publishError());
         return holder;
     }
 
-    /** Adds the leader record that is cached in Redis, if it belongs to the lease holder. */
-    private static LeaseHolder withRecord(LeaseHolder holder, LeaseReply reply) {
-        var bid = holder.bid();
-        if (!bid.toString().equals(reply.termBid())) {
-            return holder;
-        }
-        var record = parseInstant(reply.termStartTime())
-                .map(since -> new LeaderRecord(bid, reply.term(), reply.termHostname(), since));
-        return new LeaseHolder(bid, record, holder.origin());
-    }
-
-    /** Returns empty for an invalid timestamp, which another program may have written with a matching checksum. */
-    private static Optional<Instant> parseInstant(String text) {
-        try {
-            return Optional.of(Instant.parse(text));
-        } catch (DateTimeParseException _) {
-            return Optional.empty();
-        }
+    private List<String> eval(String script, Duration timeout, String... arguments) {
+        return evalWith(client.commands(), script, timeout, arguments);
     }
 
     /**
@@ -190,7 +142,7 @@ public final class RedisLease implements LeaseStore {
      * granted the lease sees every term stored under an earlier lease. Reservations are enforced only by PostgreSQL
      * during that time.
      */
-    private List<String> eval(RedisAPI api, String script, Duration timeout, String... arguments) {
+    private List<String> evalWith(RedisAPI api, String script, Duration timeout, String... arguments) {
         return evalOnKeys(api, script, List.of(keys.lease(), keys.term(), keys.reserved()), arguments)
                 .onFailure(error -> String.valueOf(error.getMessage()).contains("TRYAGAIN"))
                 .recoverWithUni(() -> evalOnKeys(api, script, List.of(keys.lease()), arguments)
@@ -204,9 +156,7 @@ public final class RedisLease implements LeaseStore {
         command.addAll(scriptKeys);
         command.add(databaseId.get());
         command.addAll(List.of(arguments));
-        return api.eval(command)
-                .map(response ->
-                        response.getDelegate().stream().map(String::valueOf).toList());
+        return api.eval(command).map(ReplicatedRequest::fields);
     }
 
     /** Runs the script on the term key after it has run on the lease key, and merges the two results. */

@@ -11,27 +11,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Logs unexpected data in Redis, such as a lease written by another program, and missing pub/sub permissions. */
-public final class RedisRecordLog {
+public record RedisRecordLog(
+        InstanceIdentity identity, RedisKeys keys, Supplier<String> databaseId, LogRateLimiter repeatLimit) {
 
     private static final Log LOG = Log.of(RedisRecordLog.class);
 
     static final String SEPARATE_SERVICE_ADVICE = "Only if the instances belong to separate services, such as staging"
             + " and production, give one service a different group name. Within one service, that would create a"
             + " second leader.";
-
-    private final InstanceIdentity identity;
-    private final RedisKeys keys;
-    private final Supplier<String> databaseId;
-    private final LogRateLimiter repeatLimit;
-
-    /** @param repeatLimit rate-limits each kind of message */
-    public RedisRecordLog(
-            InstanceIdentity identity, RedisKeys keys, Supplier<String> databaseId, LogRateLimiter repeatLimit) {
-        this.identity = identity;
-        this.keys = keys;
-        this.databaseId = databaseId;
-        this.repeatLimit = repeatLimit;
-    }
 
     /**
      * Logs anything unexpected about the lease or the term that is cached in Redis.
@@ -47,11 +34,7 @@ public final class RedisRecordLog {
         }
     }
 
-    /**
-     * Logs that Redis rejected a notification.
-     *
-     * @param error the error from Redis, or an empty string if there was none
-     */
+    /** Logs that Redis rejected a notification, unless the error is empty. */
     void logPublishError(String error) {
         if (!error.isEmpty() && repeatLimit.shouldLog("notification")) {
             LOG.warn(LogMessage.of("the Redis user is not allowed to publish lease release notifications, so"

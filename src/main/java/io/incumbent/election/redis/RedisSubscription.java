@@ -8,6 +8,7 @@ import io.incumbent.election.redis.client.RedisClient;
 import io.incumbent.election.redis.client.RedisFailure;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.vertx.mutiny.redis.client.Command;
 import io.vertx.mutiny.redis.client.Redis;
@@ -38,7 +39,7 @@ public final class RedisSubscription implements NotificationSubscription {
     private final RedisRecordLog log;
     private final Timing timing;
     private final NotificationDispatcher dispatcher;
-    private final AtomicBoolean subscribed = new AtomicBoolean();
+    private final AtomicBoolean connectingOrOpen = new AtomicBoolean();
     private volatile boolean subscribedBefore;
     private volatile boolean interrupted;
     private volatile Deadline dueAt;
@@ -67,8 +68,8 @@ public final class RedisSubscription implements NotificationSubscription {
     @Override
     public void run(Role role, long now) {
         var interval = timing.renewInterval().dividedBy(3);
-        dueAt = Deadline.after(interval.compareTo(MAX_RETRY_INTERVAL) < 0 ? interval : MAX_RETRY_INTERVAL, now);
-        if (subscribed.compareAndSet(false, true)) {
+        dueAt = Deadline.after(Durations.min(interval, MAX_RETRY_INTERVAL), now);
+        if (connectingOrOpen.compareAndSet(false, true)) {
             try {
                 redis.connect()
                         .subscribe()
@@ -88,7 +89,7 @@ public final class RedisSubscription implements NotificationSubscription {
     private void onConnectFailure(Throwable cause) {
         interrupted = true;
         LOG.debug("failed to subscribe to lease release notifications", cause);
-        subscribed.set(false);
+        connectingOrOpen.set(false);
     }
 
     /** A subscription on one connection. Several handlers may report that it has ended, but it is closed only once. */
@@ -117,7 +118,7 @@ public final class RedisSubscription implements NotificationSubscription {
                 dispatcher.onMessagesMissed();
             }
             subscribedBefore = true;
-            interrupted = closed.get();
+            interrupted = closed.get(); // The connection may have ended before this reply was handled.
         }
 
         /**
@@ -149,7 +150,7 @@ public final class RedisSubscription implements NotificationSubscription {
                 // after shutdown.
                 var _ = connection.getDelegate().close();
                 interrupted = true;
-                subscribed.set(false);
+                connectingOrOpen.set(false);
             }
         }
     }

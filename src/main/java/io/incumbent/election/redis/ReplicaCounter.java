@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ReplicaCounter {
 
-    private static final Duration FIRST_WAIT = Duration.ofMillis(500);
+    private static final Duration FIRST_WAIT_TIMEOUT = Duration.ofMillis(500);
 
     /** Ends the count on a server that merely echoes the requested number. */
     private static final int MAX_REPLICAS = 100;
@@ -27,8 +27,8 @@ public final class ReplicaCounter {
     private final RedisReplicas replicas;
     private final Timing timing;
     private final Ticker ticker;
-    private CompletableFuture<Void> waiting = CompletableFuture.completedFuture(null);
-    private volatile Deadline retryAt;
+    private CompletableFuture<Void> latestWait = CompletableFuture.completedFuture(null);
+    private volatile Deadline nextWaitAt;
     private volatile boolean lacksInfo;
     private volatile boolean waitWorks;
 
@@ -37,7 +37,7 @@ public final class ReplicaCounter {
         this.replicas = replicas;
         this.timing = timing;
         this.ticker = ticker;
-        this.retryAt = new Deadline(ticker.nanos());
+        this.nextWaitAt = new Deadline(ticker.nanos());
     }
 
     /**
@@ -49,7 +49,7 @@ public final class ReplicaCounter {
     }
 
     /**
-     * Evaluates a report without blocking.
+     * Updates the count from a report without blocking. If the report does not suffice, this starts a WAIT command.
      *
      * @param report the output of {@code INFO replication}, or an empty string if the command is unavailable
      * @return completes when the count is up to date
@@ -63,13 +63,13 @@ public final class ReplicaCounter {
         } else if (isWaitDue()) {
             // If INFO has provided the count, it only remains to test whether WAIT is allowed.
             var call = info.isPresent() ? redis.wait("0", "1").replaceWithVoid() : countWithWait(waitTimeout());
-            waiting = call.onItemOrFailure()
+            latestWait = call.onItemOrFailure()
                     .invoke((_, error) -> onWaitResult(error == null))
                     .onFailure()
                     .recoverWithNull()
                     .subscribeAsCompletionStage();
         }
-        return waiting;
+        return latestWait;
     }
 
     /** Returns whether the offsets or WAIT are known to provide acknowledgments, or none are needed. */
@@ -80,12 +80,12 @@ public final class ReplicaCounter {
 
     private boolean isWaitDue() {
         boolean mayNeedReplicas = timing.ridesThroughDatabaseOutage() && !replicas.isConfiguredAsNone();
-        return mayNeedReplicas && waiting.isDone() && retryAt.hasPassed(ticker.nanos());
+        return mayNeedReplicas && latestWait.isDone() && nextWaitAt.hasPassed(ticker.nanos());
     }
 
     /** The first count delays the status and {@code incumbent check}. Later ones leave more time for a slow replica. */
     private Duration waitTimeout() {
-        return waitWorks ? timing.renewInterval().multipliedBy(3).dividedBy(4) : FIRST_WAIT;
+        return waitWorks ? timing.renewInterval().multipliedBy(3).dividedBy(4) : FIRST_WAIT_TIMEOUT;
     }
 
     /** Returns whether this instance stops acting as the leader when its lease expires. */
@@ -121,8 +121,9 @@ public final class ReplicaCounter {
     }
 
     private void onWaitResult(boolean works) {
+        // A WAIT that has worked is repeated with the next report if it fails once. Other failures start a backoff.
         if (!works && !waitWorks) {
-            retryAt = Deadline.after(timing.renewInterval().multipliedBy(RENEWALS_UNTIL_RETRY), ticker.nanos());
+            nextWaitAt = Deadline.after(timing.renewInterval().multipliedBy(RENEWALS_UNTIL_RETRY), ticker.nanos());
         }
         waitWorks = works;
         replicas.setLacksWait(!works);

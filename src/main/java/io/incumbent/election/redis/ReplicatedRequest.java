@@ -35,6 +35,7 @@ final class ReplicatedRequest {
     /** The request that relies on the offset alone, because WAIT has failed. */
     private volatile Optional<ConsentRequest> waitFailedFor = Optional.empty();
 
+    /** The primary's position in the replication stream when a script first saw the grant with this lease value. */
     private record Target(String leaseValue, ReplicationInfo position) {}
 
     record Reply(List<String> fields, Acknowledgment acknowledgment) {}
@@ -67,7 +68,8 @@ final class ReplicatedRequest {
 
     /** Returns whether WAIT has already failed for this request, and the offsets can replace it. */
     private synchronized boolean skipsWait(ConsentRequest request) {
-        return target.isPresent()
+        boolean reportsOffsets = target.isPresent();
+        return reportsOffsets
                 && waitFailedFor
                         .filter(failed -> failed.bid().equals(request.bid()) && failed.number() == request.number())
                         .isPresent();

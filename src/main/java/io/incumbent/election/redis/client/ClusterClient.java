@@ -52,7 +52,7 @@ final class ClusterClient implements PooledClient {
     private long cleanupTimer = -1;
     private boolean closed;
 
-    /** Creates the client. The endpoints in the options are the seed nodes. */
+    /** The endpoints in the options are the seed nodes. */
     ClusterClient(Vertx vertx, RedisOptions options, Function<String, Redis> clientFactory) {
         this.vertx = vertx;
         this.cleanupDelayMillis = Math.max(1, 2L * options.getNetClientOptions().getConnectTimeout());

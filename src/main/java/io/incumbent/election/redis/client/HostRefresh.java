@@ -23,10 +23,7 @@ import java.util.concurrent.Executors;
  */
 final class HostRefresh {
 
-    /**
-     * How long to wait for a DNS lookup. A slower lookup continues in the background, and the Redis call proceeds with
-     * the stale address.
-     */
+    /** A slower lookup continues in the background, and the Redis call proceeds with the stale address. */
     private static final long LOOKUP_WAIT_MILLIS = 100;
 
     /** Uses platform threads, because a DNS lookup would pin the carrier of a virtual thread. */

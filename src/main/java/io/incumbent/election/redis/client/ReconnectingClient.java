@@ -35,7 +35,6 @@ final class ReconnectingClient implements PooledClient {
 
     private record Client(Redis redis, RedisCredentials credentials) {}
 
-    /** @param credentials supplies the current username and password */
     ReconnectingClient(Vertx vertx, RedisOptions options, Supplier<RedisCredentials> credentials) {
         this.vertx = vertx;
         this.options = options;

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 @Singleton
 public class RedisErrorMessage implements FailureMessage {
 
-    /** Says how to grant the permissions that Incumbent needs. */
     public static final String PERMISSION_ADVICE = "Grant them with `ACL SETUSER <user> ~incumbent:* &incumbent:* +eval"
             + " +get +set +type +pttl +del +hget +hset +hmget +publish +subscribe"
             + " +hello +info +select +asking +wait`";

@@ -30,10 +30,7 @@ public enum RedisFailure implements FailureKind {
             "The TLS handshake with Redis failed.",
             "Check that this is the TLS port, and whether Redis requires a client certificate"
                     + " (tls-auth-clients).")),
-    /**
-     * Also matches "unauthenticated multibulk", which Redis returns instead of NOAUTH for a command with many
-     * arguments.
-     */
+    /** For a command with many arguments, Redis returns "unauthenticated multibulk" instead of NOAUTH. */
     PASSWORD_MISSING(
             "NOAUTH |unauthenticated multibulk", Diagnosis.of("Redis requires a password.", "Set PASSWORD_KEY.")),
     PASSWORD_REFUSED(
@@ -121,9 +118,7 @@ public enum RedisFailure implements FailureKind {
         this.diagnosis = diagnosis;
     }
 
-    /**
-     * Classifies an error by its whole cause chain. An error reply takes precedence over a later connection failure.
-     */
+    /** Classifies an error by its cause chain. An error reply takes precedence over a later connection failure. */
     public static RedisFailure of(Throwable error) {
         // Check TLS first, because its messages can start with an uppercase word, like an error reply.
         if (Causes.isTlsFailure(error)) {
