@@ -14,12 +14,17 @@ sealed interface Grant {
     /**
      * The session may be working.
      *
-     * @param until the latest deadline that the session was given
-     * @param extendUntil when the stop timeout ends, or empty if the work is not being stopped
+     * @param deadline the latest deadline that the session was given
+     * @param stopTimeoutAt when the deadline stops being extended, or empty if the work is not being stopped
      * @param toldToStop whether the session has been sent {@link Response.Stop}
      */
-    record Active(Term term, long session, Deadline until, Optional<Deadline> extendUntil, boolean toldToStop)
-            implements Grant {}
+    record Active(Term term, long session, Deadline deadline, Optional<Deadline> stopTimeoutAt, boolean toldToStop)
+            implements Grant {
+
+        boolean isStopping() {
+            return stopTimeoutAt.isPresent();
+        }
+    }
 
     /** The session has confirmed that its work has stopped. It alone may resume under the term. */
     record Paused(Term term, long session) implements Grant {}
@@ -37,7 +42,7 @@ sealed interface Grant {
         OVERRAN("its session reached its deadline without confirming that it had stopped"),
         UNRESPONSIVE("no session is ready to work");
 
-        private final String description;
+        final String description;
 
         Ending(String description) {
             this.description = description;
@@ -45,10 +50,6 @@ sealed interface Grant {
 
         EndReason reason() {
             return this == FAILED ? EndReason.FAILED : EndReason.DETACHED;
-        }
-
-        String description() {
-            return description;
         }
     }
 }

@@ -23,5 +23,5 @@ sealed interface SessionCommand {
     record LogGranted(long session, Term term) implements SessionCommand {}
 
     /** Reports that the work was not confirmed to have stopped by its deadline. */
-    record LogOverrun(long session, Term term) implements SessionCommand {}
+    record ReportOverrun(long session, Term term) implements SessionCommand {}
 }

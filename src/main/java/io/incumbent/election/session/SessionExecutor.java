@@ -2,6 +2,7 @@ package io.incumbent.election.session;
 
 import io.incumbent.election.EndReason;
 import io.incumbent.election.Term;
+import io.incumbent.election.WorkFailure;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.eligibility.Ineligibility;
 import io.incumbent.election.restart.RuntimeDirectory;
@@ -72,28 +73,32 @@ final class SessionExecutor {
             case SessionCommand.EndTerm(var term, var cause) ->
                 threads.schedule(Duration.ZERO, () -> {
                     endTerm.accept(term, cause.reason());
-                    LOG.info(LogMessage.of("ending the term because " + cause.description())
+                    LOG.info(LogMessage.of("ending the term because " + cause.description)
                             .with("term", term));
                 });
-            case SessionCommand.ReportFailure(var failure) when failure.term().equals(failedTerm) -> {}
-            case SessionCommand.ReportFailure(var failure) -> {
-                failedTerm = failure.term();
-                eligibility.work().reportFailure(failure, /* restarts= */ false);
-                LOG.warn(LogMessage.of("the application's work has failed, so this instance ranks last in elections")
-                        .with("cause", failure.cause().key())
-                        .with("term", failure.term()));
-            }
+            case SessionCommand.ReportFailure(var failure) -> reportFailure(failure);
             case SessionCommand.LogGranted(long id, var term) ->
                 LOG.info(LogMessage.of("application session is active")
                         .with("session", id)
                         .with("term", term));
-            case SessionCommand.LogOverrun(long id, var term) -> {
+            case SessionCommand.ReportOverrun(long id, var term) -> {
                 eligibility.work().reportOverrun(term);
                 LOG.warn(LogMessage.of("application session reached its deadline without confirming that its work had"
                                 + " stopped; only fencing protects against that work now")
                         .with("session", id)
                         .with("term", term));
             }
+        }
+    }
+
+    /** A term fails only once, although a session can report FAILING repeatedly and then FAILED. */
+    private void reportFailure(WorkFailure failure) {
+        if (!failure.term().equals(failedTerm)) {
+            failedTerm = failure.term();
+            eligibility.work().reportFailure(failure, /* restarts= */ false);
+            LOG.warn(LogMessage.of("the application's work has failed, so this instance ranks last in elections")
+                    .with("cause", failure.cause().key())
+                    .with("term", failure.term()));
         }
     }
 

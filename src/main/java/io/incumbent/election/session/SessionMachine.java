@@ -33,10 +33,11 @@ record SessionMachine(String group, Duration period, Duration stopTimeout) {
     Optional<Deadline> wakeAt(SessionState state, Optional<Held> held) {
         var grantDeadline =
                 switch (state.grant()) {
+                    // A waived stop timeout needs a tick of its own, which reports the work as overdue.
                     case Grant.Active active
                     when state.stopLimit() == SessionState.StopLimit.WAIVED ->
-                        active.extendUntil().map(active.until()::earlier);
-                    case Grant.Active active -> Optional.of(active.until());
+                        active.stopTimeoutAt().map(active.deadline()::earlier);
+                    case Grant.Active active -> Optional.of(active.deadline());
                     case Grant.Spent spent ->
                         held.filter(it -> it.term().equals(spent.term())).map(_ -> spent.endAt());
                     case Grant.None _, Grant.Paused _ -> Optional.<Deadline>empty();

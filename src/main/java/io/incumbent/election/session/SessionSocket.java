@@ -51,11 +51,7 @@ public final class SessionSocket {
         }
     }
 
-    /**
-     * Starts listening.
-     *
-     * @throws io.quarkus.runtime.configuration.ConfigurationException if the path cannot be used
-     */
+    /** Starts listening. Throws a {@code ConfigurationException} if the path cannot be used. */
     public static SessionSocket open(Path path, Sessions sessions) {
         try {
             var socket = new SessionSocket(path, sessions);
@@ -121,7 +117,7 @@ public final class SessionSocket {
         }
         var channel = accepted.get();
         var client = new Client(channel);
-        boolean isFull = openConnections.incrementAndGet() > MAX_SESSIONS;
+        boolean isFull = openConnections.incrementAndGet() > MAX_SESSIONS; // Client.close() decrements the count.
         channel.configureBlocking(false);
         if (isFull && !dropSilentClient()) {
             client.send(new Response.Rejected("this instance already has " + MAX_SESSIONS + " sessions").line());

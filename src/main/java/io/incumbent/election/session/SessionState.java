@@ -44,7 +44,7 @@ record SessionState(
     record Session(Optional<Deadline> readyUntil, boolean woken, boolean strict) {
 
         boolean isReady(long now) {
-            return readyUntil.isPresent() && !readyUntil.get().hasPassed(now);
+            return Deadline.isPending(readyUntil, now);
         }
 
         Session withoutExpiredReadiness(long now) {
@@ -56,7 +56,7 @@ record SessionState(
         if (!(grant instanceof Grant.Active active)) {
             return WorkState.STOPPED;
         }
-        if (active.extendUntil().isEmpty()) {
+        if (!active.isStopping()) {
             return WorkState.RUNNING;
         }
         return stopLimit == StopLimit.EXCEEDED ? WorkState.OVERDUE : WorkState.STOPPING;

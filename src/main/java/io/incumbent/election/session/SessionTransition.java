@@ -30,6 +30,8 @@ final class SessionTransition {
     private Grant grant;
     private boolean draining;
     private StopLimit stopLimit;
+
+    /** Present only while the work must wait for the {@link SessionMachine#RESTART_INTERVAL}. */
     private Optional<Deadline> restartAt;
 
     SessionTransition(SessionMachine machine, SessionState state, Optional<Held> held, long now) {
@@ -46,7 +48,7 @@ final class SessionTransition {
 
     SessionMachine.Step apply(SessionEvent event) {
         switch (event) {
-            case SessionEvent.Tick _ -> {}
+            case SessionEvent.Tick _ -> {} // The steps below handle deadlines and changes of leadership.
             case SessionEvent.Received(long id, var request) -> onRequest(id, request);
             case SessionEvent.ClosedByClient(long id) -> onClosedByClient(id);
             case SessionEvent.Dropped(long id) -> sessions.remove(id);
@@ -77,18 +79,14 @@ final class SessionTransition {
     private void updateStopLimit() {
         if (!(grant instanceof Grant.Active active)) {
             stopLimit = StopLimit.ENFORCED;
-        } else if (stopLimit == StopLimit.WAIVED && isStopTimeoutOver(active)) {
+        } else if (stopLimit == StopLimit.WAIVED && Deadline.isDue(active.stopTimeoutAt(), now)) {
             stopLimit = StopLimit.EXCEEDED;
         }
     }
 
-    private boolean isStopTimeoutOver(Grant.Active active) {
-        return active.extendUntil().filter(at -> at.hasPassed(now)).isPresent();
-    }
-
     /** Returns whether a session is working, and neither side has begun to stop it. */
     private boolean isRunning() {
-        return grant instanceof Grant.Active active && active.extendUntil().isEmpty();
+        return grant instanceof Grant.Active active && !active.isStopping();
     }
 
     private void onRequest(long id, Request request) {
@@ -130,7 +128,7 @@ final class SessionTransition {
 
     private void respond(long id, Optional<Deadline> readyUntil, Response response) {
         var before = sessions.get(id);
-        sessions.put(id, new Session(readyUntil, false, before != null && before.strict()));
+        sessions.put(id, new Session(readyUntil, /* woken= */ false, before != null && before.strict()));
         commands.add(new SessionCommand.Send(id, response));
     }
 
@@ -139,11 +137,11 @@ final class SessionTransition {
      * confirmation therefore always applies to the latest grant and the latest request to stop.
      */
     private void onIdle(long id, boolean strict) {
-        sessions.put(id, new Session(Optional.empty(), false, strict));
+        sessions.put(id, new Session(Optional.empty(), /* woken= */ false, strict)); // Remembers the strict mode.
         if (grant instanceof Grant.Active active && active.session() == id) {
             grant = new Grant.Paused(active.term(), id);
             if (draining) {
-                restartAt = Optional.empty();
+                restartAt = Optional.empty(); // A handover has ended the run, so the next start need not wait.
             }
         }
         if (!mayStart(id)) {
@@ -219,23 +217,26 @@ final class SessionTransition {
             respond(id, new Response.Stop(term, Duration.ZERO));
             return;
         }
-        boolean beginsStop = stopping && active.extendUntil().isEmpty();
-        var extendUntil = beginsStop ? Optional.of(stopDeadline()) : active.extendUntil();
-        var until = nextDeadline(active);
+        boolean beginsStop = stopping && !active.isStopping();
+        var stopTimeoutAt = beginsStop ? startStopTimeout() : active.stopTimeoutAt();
+        var deadline = nextDeadline(active);
         // The response may shorten the deadline, but the grant keeps the later one, because the client may not read it.
         var validFor =
-                holds(term) ? until.earlier(held.orElseThrow().validUntil()).remaining(now) : Duration.ZERO;
-        grant = new Grant.Active(term, id, until, extendUntil, extendUntil.isPresent());
-        respond(id, extendUntil.isPresent() ? new Response.Stop(term, validFor) : new Response.Run(term, validFor));
+                holds(term) ? deadline.earlier(held.orElseThrow().validUntil()).remaining(now) : Duration.ZERO;
+        boolean sendsStop = stopTimeoutAt.isPresent();
+        grant = new Grant.Active(term, id, deadline, stopTimeoutAt, sendsStop);
+        respond(id, sendsStop ? new Response.Stop(term, validFor) : new Response.Run(term, validFor));
     }
 
     private Deadline nextDeadline(Grant.Active active) {
-        boolean extendable = holds(active.term()) && (stopLimit != StopLimit.ENFORCED || !isStopTimeoutOver(active));
-        return extendable ? active.until().later(held.orElseThrow().validUntil()) : active.until();
+        boolean isTimeoutEnforced = stopLimit == StopLimit.ENFORCED && Deadline.isDue(active.stopTimeoutAt(), now);
+        return holds(active.term()) && !isTimeoutEnforced
+                ? active.deadline().later(held.orElseThrow().validUntil())
+                : active.deadline();
     }
 
-    private Deadline stopDeadline() {
-        return Deadline.after(machine.stopTimeout(), now);
+    private Optional<Deadline> startStopTimeout() {
+        return Optional.of(Deadline.after(machine.stopTimeout(), now));
     }
 
     private void onClosedByClient(long id) {
@@ -243,8 +244,8 @@ final class SessionTransition {
         var closed = sessions.remove(id);
         if (closed != null && grant instanceof Grant.Active active && active.session() == id) {
             reportUnannouncedEnd(active, closed.strict() ? WorkFailure.Cause.DISCONNECTED : WorkFailure.Cause.CLOSED);
-            if (!isRunning()) {
-                restartAt = Optional.empty();
+            if (active.isStopping()) {
+                restartAt = Optional.empty(); // The close completes a stop, so the next start need not wait.
             }
             spend(active.term(), Ending.DISCONNECTED);
         }
@@ -254,24 +255,28 @@ final class SessionTransition {
     private void updateGrant() {
         switch (grant) {
             case Grant.Active active
-            when active.until().hasPassed(now) -> {
-                commands.add(new SessionCommand.LogOverrun(active.session(), active.term()));
+            when active.deadline().hasPassed(now) -> {
+                commands.add(new SessionCommand.ReportOverrun(active.session(), active.term()));
                 reportUnannouncedEnd(active, WorkFailure.Cause.UNRESPONSIVE);
                 spend(active.term(), Ending.OVERRAN);
             }
             case Grant.Active active
-            when active.extendUntil().isEmpty() && (draining || !isValid(active.term())) ->
+            when !active.isStopping() && (draining || !isValid(active.term())) ->
                 grant = new Grant.Active(
-                        active.term(), active.session(), active.until(), Optional.of(stopDeadline()), false);
-            case Grant.Active _ -> {}
+                        active.term(),
+                        active.session(),
+                        active.deadline(),
+                        startStopTimeout(),
+                        /* toldToStop= */ false);
+            case Grant.Active _ -> {} // The work continues, or is already being stopped.
             case Grant.Paused(var term, long owner)
             when holds(term) -> {
                 if (!isReady(owner)) {
                     spend(term, sessions.containsKey(owner) ? Ending.UNRESPONSIVE : Ending.DISCONNECTED);
                 }
             }
-            case Grant.Spent spent when holds(spent.term()) -> {}
-            // A session can leave while the bid is in progress.
+            case Grant.Spent spent when holds(spent.term()) -> {} // endSpentTerm() ends it.
+            // A held term has not been granted yet. The last ready session may have left during the bid.
             case Grant.None _, Grant.Paused _, Grant.Spent _ -> {
                 if (held.isPresent() && !isAnyReady()) {
                     spend(held.get().term(), Ending.UNRESPONSIVE);
@@ -306,7 +311,7 @@ final class SessionTransition {
                 return session;
             }
             commands.add(new SessionCommand.Send(id, new Response.Wake()));
-            return new Session(session.readyUntil(), true, session.strict());
+            return new Session(session.readyUntil(), /* woken= */ true, session.strict());
         });
     }
 
@@ -316,8 +321,8 @@ final class SessionTransition {
      */
     private boolean hasNews(long id) {
         if (grant instanceof Grant.Active active && active.session() == id) {
-            boolean hasUnsentStop = active.extendUntil().isPresent() && !active.toldToStop();
-            return hasUnsentStop || !nextDeadline(active).equals(active.until());
+            boolean hasUnsentStop = active.isStopping() && !active.toldToStop();
+            return hasUnsentStop || !nextDeadline(active).equals(active.deadline());
         }
         return isReady(id) && mayStart(id);
     }

@@ -27,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -38,10 +37,8 @@ import java.util.function.Supplier;
 public final class Sessions implements TermWork, TransitionListener {
 
     /**
-     * The settings for application sessions.
+     * The settings of the {@link SessionMachine}.
      *
-     * @param period the leadership validity period
-     * @param stopTimeout how long a session that was told to stop still gets its deadline extended
      * @param schema the schema of {@code incumbent_fence}, once it is known
      */
     public record Settings(String group, Duration period, Duration stopTimeout, Supplier<Optional<String>> schema) {}
@@ -62,7 +59,7 @@ public final class Sessions implements TermWork, TransitionListener {
     private final Eligibility eligibility;
     private final SerialExecutor serial = new SerialExecutor();
     private final AtomicLong lastId = new AtomicLong();
-    private volatile Optional<StartConfirmation> starts = Optional.empty();
+    private volatile Optional<StartConfirmation> startConfirmation = Optional.empty();
 
     /** Completes when the process must exit without waiting for the application. */
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
@@ -70,7 +67,7 @@ public final class Sessions implements TermWork, TransitionListener {
     // Only tasks of the serial executor use the following fields, except that other threads read the state.
     private final SessionExecutor sessionExecutor;
     private final List<Runnable> awaitingStop = new ArrayList<>();
-    private CompletableFuture<Boolean> overdue = new CompletableFuture<>();
+    private CompletableFuture<Boolean> overdue = new CompletableFuture<>(); // Completes at a failback's stop timeout.
     private volatile SessionState state = SessionState.INITIAL;
     private Optional<Deadline> timer = Optional.empty();
 
@@ -133,7 +130,7 @@ public final class Sessions implements TermWork, TransitionListener {
             awaitingStop.add(() -> stopped.complete(true));
             process(new SessionEvent.DrainRequested());
         });
-        var _ = threads.await(stopped.applyToEither(abandoned, Function.identity()), Deadline.MAX_DELAY);
+        var _ = threads.await(CompletableFuture.anyOf(stopped, abandoned), Deadline.MAX_DELAY);
     }
 
     @Override
@@ -151,7 +148,7 @@ public final class Sessions implements TermWork, TransitionListener {
 
     /** Makes each session confirm its start. Until it has, its work is only starting. */
     public void confirmStarts() {
-        starts = Optional.of(new StartConfirmation());
+        startConfirmation = Optional.of(new StartConfirmation());
     }
 
     /** Returns whether this instance holds a term under which no session can work anymore. */
@@ -219,7 +216,8 @@ public final class Sessions implements TermWork, TransitionListener {
         state = step.state();
         machine.wakeAt(state, held).ifPresent(this::setTimer);
         step.commands().forEach(sessionExecutor::execute);
-        var confirmationRequest = starts.flatMap(confirmation -> confirmation.onStep(event, state, ticker.nanos()));
+        var confirmationRequest =
+                startConfirmation.flatMap(confirmation -> confirmation.onStep(event, state, ticker.nanos()));
         confirmationRequest.ifPresent(sessionExecutor::execute);
         reportWork();
         if (state.work() == WorkState.OVERDUE) {
@@ -234,8 +232,8 @@ public final class Sessions implements TermWork, TransitionListener {
 
     private void reportWork() {
         var work = state.work();
-        if (work == WorkState.RUNNING && starts.isPresent()) {
-            var startedAt = starts.get().effectiveAt();
+        if (work == WorkState.RUNNING && startConfirmation.isPresent()) {
+            var startedAt = startConfirmation.get().effectiveAt();
             if (startedAt.isEmpty() || !startedAt.get().hasPassed(ticker.nanos())) {
                 work = WorkState.STARTING;
                 startedAt.ifPresent(this::setTimer);

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tells when a session has started its work. Sending {@link Response.Run} does not show that, because the client may
- * not have read it yet.
+ * Determines when a session has started its work. Sending {@link Response.Run} does not show that, because the client
+ * may not have read it yet.
  */
 final class StartConfirmation {
 
@@ -23,6 +23,7 @@ final class StartConfirmation {
         } else if (state.grant() instanceof Grant.Active active
                 && event instanceof SessionEvent.Received(long id, var request)
                 && id == active.session()) {
+            // If the work is running after IDLE, this step has sent RUN. Any other request confirms the start.
             if (request instanceof Request.Idle) {
                 confirmed = Optional.empty();
                 return Optional.of(new SessionCommand.Send(id, new Response.Wake()));

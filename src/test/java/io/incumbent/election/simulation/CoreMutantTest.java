@@ -158,8 +158,8 @@ class CoreMutantTest {
             new CoreMutant(
                     "releases at the stop timeout",
                     "session/SessionTransition",
-                    "when active.until().hasPassed(now)",
-                    "when active.extendUntil().orElse(active.until()).earlier(active.until()).hasPassed(now)",
+                    "when active.deadline().hasPassed(now)",
+                    "when active.stopTimeoutAt().orElse(active.deadline()).earlier(active.deadline()).hasPassed(now)",
                     Invariant.P9_ONE_ACTIVE_SESSION),
             new CoreMutant(
                     "takes its own close as the end of the work",
