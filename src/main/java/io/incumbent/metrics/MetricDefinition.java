@@ -14,9 +14,6 @@ import java.util.Optional;
  */
 record MetricDefinition(String name, String description, Optional<String> unit, List<Long> buckets) {
 
-    private static final String SECONDS = "seconds";
-    private static final String BYTES = "bytes";
-
     /** All metrics, sorted by name. */
     static final List<MetricDefinition> ALL = List.of(
             metric(
@@ -26,17 +23,14 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric(
                     "incumbent.authentications.refused",
                     "Requests rejected because of a missing or invalid signature or token, by API"),
-            metric(
-                            "incumbent.beat.last.granted.timestamp",
-                            "Unix time at which the store last granted a lease renewal to this instance. NaN if"
-                                    + " it never has")
-                    .withUnit(SECONDS),
+            inSeconds(
+                    "incumbent.beat.last.granted.timestamp",
+                    "Unix time at which the store last granted a lease renewal to this instance. NaN if it never has"),
             metric("incumbent.beats", "Lease renewals by this instance as the leader, by store and outcome"),
             metric("incumbent.build.info", "Always 1. The labels give the Incumbent and Java versions"),
             metric(
                     "incumbent.connections.available",
-                    "Number of connections that PostgreSQL allows for Incumbent's role. Reported by the leader"
-                            + " only"),
+                    "Number of connections that PostgreSQL allows for Incumbent's role. Reported by the leader only"),
             metric(
                     "incumbent.connections.demanded",
                     "Maximum number of connections that all instances using this database can open. Reported by"
@@ -61,8 +55,7 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
                             + " throttles. NaN if there is no limit"),
             metric(
                     "incumbent.delivery.retries.paused",
-                    "1 while retries are paused because they keep failing or the target sent Retry-After,"
-                            + " otherwise 0"),
+                    "1 while retries are paused because they keep failing or the target sent Retry-After, otherwise 0"),
             metric(
                     "incumbent.delivery.tenants.held",
                     "Tenants whose deliveries are paused because the target sent Retry-After"),
@@ -75,19 +68,17 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric("incumbent.dispatch.lag", "How long the oldest signal in each claimed batch had been due"),
             metric(
                             "incumbent.dispatch.latency",
-                            "Time from storing a signal to completing it, including all attempts and backoff"
-                                    + " delays")
+                            "Time from storing a signal to completing it, including all attempts and backoff delays")
                     .withBuckets(10, 50, 100, 500, 1000, 5000, 10_000, 60_000, 300_000, 3_600_000),
             metric("incumbent.dispatch.retries", "Claimed signals that had been attempted before"),
             metric(
                     "incumbent.dispatch.settled",
                     "Processing outcomes reported to this instance. The outcome late means that the claim had"
                             + " expired and was taken over"),
-            metric(
-                            "incumbent.dispatch.snapshot.age",
-                            "How long the oldest PostgreSQL snapshot or transaction has prevented vacuuming of"
-                                    + " the queue. Reported by instances that claim signals")
-                    .withUnit(SECONDS),
+            inSeconds(
+                    "incumbent.dispatch.snapshot.age",
+                    "How long the oldest PostgreSQL snapshot or transaction has prevented vacuuming of"
+                            + " the queue. Reported by instances that claim signals"),
             metric("incumbent.dispatch.taken.over", "Claimed signals whose previous claim expired without an outcome"),
             metric(
                     "incumbent.event.streams",
@@ -95,37 +86,33 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric(
                     "incumbent.event.streams.dropped",
                     "Event streams that were closed because the client stopped reading"),
-            metric(
-                            "incumbent.failover.worst.case",
-                            "Longest time without a leader after a crash while both stores are available,"
-                                    + " calculated from the configuration")
-                    .withUnit(SECONDS),
+            inSeconds(
+                    "incumbent.failover.worst.case",
+                    "Longest time without a leader after a crash while both stores are available,"
+                            + " calculated from the configuration"),
             metric(
                     "incumbent.fence",
                     "Duration of fenced transactions, including the wait for a connection, by outcome"),
             metric(
                     "incumbent.fence.claim.waits",
-                    "Term claims by this instance that timed out while waiting for a lock, such as the fencing"
-                            + " lock"),
+                    "Term claims by this instance that timed out while waiting for a lock, such as the fencing lock"),
             metric(
                     "incumbent.http.connections.refused",
                     "Connections that were closed before their first request because the port was at its"
                             + " connection limit, or because the memory for connections was full"),
             metric(
                     "incumbent.instance.info",
-                    "Always 1. The labels give the instance ID and hostname. Absent until the instance has"
-                            + " registered"),
+                    "Always 1. The labels give the instance ID and hostname. Absent until the instance has registered"),
             metric("incumbent.instances.known", "Instances registered in the database. Reported by the leader only"),
             metric("incumbent.instances.may.take.over", "Standbys that can take over. Reported by the leader only"),
             metric(
                     "incumbent.instances.stale",
                     "Registered instances whose heartbeat is overdue. Reported by the leader only"),
             metric("incumbent.leader", "1 if this instance is the verified leader, otherwise 0"),
-            metric(
-                            "incumbent.leaderless",
-                            "Time during which this instance knew of no leader, counted from its registration."
-                                    + " The rate is the fraction of time without a leader")
-                    .withUnit(SECONDS),
+            inSeconds(
+                    "incumbent.leaderless",
+                    "Time during which this instance knew of no leader, counted from its registration."
+                            + " The rate is the fraction of time without a leader"),
             metric(
                     "incumbent.leadership.changes",
                     "Times this instance gained or lost verified leadership, by direction and reason"),
@@ -149,11 +136,10 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
                     "incumbent.queue.expired.claims",
                     "Signals whose claim expired without an outcome and that have not been claimed again."
                             + " Reported by the leader only"),
-            metric(
-                            "incumbent.queue.oldest.due.age",
-                            "How long the oldest claimable signal has been due, or 0 if none is due. Reported by"
-                                    + " the leader only")
-                    .withUnit(SECONDS),
+            inSeconds(
+                    "incumbent.queue.oldest.due.age",
+                    "How long the oldest claimable signal has been due, or 0 if none is due. Reported by"
+                            + " the leader only"),
             metric(
                     "incumbent.queue.signals",
                     "Signals by state, capped at 10,000 per state. A held signal is blocked by an earlier one"
@@ -169,7 +155,7 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric("incumbent.routing.failures", "Failed Kubernetes API requests, by error code"),
             metric("incumbent.schedules.skipped", "Scheduled runs that were skipped to prevent overlap, by schedule"),
             metric("incumbent.signals.body", "Size of incoming webhook bodies")
-                    .withUnit(BYTES)
+                    .withUnit("bytes")
                     .withBuckets(1000, 10_000, 100_000, 1_000_000),
             metric(
                     "incumbent.signals.basic.auth",
@@ -197,19 +183,16 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric("incumbent.sync", "Duration of the election's calls to a store, including failed calls")
                     .withBuckets(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000, 2500),
             metric("incumbent.sync.attempts", "Election calls to a store that this instance has started"),
-            metric(
-                            "incumbent.sync.last.success.timestamp",
-                            "Unix time of the last successful election call to the store. NaN if none has"
-                                    + " succeeded")
-                    .withUnit(SECONDS),
+            inSeconds(
+                    "incumbent.sync.last.success.timestamp",
+                    "Unix time of the last successful election call to the store. NaN if none has succeeded"),
             metric(
                     "incumbent.sync.recent.failure.ratio",
                     "Fraction of the last 100 election calls to the store that failed, from 0 to 1. NaN before"
                             + " the first call"),
-            metric(
-                            "incumbent.sync.recent.mean",
-                            "Mean duration of the last 100 election calls to the store. NaN before the first call")
-                    .withUnit(SECONDS),
+            inSeconds(
+                    "incumbent.sync.recent.mean",
+                    "Mean duration of the last 100 election calls to the store. NaN before the first call"),
             metric(
                     "incumbent.syncs",
                     "Completed election calls to a store. A call that the store denies still counts as a success,"
@@ -217,24 +200,24 @@ record MetricDefinition(String name, String description, Optional<String> unit, 
             metric(
                     "incumbent.term",
                     "Current term (fencing token) if this instance is the verified leader, otherwise 0"),
-            metric(
-                            "incumbent.trust",
-                            "Time left in the leadership validity period if this instance is the verified leader,"
-                                    + " otherwise 0")
-                    .withUnit(SECONDS),
-            metric(
-                            "incumbent.trust.limit",
-                            "Full leadership validity period that a renewal grants: the configured TTL minus the"
-                                    + " safety margin")
-                    .withUnit(SECONDS),
-            metric("incumbent.ttl", "Configured time for which the lease and the term last without a renewal")
-                    .withUnit(SECONDS),
+            inSeconds(
+                    "incumbent.trust",
+                    "Time left in the leadership validity period if this instance is the verified leader, otherwise 0"),
+            inSeconds(
+                    "incumbent.trust.limit",
+                    "Full leadership validity period that a renewal grants: the configured TTL minus the"
+                            + " safety margin"),
+            inSeconds("incumbent.ttl", "Configured time for which the lease and the term last without a renewal"),
             metric(
                     "incumbent.work.consecutive.failures",
                     "Consecutive times that the group's work has failed, capped at 20. From 3, it keeps failing"));
 
     private static MetricDefinition metric(String name, String description) {
         return new MetricDefinition(name, description, Optional.empty(), List.of());
+    }
+
+    private static MetricDefinition inSeconds(String name, String description) {
+        return metric(name, description).withUnit("seconds");
     }
 
     private MetricDefinition withUnit(String baseUnit) {

@@ -61,9 +61,7 @@ public class MetricsSnapshots {
     }
 
     /**
-     * Returns a snapshot of the current state.
-     *
-     * <p>Each source is read only once, so that the values derived from it are consistent. Clients compute the end of
+     * Reads each source only once, so that the values derived from it are consistent. Clients compute the end of
      * leadership validity as {@code asOf + trustedForMillis}. The clock is read before the state, so that this sum
      * never overestimates the validity period.
      */

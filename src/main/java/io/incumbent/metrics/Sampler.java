@@ -2,7 +2,6 @@ package io.incumbent.metrics;
 
 import io.incumbent.election.Leadership;
 import io.incumbent.election.history.WorkSnapshot;
-import io.incumbent.election.history.WorkSnapshotQuery;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.PoolExhaustedException;
 import io.incumbent.platform.database.query.BackgroundQueries;
@@ -112,6 +111,6 @@ public final class Sampler {
         LIMITS.begin(connection);
         return new Sample(
                 isLeader ? Optional.of(QueueSample.read(connection, identity.group())) : Optional.empty(),
-                WorkSnapshotQuery.read(connection, identity.group()));
+                WorkSnapshot.read(connection, identity.group()));
     }
 }

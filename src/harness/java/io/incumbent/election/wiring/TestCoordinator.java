@@ -35,6 +35,7 @@ import io.incumbent.election.redis.client.RedisConfig;
 import io.incumbent.election.redis.client.RedisErrorMessage;
 import io.incumbent.election.store.SyncMeters;
 import io.incumbent.election.store.Threads;
+import io.incumbent.election.wiring.ElectionFactory.ElectionComponents;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.database.connection.ChannelListener;

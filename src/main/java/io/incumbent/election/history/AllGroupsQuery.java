@@ -55,7 +55,7 @@ public final class AllGroupsQuery {
                 groups,
                 PostgresLeadershipQueries.runsStatement(Column.NAME, Column.TERM, maxRuns),
                 PostgresLeadershipQueries::readRun);
-        var work = runner.queryEach(groups, WorkSnapshotQuery.statement(Column.NAME), WorkSnapshotQuery::readRow);
+        var work = runner.queryEach(groups, WorkSnapshot.statement(Column.NAME), WorkSnapshot::readRow);
         var blockers = ClaimBlockers.read(runner, names.stream().map(snapshots).toList());
         return names.stream()
                 .map(name -> new Group(
@@ -63,7 +63,7 @@ public final class AllGroupsQuery {
                         snapshots.apply(name),
                         history.apply(name),
                         runs.apply(name),
-                        WorkSnapshotQuery.combine(work.apply(name)),
+                        WorkSnapshot.combine(work.apply(name)),
                         Optional.ofNullable(jobs.get(name)),
                         Optional.ofNullable(blockers.get(name))))
                 .toList();

@@ -42,21 +42,13 @@ public final class GapReport implements BlockingTask.Action {
         this.ticker = ticker;
     }
 
-    /**
-     * Records that no leader is known.
-     *
-     * @param reason supplies the cause, if known. The first known cause of a gap is kept.
-     */
+    /** Records that no leader is known. The first known cause of a gap is kept. */
     public void recordLeaderless(Supplier<Optional<Reason>> reason, long now) {
         var gap = openGap.orElseGet(() -> new OpenGap(now, Optional.empty()));
         openGap = Optional.of(gap.reason().isPresent() ? gap : new OpenGap(gap.startedAt(), reason.get()));
     }
 
-    /**
-     * Records that a leader is known, which ends the current gap.
-     *
-     * @param isSelf whether this instance is the leader
-     */
+    /** Records that this instance or another one is known to be the leader, which ends the current gap. */
     public void recordLeader(long term, boolean isSelf, long now) {
         long previousTerm = lastKnownTerm;
         var reason = openGap.flatMap(OpenGap::reason);
@@ -77,13 +69,11 @@ public final class GapReport implements BlockingTask.Action {
 
     private void enqueue(LongFunction<GapCause> cause) {
         while (!pending.offerLast(cause)) {
-            pending.pollFirst();
+            pending.pollFirst(); // The queue is full, so drop the oldest gap.
         }
     }
 
-    /**
-     * Writes the pending gaps, oldest first. If a write fails, that gap and all later ones are kept for the next run.
-     */
+    /** Writes the pending gaps, oldest first. If a write fails, that gap and all later ones wait for the next run. */
     @Override
     public synchronized void run() {
         for (var next = pending.peekFirst(); next != null; next = pending.peekFirst()) {

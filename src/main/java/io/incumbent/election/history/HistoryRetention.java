@@ -4,13 +4,12 @@ import io.incumbent.election.postgres.InstanceHeartbeatConfig;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.platform.time.Durations;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 
 /** Deletes this group's terms and instances once their retention period has passed. */
 @Singleton
@@ -47,7 +46,6 @@ public final class HistoryRetention {
                 instances);
     }
 
-    /** The number of rows that were deleted. */
     public record DeletedRows(int terms, int instances) {
 
         public static final DeletedRows NONE = new DeletedRows(0, 0);
@@ -59,7 +57,7 @@ public final class HistoryRetention {
     }
 
     public Duration shortestRetention() {
-        return Collections.min(List.of(config.retention(), config.instanceRetention()));
+        return Durations.min(config.retention(), config.instanceRetention());
     }
 
     /** Deletes one batch of expired rows in the connection's current transaction. */

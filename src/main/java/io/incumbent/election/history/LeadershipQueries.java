@@ -79,7 +79,6 @@ public interface LeadershipQueries {
             Optional<Instant> to,
             Optional<Position> after) {
 
-        /** Matches every entry. */
         public static final Filter NONE =
                 new Filter(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }

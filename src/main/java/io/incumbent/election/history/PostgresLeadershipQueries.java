@@ -87,8 +87,7 @@ public class PostgresLeadershipQueries implements LeadershipQueries {
     @Override
     public WorkSnapshot work() {
         try {
-            return WorkSnapshotQuery.combine(
-                    runner.query(WorkSnapshotQuery.statement(runner.group()), WorkSnapshotQuery::readRow));
+            return WorkSnapshot.combine(runner.query(WorkSnapshot.statement(runner.group()), WorkSnapshot::readRow));
         } catch (DatabaseUnavailableException e) {
             if (e.isMissingTable()) {
                 return WorkSnapshot.NONE;

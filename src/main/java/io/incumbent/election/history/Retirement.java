@@ -19,7 +19,6 @@ public record Retirement(String group, String hostname, String reason, boolean r
     private static final SqlStatement LOCK_JOBS = SqlStatement.load("election/retirement.sql", "lock_jobs");
     private static final SqlStatement RETIRE = SqlStatement.load("election/retirement.sql", "retire");
 
-    /** The outcome of the command. */
     public sealed interface Result {}
 
     /** The group is retired, or already was. */

@@ -12,6 +12,7 @@ import io.incumbent.election.loop.ElectionLoop;
 import io.incumbent.election.loop.Inbox;
 import io.incumbent.election.loop.LoopHealth;
 import io.incumbent.election.store.StoreCalls.Store;
+import io.incumbent.election.wiring.ElectionFactory.ElectionComponents;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Ticker;

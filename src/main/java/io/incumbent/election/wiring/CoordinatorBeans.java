@@ -23,6 +23,7 @@ import io.incumbent.election.protocol.Timing;
 import io.incumbent.election.restart.LockedFile;
 import io.incumbent.election.store.ElectionStores;
 import io.incumbent.election.store.Threads;
+import io.incumbent.election.wiring.ElectionFactory.ElectionComponents;
 import io.incumbent.platform.config.ConfigKeys;
 import io.incumbent.platform.config.ConfigRules;
 import io.incumbent.platform.config.InstanceIdentity;

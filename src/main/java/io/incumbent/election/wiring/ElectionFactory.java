@@ -26,6 +26,7 @@ import io.incumbent.election.loop.HealthCheckTask;
 import io.incumbent.election.loop.InstanceHeartbeat;
 import io.incumbent.election.loop.LeadershipNotifier;
 import io.incumbent.election.loop.NotificationDispatcher;
+import io.incumbent.election.loop.NotificationSubscription;
 import io.incumbent.election.loop.PollListener;
 import io.incumbent.election.loop.Registrar;
 import io.incumbent.election.loop.Releases;
@@ -67,7 +68,7 @@ public final class ElectionFactory {
         var advertisement = environment.advertisement();
         var eligibility = advertisement.eligibility();
         var host = environment.host();
-        var backend = environment.stores();
+        var backend = environment.stores(); // The raw stores, which ElectionStores calls with timeouts.
         var calls = backend.calls();
 
         // The stores and the local state. Only a lease in Redis can belong to a group that uses another database.
@@ -214,4 +215,21 @@ public final class ElectionFactory {
                 sessions,
                 splitBrains);
     }
+
+    /** The parts of an assembled election that its owner drives or exposes. */
+    public record ElectionComponents(
+            ElectionDriver driver,
+            CurrentRole currentRole,
+            ElectionStores stores,
+            NotificationSubscription subscription,
+            LeadershipNotifier notifier,
+            LeadershipStateReader state,
+            Handover handover,
+            HandoverWindow handoverWindow,
+            GroupPoller poller,
+            CommandHandler operators,
+            TermConfirmation confirmation,
+            RuntimeDirectory directory,
+            Optional<Sessions> sessions,
+            SplitBrainLog splitBrains) {}
 }

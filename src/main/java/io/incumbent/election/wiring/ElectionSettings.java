@@ -99,7 +99,13 @@ public record ElectionSettings(
      */
     public static InstanceIdentity identity(
             ElectionConfig election, InstanceConfig instance, String version, RandomGenerator random) {
-        election.instanceId().ifPresent(ElectionSettings::rejectInstanceId);
+        if (election.instanceId().isPresent()) {
+            // Two processes with the same ID could both be the leader in one term.
+            throw new ConfigurationException("incumbent.election.instance-id is '"
+                    + election.instanceId().get()
+                    + "', but the instance ID cannot be configured because it must be different on every start."
+                    + " Set incumbent.instance.name instead; a random suffix is appended to it to form the ID");
+        }
         var hostname = election.hostname().or(ElectionSettings::systemHostname).orElse("unknown");
         return new InstanceIdentity(
                 ConfigRules.requireValidName("incumbent.election.group", election.group()),
@@ -122,15 +128,6 @@ public record ElectionSettings(
                         random.nextLong(),
                         ProcessHandle.current().pid(),
                         System.nanoTime());
-    }
-
-    /**
-     * Rejects a configured instance ID, because two processes with the same ID could both be the leader in one term.
-     */
-    private static void rejectInstanceId(String id) {
-        throw new ConfigurationException("incumbent.election.instance-id is '" + id
-                + "', but the instance ID cannot be configured because it must be different on every start."
-                + " Set incumbent.instance.name instead; a random suffix is appended to it to form the ID");
     }
 
     private static String instanceNameFrom(String hostname) {

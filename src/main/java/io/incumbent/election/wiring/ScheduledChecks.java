@@ -45,21 +45,17 @@ final class ScheduledChecks {
         return runAsync("RedisOutageCheck", redisOutage::run);
     }
 
-    /**
-     * Runs a check on a new virtual thread. A Quarkus worker thread is not used, because Quarkus would wait for it at
-     * shutdown.
-     */
+    /** Runs a check on a new virtual thread, because Quarkus would wait for one of its worker threads at shutdown. */
     private static CompletionStage<Void> runAsync(String name, Check check) {
-        return CompletableFuture.runAsync(() -> run(name, check), Thread::startVirtualThread);
-    }
-
-    private static void run(String name, Check check) {
-        try {
-            check.run();
-        } catch (Exception e) {
-            // Log at debug level only, because the election already logs store outages.
-            LOG.debug("background task failed: " + name, e);
-        }
+        Runnable task = () -> {
+            try {
+                check.run();
+            } catch (Exception e) {
+                // Log at debug level only, because the election already logs store outages.
+                LOG.debug("background task failed: " + name, e);
+            }
+        };
+        return CompletableFuture.runAsync(task, Thread::startVirtualThread);
     }
 
     @FunctionalInterface

@@ -4,6 +4,7 @@ import io.incumbent.election.TermWork;
 import io.incumbent.election.eligibility.ApplicationConfig;
 import io.incumbent.election.session.SessionSocket;
 import io.incumbent.election.session.Sessions;
+import io.incumbent.election.wiring.ElectionFactory.ElectionComponents;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.incumbent.election.wiring;
 
 import io.incumbent.election.protocol.Timing;
+import io.incumbent.platform.time.Durations;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.time.Duration;
 import java.util.List;
@@ -39,11 +40,7 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
                         .toList());
     }
 
-    /**
-     * Returns the timing to use.
-     *
-     * @throws ConfigurationException if no values of the unset settings make the timing valid
-     */
+    /** @throws ConfigurationException if no values of the unset settings make the timing valid */
     Timing timing() {
         try {
             return ElectionSettings.timing(config);
@@ -77,40 +74,41 @@ record TimingDerivation(ElectionConfig config, List<String> explicitKeys) {
         var margin = explicitKeys.contains(MARGIN)
                 ? config.margin()
                 : preferredOrLess(config.ttl().toMillis() / TTL_PER_MARGIN);
-        long validity = config.ttl().minus(margin).toMillis();
-        var renewInterval = explicitKeys.contains(RENEW_INTERVAL) ? config.renewInterval() : renewInterval(validity);
+        long validityMillis = config.ttl().minus(margin).toMillis();
+        var renewInterval =
+                explicitKeys.contains(RENEW_INTERVAL) ? config.renewInterval() : renewInterval(validityMillis);
         var callTimeout =
-                explicitKeys.contains(CALL_TIMEOUT) ? config.callTimeout() : callTimeout(validity, renewInterval);
+                explicitKeys.contains(CALL_TIMEOUT) ? config.callTimeout() : callTimeout(validityMillis, renewInterval);
         return ElectionSettings.timing(config, renewInterval, margin, callTimeout);
     }
 
     /** Renews as often as the call timeout permits, which leaves the most time for a stalled store to recover. */
-    private Duration renewInterval(long validity) {
+    private Duration renewInterval(long validityMillis) {
         boolean isTimeoutFixed = explicitKeys.contains(CALL_TIMEOUT);
-        long belowHalfOfValidity = (validity - 1) / 2;
+        long belowHalfOfValidity = (validityMillis - 1) / 2;
         long limit = Math.min(PREFERRED_MILLIS, belowHalfOfValidity);
         if (ridesThrough()) {
             // The budget must cover one interval and two call timeouts. A derived timeout gets an equal share.
-            long budget = consentBudget(validity);
+            long budget = consentBudget(validityMillis);
             long share = isTimeoutFixed ? budget - 2 * config.callTimeout().toMillis() : budget / 3;
             limit = Math.min(limit, share);
         }
         var interval = Duration.ofMillis(Math.max(limit, MIN_DERIVED_MILLIS));
-        return isTimeoutFixed && config.callTimeout().compareTo(interval) > 0 ? config.callTimeout() : interval;
+        return isTimeoutFixed ? Durations.max(config.callTimeout(), interval) : interval;
     }
 
     /** Keeps as much of the default as possible, because a login to a busy server must fit into the call timeout. */
-    private Duration callTimeout(long validity, Duration renewInterval) {
+    private Duration callTimeout(long validityMillis, Duration renewInterval) {
         long limit = renewInterval.toMillis();
         if (ridesThrough()) {
-            limit = Math.min(limit, (consentBudget(validity) - renewInterval.toMillis()) / 2);
+            limit = Math.min(limit, (consentBudget(validityMillis) - renewInterval.toMillis()) / 2);
         }
         return preferredOrLess(Math.max(limit, MIN_DERIVED_MILLIS));
     }
 
     /** Returns the highest {@code renew-interval + 2 * call-timeout} that a ride-through allows, in milliseconds. */
-    private static long consentBudget(long validity) {
-        return (3 * validity - 1) / 4; // Just below three quarters of the validity period.
+    private static long consentBudget(long validityMillis) {
+        return (3 * validityMillis - 1) / 4; // Just below three quarters of the validity period.
     }
 
     private boolean ridesThrough() {

@@ -8,7 +8,6 @@ import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.WorkState;
 import io.incumbent.election.eligibility.Eligibility;
 import io.incumbent.election.history.WorkSnapshot;
-import io.incumbent.election.history.WorkSnapshotQuery;
 import io.incumbent.election.work.WorkMachine.Progress;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
@@ -145,7 +144,7 @@ class FailureTableContractTest implements WorkFailuresContract {
     @Override
     public List<WorkSnapshot.Failure> storedFailures() {
         return TestConnections.use(
-                        database.url, connection -> WorkSnapshotQuery.read(connection, LeadershipStoreFixture.GROUP))
+                        database.url, connection -> WorkSnapshot.read(connection, LeadershipStoreFixture.GROUP))
                 .failures();
     }
 }

@@ -3,7 +3,7 @@ package io.incumbent.election.simulation;
 import io.incumbent.election.Term;
 import io.incumbent.election.WorkMonitor;
 import io.incumbent.election.protocol.Role;
-import io.incumbent.election.wiring.ElectionComponents;
+import io.incumbent.election.wiring.ElectionFactory.ElectionComponents;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.run.lifecycle.ProgramCommand;
 import io.incumbent.run.lifecycle.ProgramEvent;
