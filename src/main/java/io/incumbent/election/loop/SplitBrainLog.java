@@ -11,7 +11,6 @@ import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import jakarta.inject.Inject;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -41,12 +40,6 @@ public class SplitBrainLog {
      */
     public record Comparison(Optional<String> redis, Optional<String> postgres, Instant at) {}
 
-    /** Creates the log for a group whose lease is in Redis. */
-    public SplitBrainLog(MeterRegistry registry) {
-        this(registry, LeaseStoreType.REDIS);
-    }
-
-    @Inject
     public SplitBrainLog(MeterRegistry registry, LeaseStoreType leaseStore) {
         this.leaseField = leaseStore == LeaseStoreType.REDIS ? "redis" : "lease";
         for (var kind : Kind.values()) {

@@ -132,7 +132,7 @@ public final class ElectionFactory {
         var diagnosis = new WaitDiagnosis(
                 backend.database(), calls::status, eligibility, operators::pause, backend.lockBlocker());
         var gaps = new GapReport(backend.terms()::recordGapCause, ticker);
-        var splitBrains = new SplitBrainLog(environment.meters());
+        var splitBrains = new SplitBrainLog(environment.meters(), settings.leaseStore());
 
         // The listeners, in the order in which they are called. The notifier precedes the logs, so that slow console
         // output cannot delay the reaction to a lost leadership.

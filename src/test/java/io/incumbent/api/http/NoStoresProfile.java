@@ -152,7 +152,7 @@ public class NoStoresProfile implements QuarkusTestProfile {
         @Alternative
         @Singleton
         SplitBrainLog splitBrains(MeterRegistry meters) {
-            return new SplitBrainLog(meters);
+            return new SplitBrainLog(meters, LeaseStoreType.REDIS);
         }
 
         @Produces

@@ -23,6 +23,7 @@ import io.incumbent.election.redis.RedisKeys;
 import io.incumbent.election.redis.RedisLease;
 import io.incumbent.election.redis.client.RedisClients;
 import io.incumbent.election.store.ElectionStores;
+import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.election.store.StoreCalls.CallKind;
 import io.incumbent.election.store.UnmonitoredCalls;
 import io.incumbent.election.wiring.ElectionConfig;
@@ -78,7 +79,7 @@ class SplitBrainCheckTest {
     private static LeadershipStore leadershipStore;
 
     private final List<Event> events = new ArrayList<>();
-    private final SplitBrainLog log = new SplitBrainLog(new SimpleMeterRegistry());
+    private final SplitBrainLog log = new SplitBrainLog(new SimpleMeterRegistry(), LeaseStoreType.REDIS);
     private Duration elapsed = Duration.ZERO;
     private SplitBrainCheck check;
 

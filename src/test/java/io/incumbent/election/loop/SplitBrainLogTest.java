@@ -8,6 +8,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.SplitBrain;
 import io.incumbent.election.protocol.SplitBrain.Kind;
+import io.incumbent.election.store.LeaseStoreType;
 import io.incumbent.platform.logging.LogCapture;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
@@ -25,7 +26,7 @@ class SplitBrainLogTest {
 
         try (var log = new LogCapture(SplitBrainLog.class)) {
             var meters = new SimpleMeterRegistry();
-            var splitBrainLog = new SplitBrainLog(meters);
+            var splitBrainLog = new SplitBrainLog(meters, LeaseStoreType.REDIS);
             splitBrainLog.recordSplitBrain(new SplitBrain(Kind.DIFFERENT, holder(oversized), Optional.of(multiline)));
             splitBrainLog.recordSplitBrain(new SplitBrain(Kind.ONLY_REDIS, holder(multiline), Optional.empty()));
             splitBrainLog.recordSplitBrain(

@@ -35,7 +35,7 @@ class LeadershipLogTest {
             new LeaderRecord(new Bid("theirs", 1), new Term(9), "host", Instant.EPOCH);
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final SplitBrainLog splitBrains = new SplitBrainLog(meters);
+    private final SplitBrainLog splitBrains = new SplitBrainLog(meters, LeaseStoreType.REDIS);
     private final LeadershipLog log = new LeadershipLog(
             new InstanceIdentity("default", "web-0", "host", "1"),
             SampleRoles.TIMING,

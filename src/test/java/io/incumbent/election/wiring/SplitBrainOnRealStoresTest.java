@@ -75,6 +75,20 @@ class SplitBrainOnRealStoresTest {
     }
 
     @Test
+    void logDoesNotNameRedisWhenLeaseIsInPostgres() {
+        var settings = Map.of("incumbent.election.lease-store", "postgresql");
+        testBed.start(1, TestConfig.STABLE, settings);
+        testBed.awaitLeader();
+
+        try (var log = new LogCapture(SplitBrainLog.class)) {
+            testBed.execute(UPSERT_FOREIGN_LEADER);
+
+            await("the split brain is logged").until(() -> !log.lines().isEmpty());
+            assertThat(log.lines().getFirst()).contains(" lease=").doesNotContain("redis");
+        }
+    }
+
+    @Test
     void confirmsTermOnlyWhileHeldInPostgres() throws InterruptedException {
         // No renewal is due during the test, so only the confirmation can make the leader step down.
         var leader = testBed.start(1, TestConfig.WITHOUT_RENEWALS).getFirst();
