@@ -51,7 +51,7 @@ public final class Main {
             ProcessAge.start();
         }
         configureRuntime();
-        if (isRun(args)) {
+        if (startsWithRun(args)) {
             ConsoleSetup.queueOutput(LogStream.STDERR); // A usage error must not block a cron job either.
         }
         // Run CLI commands before validating the environment, so that an unknown variable does not fail a container
@@ -144,13 +144,13 @@ public final class Main {
         Launcher.runCommand(RunMode.STATUS, bean, command, Main::exit);
     }
 
-    private static boolean isRun(String... args) {
+    private static boolean startsWithRun(String... args) {
         return args.length > 0 && args[0].equals("run");
     }
 
     /** Returns all arguments as text. A native binary does not pass the arguments of {@code run} to {@code main}. */
     private static List<String> readArguments(String... args) {
-        if (isRun(args) && Kernel.isAvailable()) {
+        if (startsWithRun(args) && Kernel.isAvailable()) {
             return ProgramOptions.rawArguments(args).stream()
                     .map(raw -> new String(raw.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
                     .toList();
@@ -184,8 +184,8 @@ public final class Main {
 
     /** If SIGTERM arrives during startup, whatever registers a shutdown hook next fails. That is not an error. */
     private static boolean isCausedByShutdown(Throwable error) {
-        return Causes.of(error)
-                .anyMatch(cause ->
-                        cause instanceof IllegalStateException && "Shutdown in progress".equals(cause.getMessage()));
+        return Causes.anyMatch(
+                error,
+                cause -> cause instanceof IllegalStateException && "Shutdown in progress".equals(cause.getMessage()));
     }
 }

@@ -23,9 +23,8 @@ final class RunCommand {
     /** @param decoded the options, in which the program's command has been decoded as text */
     static void launch(ProgramOptions decoded, String... args) {
         if (!Kernel.isAvailable()) {
-            ExitMessage.printStartupError(
+            ExitMessage.exitWithStartupError(
                     "incumbent run needs Linux with /proc mounted. On other systems, run it in a Linux container.");
-            System.exit(1);
         }
         var raw = ProgramOptions.rawArguments(args);
         var options = decoded.withRawCommand(raw);

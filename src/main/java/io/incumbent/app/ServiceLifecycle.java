@@ -228,7 +228,8 @@ class ServiceLifecycle {
      */
     void shutDownGracefully(@Observes @Priority(Interceptor.Priority.PLATFORM_BEFORE) ShutdownDelayInitiatedEvent event)
             throws InterruptedException {
-        if (markStopping()) {
+        boolean wasStarted = markStopping();
+        if (wasStarted) {
             // After a live reload, these handlers would remain, and Ctrl-C would no longer stop development mode.
             if (!developmentMode) {
                 List.of("TERM", "INT").forEach(name -> SystemSignals.handle(name, this::onRepeatedShutdownSignal));
@@ -277,7 +278,8 @@ class ServiceLifecycle {
      */
     void stop(@Observes @Priority(Interceptor.Priority.PLATFORM_BEFORE) ShutdownEvent event)
             throws InterruptedException {
-        if (markStopping()) {
+        boolean wasStarted = markStopping();
+        if (wasStarted) {
             dispatch.stop();
             if (program.isPresent()) {
                 program.get().stop();

@@ -13,21 +13,13 @@ public sealed interface Action {
     /** Starts an instance. */
     record Serve() implements Action {}
 
-    /**
-     * Starts an instance that runs a program while it is the leader.
-     *
-     * @param quiet whether to print only warnings and errors
-     */
+    /** Starts an instance that runs a program while it is the leader. */
     record Run(ProgramOptions options, boolean quiet) implements Action {}
 
     /** Starts an observer. */
     record Observe() implements Action {}
 
-    /**
-     * Lists all groups with {@link GroupsReport}.
-     *
-     * @param check whether the exit code reports that a group needs attention
-     */
+    /** Lists all groups with {@link GroupsReport}. With {@code check}, the exit code reports their problems. */
     record ListGroups(boolean json, boolean check) implements Action {}
 
     /** Retires the selected group. The reason may be empty. */
@@ -36,12 +28,8 @@ public sealed interface Action {
     /** Applies the database migrations. */
     record Migrate() implements Action {}
 
-    /**
-     * Checks the configuration, the stores and the delivery targets.
-     *
-     * @param allSettings whether to also list the settings that have their default value
-     */
-    record Check(boolean json, boolean allSettings) implements Action {}
+    /** Checks the configuration, the stores and the delivery targets. */
+    record Check(boolean json, boolean showDefaults) implements Action {}
 
     /** Runs a command through PostgreSQL, because no local instance of the group serves HTTP. */
     record QueryDatabase(ToIntFunction<ElectionSource> command) implements Action {}

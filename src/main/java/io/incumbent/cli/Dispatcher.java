@@ -132,6 +132,7 @@ final class Dispatcher {
                     SIGNALS,
                     QUEUE,
                     RETRY ->
+                // Of these commands, only status has --quiet.
                 invocation.has(Options.QUIET) ? checkHealth(invocation) : new CommandTarget(invocation).choose();
             case SMOKE_TEST -> smokeTest(invocation);
             case COPY_TO -> copyTo(invocation);
@@ -157,18 +158,19 @@ final class Dispatcher {
             return switch (LocalInstance.probeHealth()) {
                 case HEALTHY -> new Action.Exit(ExitCode.SUCCESS);
                 case UNHEALTHY -> new Action.Exit(ExitCode.FAILURE);
-                case OBSERVER ->
-                    LocalInstance.hasInstanceSettings()
-                            ? new Action.QueryHealth(true)
-                            : new Action.Exit(ExitCode.SUCCESS);
-                case NOTHING_OF_THIS_GROUP ->
-                    LocalInstance.hasInstanceSettings()
-                            ? new Action.QueryHealth(false)
-                            : new Action.Exit(ExitCode.FAILURE);
+                case OBSERVER -> checkHealthInDatabase(/* observerResponds= */ true);
+                case NOTHING_OF_THIS_GROUP -> checkHealthInDatabase(/* observerResponds= */ false);
             };
         } catch (IOException | RuntimeException e) {
             return new Action.Exit(ExitCode.FAILURE); // The configuration is invalid.
         }
+    }
+
+    /** With the settings of an instance, this may be {@code incumbent run}, whose health only PostgreSQL shows. */
+    private static Action checkHealthInDatabase(boolean observerResponds) {
+        return LocalInstance.hasInstanceSettings()
+                ? new Action.QueryHealth(observerResponds)
+                : new Action.Exit(observerResponds ? ExitCode.SUCCESS : ExitCode.FAILURE);
     }
 
     private Action smokeTest(Invocation invocation) {

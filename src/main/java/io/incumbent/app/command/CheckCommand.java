@@ -40,7 +40,8 @@ public class CheckCommand {
     /** Runs the command and exits. A configuration with which Quarkus cannot start is reported as a failed check. */
     public static void launch(Action.Check options) {
         if (ConfigChecks.files(CheckCommand::loadFiles).getFirst().status() == Result.Status.FAILED) {
-            // The other checks would test stores and a group that the user did not mean.
+            // Every report includes the failed check of the files, so there is no failure to add. The other checks
+            // would test stores and a group that the user did not mean.
             System.exit(printInvalidConfig(List.of(), options));
         }
         // Read this now, because the launcher disables the servers for this process.
@@ -99,7 +100,7 @@ public class CheckCommand {
         results.addAll(ConfigChecks.files(CheckCommand::loadFiles));
         results.addAll(otherResults);
         var shown = settings.stream()
-                .filter(setting -> options.allSettings() || !setting.isDefault())
+                .filter(setting -> options.showDefaults() || !setting.isDefault())
                 .toList();
         var report = new Report(shown, results);
         System.out.print(options.json() ? report.toJson().encodePrettily() + "\n" : report.toText());

@@ -75,10 +75,10 @@ public class DatabaseElectionSource implements ElectionSource {
     }
 
     @Override
-    public ElectionSource.Result execute(OperatorAction action, Optional<String> instance, JsonNode body) {
+    public Result execute(OperatorAction action, Optional<String> instance, JsonNode body) {
         try {
             var result = operator.execute(action, instance, body.toString());
-            return new ElectionSource.Result(json.readTree(result.json()), result.inProgress());
+            return new Result(json.readTree(result.json()), result.inProgress());
         } catch (ProblemException e) {
             throw new CommandFailure(ExitCode.FAILURE, String.valueOf(e.getMessage()));
         } catch (SQLException e) {

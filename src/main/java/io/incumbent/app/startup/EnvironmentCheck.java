@@ -45,9 +45,10 @@ public final class EnvironmentCheck {
 
     /** Returns an error message for the first unknown variable. It omits the value, which may be a password. */
     public static Optional<String> findUnknownVariable(Map<String, String> environment) {
-        var known = new HashSet<>(toVariableNames(ConfigKeys.ALL));
+        var known = Stream.concat(ConfigKeys.ALL.stream(), RenamedKeys.CURRENT_NAMES.keySet().stream())
+                .map(SettingNames::toVariable)
+                .collect(Collectors.toCollection(HashSet::new));
         known.add(POD_IP);
-        known.addAll(toVariableNames(RenamedKeys.CURRENT_NAMES.keySet()));
         return names(environment)
                 .filter(name -> name.startsWith("INCUMBENT_"))
                 .filter(name -> !SET_BY_RUN_COMMAND.contains(name))
@@ -102,9 +103,5 @@ public final class EnvironmentCheck {
                     + " as in incumbent.schedules.my-report.cron";
         }
         return SettingNames.hint(variable, !variable.contains("."));
-    }
-
-    private static Set<String> toVariableNames(Set<String> keys) {
-        return keys.stream().map(SettingNames::toVariable).collect(Collectors.toSet());
     }
 }

@@ -11,9 +11,6 @@ import java.util.Map;
  */
 public final class ExitMessage {
 
-    private static final String JSON_LOG_VARIABLE = "INCUMBENT_LOG_JSON";
-    private static final String JSON_LOG_PROPERTY = "incumbent.log.json";
-
     /** The log category of {@code Main}. It is in two parts, so that it does not count as a dependency. */
     private static final String LOGGER_NAME = "io.incumbent.app" + ".Main";
 
@@ -28,6 +25,12 @@ public final class ExitMessage {
         System.err.println(format(System.getenv(), "incumbent cannot start: " + message));
     }
 
+    /** Prints the error, and exits with code 1. */
+    public static void exitWithStartupError(String message) {
+        printStartupError(message);
+        System.exit(1);
+    }
+
     /** Prints a warning that does not depend on the configuration of the log. */
     public static void printWarning(String message) {
         System.err.println(format(System.getenv(), "WARN", "incumbent: warning: " + message));
@@ -35,7 +38,7 @@ public final class ExitMessage {
 
     private static String format(Map<String, String> environment, String level, String text) {
         var message = Redaction.text(text);
-        var json = System.getProperty(JSON_LOG_PROPERTY, environment.getOrDefault(JSON_LOG_VARIABLE, "false"));
+        var json = System.getProperty("incumbent.log.json", environment.getOrDefault("INCUMBENT_LOG_JSON", "false"));
         if (!Boolean.parseBoolean(json)) {
             return message;
         }

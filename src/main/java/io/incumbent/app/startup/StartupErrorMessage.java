@@ -84,6 +84,7 @@ public final class StartupErrorMessage {
     private static String simplify(String message) {
         var text = FRAMEWORK_BOILERPLATE.matcher(message).replaceAll("");
         text = reword(text, INVALID_VALUE, StartupErrorMessage::invalidValue);
+        // Not earlier, because invalidValue needs the original value to redact it.
         text = LogText.oneLine(LogText.withoutCredentials(text));
         text = reword(text, EMPTY_VALUE, StartupErrorMessage::emptyValue);
         text = reword(text, UNKNOWN_KEY, StartupErrorMessage::unknownSetting);

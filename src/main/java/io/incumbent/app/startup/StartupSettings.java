@@ -21,11 +21,7 @@ public final class StartupSettings {
         if (Kernel.isAvailable()) {
             var _ = InheritedState.capture(); // This also raises the limit on open files, which every mode needs.
         }
-        var unknownKeyError = EnvironmentCheck.findUnknownVariable(System.getenv());
-        if (unknownKeyError.isPresent()) {
-            ExitMessage.printStartupError(unknownKeyError.get());
-            System.exit(1);
-        }
+        EnvironmentCheck.findUnknownVariable(System.getenv()).ifPresent(ExitMessage::exitWithStartupError);
         EnvironmentCheck.findIgnoredVariables(System.getenv()).forEach(ExitMessage::printWarning);
     }
 
@@ -73,8 +69,7 @@ public final class StartupSettings {
             if (LaunchMode.current() == LaunchMode.DEVELOPMENT) {
                 throw e; // Quarkus shows the error, and restarts when the file has been corrected.
             }
-            ExitMessage.printStartupError(String.valueOf(e.getMessage()));
-            System.exit(1);
+            ExitMessage.exitWithStartupError(String.valueOf(e.getMessage()));
         }
     }
 }

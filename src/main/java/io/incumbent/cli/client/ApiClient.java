@@ -120,10 +120,10 @@ public final class ApiClient implements ElectionSource {
     }
 
     @Override
-    public ElectionSource.Result execute(OperatorAction action, Optional<String> instance, JsonNode body) {
+    public Result execute(OperatorAction action, Optional<String> instance, JsonNode body) {
         var resource = instance.map(id -> "/instances/" + encode(id)).orElse("/leadership");
         var response = post(resource + "/" + action.code(), body);
-        return new ElectionSource.Result(response.json(), response.status() == HTTP_ACCEPTED);
+        return new Result(response.json(), response.status() == HTTP_ACCEPTED);
     }
 
     @Override

@@ -14,15 +14,9 @@ public interface ElectionSource {
     /** The response to an operator command, and whether its handover is still in progress. */
     record Result(JsonNode response, boolean inProgress) {}
 
-    /** Returns the name of the group. */
     String group();
 
-    /**
-     * Executes an operator command.
-     *
-     * @param instance the ID of the instance to cordon or uncordon
-     * @param body the body of the command's HTTP request
-     */
+    /** Executes an operator command with the body of its HTTP request. Only cordon and uncordon have an instance ID. */
     Result execute(OperatorAction action, Optional<String> instance, JsonNode body);
 
     /** Returns the document of {@code GET /status}. */

@@ -5,16 +5,22 @@ import io.incumbent.cli.output.InstanceFormatter;
 import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.platform.logging.LogText;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * Finds the instance that a user means by an ID, a name, or a prefix of an ID.
- *
- * @param instances the document of {@code GET /instances}
- */
+/** Finds the instance that a user means by an ID, a name, or a prefix of an ID, in {@code GET /instances}. */
 public record InstanceNames(JsonNode instances) {
+
+    /** Returns empty if the instances cannot be listed, for example for lack of permission. */
+    public static Optional<InstanceNames> tryRead(ElectionSource source) {
+        try {
+            return Optional.of(new InstanceNames(source.instances(Map.of())));
+        } catch (CommandFailure _) {
+            return Optional.empty();
+        }
+    }
 
     /**
      * Returns the ID of the instance.

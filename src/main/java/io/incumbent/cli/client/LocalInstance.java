@@ -82,11 +82,7 @@ public final class LocalInstance {
         }
     }
 
-    /**
-     * Returns the value of a setting.
-     *
-     * @throws ConfigurationException if a configuration file cannot be read
-     */
+    /** @throws ConfigurationException if a configuration file cannot be read */
     static Optional<String> setting(String key) {
         return new ConfigFiles(Path.of(""), System.getenv()).setting(key);
     }
@@ -178,11 +174,9 @@ public final class LocalInstance {
         if (!data.has("observer")) {
             return ProbeResult.NOTHING_OF_THIS_GROUP;
         }
-        var group = setting(GROUP_KEY);
-        if (group.isPresent() && !group.get().equals(data.path("group").asText())) {
-            return ProbeResult.NOTHING_OF_THIS_GROUP;
-        }
-        return ProbeResult.OBSERVER;
+        var otherGroup = setting(GROUP_KEY)
+                .filter(group -> !group.equals(data.path("group").asText()));
+        return otherGroup.isPresent() ? ProbeResult.NOTHING_OF_THIS_GROUP : ProbeResult.OBSERVER;
     }
 
     /** Compares only a configured group, because a container's health check lacks the instance's --group option. */

@@ -31,6 +31,10 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
     /** @param changedBefore the filter that limits a deletion to the signals that a dry run has counted */
     record Result(long total, Optional<String> changedBefore) {}
 
+    /**
+     * Sends the request until the response has no next cursor. The body doubles as the record of the progress: it has a
+     * cursor once a batch has succeeded, and keeps the {@code changedBefore} that the instance has reported.
+     */
     Result run(ObjectNode request) {
         var body = request.deepCopy();
         var key = UUID.randomUUID().toString();
@@ -40,7 +44,7 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
             while (true) {
                 var batch = send(body, key);
                 long count = batch.path("count").asLong();
-                if (batch.hasNonNull("continuedFrom")) {
+                if (batch.hasNonNull("continuedFrom")) { // An earlier command was interrupted during this replay.
                     doneByEarlierCommands = batch.path("total").asLong() - count;
                     invocation.warn("Continuing the unfinished replay of %s, with its original time range."
                             .formatted(
@@ -81,7 +85,8 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
                     + " Do not repeat the command.");
             return new Result(total, Optional.empty());
         }
-        if (outcomeUnknown || body.has("cursor")) {
+        boolean mayHaveChangedSignals = outcomeUnknown || body.has("cursor");
+        if (mayHaveChangedSignals) {
             invocation.warn(
                     "Interrupted with at least %s %s. Repeat the command to continue.".formatted(count(total), verb));
         }
@@ -90,11 +95,11 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
 
     /** Repeats a request whose response was lost. The cursor and the idempotency key make that safe. */
     private JsonNode send(ObjectNode body, String key) {
-        Optional<CommandFailure> lost = Optional.empty();
+        Optional<CommandFailure> lostResponse = Optional.empty();
         for (int attempt = 1; ; attempt++) {
             try {
                 var batch = api.post(path, Map.of("Idempotency-Key", key), body).json();
-                if (lost.isPresent() && !body.has("dryRun")) {
+                if (lostResponse.isPresent() && !body.has("dryRun")) {
                     // An older instance reports no total, and a proxy may drop the key.
                     invocation.warn("A response was lost, so the count may be too low. No signal was affected twice.");
                     ((ObjectNode) batch).remove("continuedFrom"); // It would refer to this very command.
@@ -103,10 +108,10 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
             } catch (CommandFailure e) {
                 // Remember a lost response, because a later rejection does not show that its request had no effect.
                 if (e.exitCode() == ExitCode.IN_PROGRESS) {
-                    lost = Optional.of(e);
+                    lostResponse = Optional.of(e);
                 }
-                if (lost.isEmpty() || attempt == MAX_ATTEMPTS) {
-                    throw lost.orElse(e);
+                if (lostResponse.isEmpty() || attempt == MAX_ATTEMPTS) {
+                    throw lostResponse.orElse(e);
                 }
             }
             LockSupport.parkNanos(INITIAL_RETRY_DELAY.toNanos() << (attempt - 1));
@@ -115,8 +120,11 @@ record BulkOperation(Invocation invocation, ApiClient api, String path, String v
 
     /** Describes the result of {@link #run} in one line. */
     String describe(long total) {
-        return (total == 0 ? "No signals match the filters." : "%s %s.".formatted(count(total), verb))
-                + System.lineSeparator();
+        return describe(total, verb) + System.lineSeparator();
+    }
+
+    static String describe(long total, String verb) {
+        return total == 0 ? "No signals match the filters." : "%s %s.".formatted(count(total), verb);
     }
 
     static String count(long signals) {

@@ -57,10 +57,7 @@ public record InspectCommands(Invocation invocation) {
             return printStatus(collectViews(clients));
         }
         var first = clients.getFirst();
-        if (invocation.command() == Command.INSTANCES) {
-            warnIfPaused(first.leadership().path("paused").asBoolean());
-        }
-        return printList(first);
+        return printList(first, first.leadership().path("paused").asBoolean());
     }
 
     /** Runs the command without an instance to query. */
@@ -74,10 +71,7 @@ public record InspectCommands(Invocation invocation) {
                     .forEach(field -> leadership.set(field, model.get(field)));
             return printStatus(List.of(new View(leadership, model)));
         }
-        if (invocation.command() == Command.INSTANCES) {
-            warnIfPaused(paused);
-        }
-        return printList(source);
+        return printList(source, paused);
     }
 
     private List<View> collectViews(List<ApiClient> clients) {
@@ -152,7 +146,10 @@ public record InspectCommands(Invocation invocation) {
         return StatusFormatter.summary(model) + otherGroups + table;
     }
 
-    private int printList(ElectionSource source) {
+    private int printList(ElectionSource source, boolean paused) {
+        if (paused && invocation.command() == Command.INSTANCES) {
+            invocation.warn("automatic failover is paused. If the leader crashes, no standby will take over.");
+        }
         invocation.printGroupOfList(source.group());
         if (invocation.command() == Command.INSTANCES) {
             var instances = source.instances(invocation
@@ -171,20 +168,9 @@ public record InspectCommands(Invocation invocation) {
 
     /** The history outlives the list of instances, and needs fewer permissions, so an unknown ID is not an error. */
     private static String historyInstance(ElectionSource source, String name) {
-        JsonNode instances;
-        try {
-            instances = source.instances(Map.of());
-        } catch (CommandFailure _) {
-            return name;
-        }
-        var names = new InstanceNames(instances);
         boolean looksLikeId = name.matches(".*-[0-9a-f]{8}"); // Such as web-1-319bf855.
-        return looksLikeId ? names.find(name).orElse(name) : names.resolve(name);
-    }
-
-    private void warnIfPaused(boolean paused) {
-        if (paused) {
-            invocation.warn("automatic failover is paused. If the leader crashes, no standby will take over.");
-        }
+        return InstanceNames.tryRead(source)
+                .map(names -> looksLikeId ? names.find(name).orElse(name) : names.resolve(name))
+                .orElse(name);
     }
 }

@@ -5,7 +5,6 @@ import static io.incumbent.cli.output.InstanceFormatter.leaderSummary;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.incumbent.cli.client.CommandFailure;
 import io.incumbent.cli.client.ElectionSource;
 import io.incumbent.cli.client.InstanceNames;
 import io.incumbent.cli.output.InstanceFormatter;
@@ -16,7 +15,6 @@ import io.incumbent.election.OperatorAction;
 import io.incumbent.platform.logging.LogText;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -24,7 +22,6 @@ import java.util.function.Function;
 public record OperatorCommands(Invocation invocation, ElectionSource source) {
 
     public int run() {
-        var name = invocation.command().commandName();
         invocation.printGroup(source.group());
         return switch (invocation.command()) {
             case STEP_DOWN -> handOver(OperatorAction.STEP_DOWN, body());
@@ -33,7 +30,8 @@ public record OperatorCommands(Invocation invocation, ElectionSource source) {
             case RESUME -> pauseOrResume(OperatorAction.RESUME);
             case CORDON -> cordonOrUncordon(OperatorAction.CORDON);
             case UNCORDON -> cordonOrUncordon(OperatorAction.UNCORDON);
-            default -> throw new IllegalStateException(name + " is not an operator command");
+            default ->
+                throw new IllegalStateException(invocation.command().commandName() + " is not an operator command");
         };
     }
 
@@ -59,13 +57,9 @@ public record OperatorCommands(Invocation invocation, ElectionSource source) {
     /** Returns the ID of the instance argument. Without permission to list instances, the argument must be an ID. */
     private String instance() {
         var argument = invocation.argument().orElseThrow();
-        JsonNode instances;
-        try {
-            instances = source.instances(Map.of());
-        } catch (CommandFailure _) {
-            return argument;
-        }
-        return new InstanceNames(instances).resolve(argument);
+        return InstanceNames.tryRead(source)
+                .map(names -> names.resolve(argument))
+                .orElse(argument);
     }
 
     private ObjectNode body() {

@@ -87,6 +87,7 @@ public record SignalCommands(Invocation invocation, ApiClient api) {
         var filter = selection().filter();
         // Use the instance's clock, because this host's clock may be far from the database's.
         var startedAt = api.get("/queue", Map.of()).path("asOf").asText();
+        var verb = "queued for immediate retry";
         long total = 0;
         try {
             for (boolean more = true; more; ) {
@@ -97,18 +98,12 @@ public record SignalCommands(Invocation invocation, ApiClient api) {
             }
         } catch (CommandFailure e) {
             if (total > 0) {
-                invocation.warn(describe(total) + " Repeat the command to retry the rest.");
+                invocation.warn(BulkOperation.describe(total, verb) + " Repeat the command to retry the rest.");
             }
             throw e;
         }
-        invocation.print(
-                newObject().put("retried", total).put("more", false), describe(total) + System.lineSeparator());
-    }
-
-    private static String describe(long retried) {
-        return retried == 0
-                ? "No signals match the filters."
-                : BulkOperation.count(retried) + " queued for immediate retry.";
+        var summary = BulkOperation.describe(total, verb) + System.lineSeparator();
+        invocation.print(newObject().put("retried", total).put("more", false), summary);
     }
 
     private SignalSelection selection() {

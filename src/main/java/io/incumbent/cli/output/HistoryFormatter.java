@@ -59,8 +59,7 @@ public final class HistoryFormatter {
         var outageMillis = historyEntry.path("outage").path("millis");
         return outageMillis.isNumber()
                 ? outageDuration(outageMillis.asLong())
-                : DurationText.of(Duration.ofMillis(
-                        Math.round(historyEntry.path("seconds").asDouble() * 1000)));
+                : DurationText.of(JsonFields.seconds(historyEntry, "seconds"));
     }
 
     /** Formats an outage exactly like {@code formatDuration} in the web UI, including JavaScript's rounding. */

@@ -12,8 +12,6 @@ import java.util.Locale;
 /** Formats instances and their roles as text for operators. */
 public final class InstanceFormatter {
 
-    private static final String STANDBY = "standby";
-
     private InstanceFormatter() {}
 
     /** Formats the responses to {@code GET /leadership}, one row for each instance that was queried. */
@@ -49,23 +47,22 @@ public final class InstanceFormatter {
     public static String instances(JsonNode response) {
         var table = new TextTable("INSTANCE", "ROLE", "LAST HEARTBEAT", "CAN TAKE OVER", "VERSION", "PRIORITY");
         for (var entry : response) {
-            boolean isLeader = entry.path("leader").asBoolean();
             table.addRow(
                     text(entry, "instance"),
                     role(entry),
                     "%d s ago".formatted(entry.path("secondsSinceHeartbeat").asLong()),
-                    takeOverStatus(entry, isLeader),
+                    takeOverStatus(entry),
                     text(entry, "version"),
                     String.valueOf(entry.path("priority").asInt(0))); // An older server has no priorities.
         }
         return table.toString();
     }
 
-    private static String takeOverStatus(JsonNode instance, boolean isLeader) {
+    private static String takeOverStatus(JsonNode instance) {
         if (instance.path("mayTakeOver").asBoolean()) {
             return "yes";
         }
-        return isLeader ? NONE : "no";
+        return instance.path("leader").asBoolean() ? NONE : "no";
     }
 
     /** Returns the role of an instance. An older server does not compute it, so it is derived from other fields. */
@@ -73,7 +70,9 @@ public final class InstanceFormatter {
         var role = instance.hasNonNull("roleLabel")
                 ? text(instance, "roleLabel").toLowerCase(Locale.ROOT)
                 : derivedRole(instance);
-        return role.equals("leader") ? role + cordonedSuffix(instance) : role;
+        boolean isCordonedLeader =
+                role.equals("leader") && text(instance, "candidacy").equals("cordoned");
+        return isCordonedLeader ? "leader, cordoned" : role; // A cordon does not end a term.
     }
 
     private static String derivedRole(JsonNode instance) {
@@ -84,17 +83,12 @@ public final class InstanceFormatter {
         if (instance.path("stale").asBoolean()) {
             return candidacy.equals("draining") ? "stopped" : "no heartbeat";
         }
-        return candidacy.equals("standing") ? STANDBY : candidacy;
+        return candidacy.equals("standing") ? "standby" : candidacy;
     }
 
     /** Returns the role from a {@code GET /leadership} response. The API's "follower" is displayed as "standby". */
     private static String reportedRole(JsonNode leadership) {
         var role = text(leadership, "role");
-        return role.equals("follower") ? STANDBY : role;
-    }
-
-    /** Returns the suffix for the role of a cordoned leader, which remains the leader despite the cordon. */
-    private static String cordonedSuffix(JsonNode leader) {
-        return text(leader, "candidacy").equals("cordoned") ? ", cordoned" : "";
+        return role.equals("follower") ? "standby" : role;
     }
 }

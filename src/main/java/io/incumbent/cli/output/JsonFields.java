@@ -21,6 +21,11 @@ public final class JsonFields {
         }
     }
 
+    /** Returns a field that holds fractional seconds, rounded to milliseconds. */
+    static Duration seconds(JsonNode node, String name) {
+        return Duration.ofMillis(Math.round(node.path(name).asDouble() * 1000));
+    }
+
     /** Returns a timestamp without fractional seconds. */
     static String time(JsonNode node, String name) {
         return text(node, name).replaceAll("\\.\\d+", "");

@@ -9,7 +9,6 @@ import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.webhook.query.QueueCounts;
 import io.incumbent.webhook.signal.TraceContext;
-import java.time.Duration;
 import java.util.List;
 
 /** Formats signals and queue statistics as text for operators. */
@@ -87,13 +86,13 @@ public final class SignalFormatter {
     /** Formats the deliveries in the status. Returns nothing for a group without dead letters or waiting signals. */
     static String deliveries(JsonNode deliveries) {
         int dead = deliveries.path("dead").asInt();
-        long oldestMillis = Math.round(deliveries.path("oldestWaitingSeconds").asDouble() * 1000);
+        var oldest = JsonFields.seconds(deliveries, "oldestWaitingSeconds");
         var text = "";
         if (dead > 0) {
             text += "Dead letters: %d%s%n".formatted(dead, dead >= QueueCounts.MAX_COUNT ? " or more" : "");
         }
-        if (oldestMillis > 0) {
-            text += "Oldest waiting signal: %s%n".formatted(DurationText.of(Duration.ofMillis(oldestMillis)));
+        if (oldest.isPositive()) {
+            text += "Oldest waiting signal: %s%n".formatted(DurationText.of(oldest));
         }
         return text;
     }
@@ -113,7 +112,7 @@ public final class SignalFormatter {
     }
 
     public static String queue(JsonNode counts) {
-        long oldestDueMillis = Math.round(counts.path("oldestDueSeconds").asDouble() * 1000);
+        var oldestDue = JsonFields.seconds(counts, "oldestDueSeconds");
         return new TextTable("QUEUED", "PROCESSING", "FAILED", "DEAD", "HELD", "EXPIRED CLAIMS", "OLDEST DUE")
                 .addRow(
                         text(counts, "queued"),
@@ -122,7 +121,7 @@ public final class SignalFormatter {
                         text(counts, "dead"),
                         text(counts, "held"),
                         text(counts, "expiredClaims"),
-                        oldestDueMillis > 0 ? DurationText.of(Duration.ofMillis(oldestDueMillis)) : JsonFields.NONE)
+                        oldestDue.isPositive() ? DurationText.of(oldestDue) : JsonFields.NONE)
                 .toString();
     }
 }

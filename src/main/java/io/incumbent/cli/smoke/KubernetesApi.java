@@ -27,9 +27,9 @@ import javax.net.ssl.SSLSocketFactory;
 /**
  * Sends the Kubernetes API requests that the smoke tests need, using the service account of their pod.
  *
- * <p>This class does not use {@link io.incumbent.platform.kubernetes.ApiServer}, because that client needs the Vert.x
- * instance that Quarkus creates, and smoke tests run without Quarkus. Its error messages are also written for routing
- * failures. The two clients share {@link ServiceAccount}.
+ * <p>This class does not use {@code ApiServer}, because that client needs the Vert.x instance that Quarkus creates, and
+ * smoke tests run without Quarkus. Its error messages are also written for routing failures. The two clients share
+ * {@link ServiceAccount}.
  */
 record KubernetesApi(URI base, String namespace, ServiceAccount account, HttpConnector http) {
 
@@ -41,10 +41,9 @@ record KubernetesApi(URI base, String namespace, ServiceAccount account, HttpCon
      * @throws ConfigurationException if the process is not in a cluster or has no service account
      */
     static KubernetesApi of(SmokeTestSettings settings, ServiceAccount account, Duration timeout) {
-        var host = settings.requiredVariable(
-                "KUBERNETES_SERVICE_HOST", "Run this test in a pod, where Kubernetes sets it.");
-        var port = settings.requiredVariable(
-                "KUBERNETES_SERVICE_PORT", "Run this test in a pod, where Kubernetes sets it.");
+        var hint = "Run this test in a pod, where Kubernetes sets it.";
+        var host = settings.requiredVariable("KUBERNETES_SERVICE_HOST", hint);
+        var port = settings.requiredVariable("KUBERNETES_SERVICE_PORT", hint);
         var namespace = settings.namespace();
         try {
             return new KubernetesApi(

@@ -22,26 +22,35 @@ final class NewVersionFailures {
     /** The pod of each instance that was seen. Names would be ambiguous, because a StatefulSet reuses them. */
     private final Map<String, String> podUidByInstance = new HashMap<>();
 
-    private final Map<Long, Integer> restartsByTerm = new HashMap<>();
-    private final Map<String, Long> failureCounts = new HashMap<>();
+    // The counters at the previous poll. Only an increase between two polls happened during the check.
+    private final Map<Long, Integer> leaderRestartsByTerm = new HashMap<>();
+    private final Map<String, Long> failureCountByInstance = new HashMap<>();
+
     private long reportedDuringCheck;
     private boolean anyFailed;
+
+    // Descriptions of failures, oldest first. They are sets, because every poll returns the same terms again.
     private final Set<String> duringCheck = new LinkedHashSet<>();
-    private final Set<String> recent = new LinkedHashSet<>();
+    private final Set<String> recentTerms = new LinkedHashSet<>();
+
+    /** The newest ended term in the first history that was read. */
     private OptionalLong lastTermEndedBeforeCheck = OptionalLong.empty();
 
-    /** Records a restart in the leader's pod. Without a session, a crash of the application does not end the term. */
+    /**
+     * Records the failures that an instance reports, and restarts in the leader's pod. Without a session, a crash of
+     * the application does not end the term, so only the restart shows it.
+     */
     void observe(Replica replica) {
         var pod = replica.pod();
         podUidByInstance.put(replica.instance(), pod.uid());
         anyFailed |= replica.failureCount() > 0 || pod.restarts() > 0;
-        var counted = failureCounts.put(replica.instance(), replica.failureCount());
-        if (counted != null) {
-            reportedDuringCheck += replica.failureCount() - counted;
+        var previousCount = failureCountByInstance.put(replica.instance(), replica.failureCount());
+        if (previousCount != null) {
+            reportedDuringCheck += replica.failureCount() - previousCount;
         }
         if (replica.isLeader()) {
-            var before = restartsByTerm.put(replica.leaderTerm(), pod.restarts());
-            if (before != null && before < pod.restarts()) {
+            var previousRestarts = leaderRestartsByTerm.put(replica.leaderTerm(), pod.restarts());
+            if (previousRestarts != null && previousRestarts < pod.restarts()) {
                 duringCheck.add("a container of pod " + pod.name() + " restarted (restart " + pod.restarts() + ")");
             }
         }
@@ -65,7 +74,7 @@ final class NewVersionFailures {
                     duringCheck.add(describe(entry));
                 }
                 if (Instant.parse(entry.path("to").asText()).plus(RECENT).isAfter(now)) {
-                    recent.add(describe(entry));
+                    recentTerms.add(describe(entry));
                 }
             }
         }
@@ -91,7 +100,7 @@ final class NewVersionFailures {
 
     /** Returns the terms that failed during the check or shortly before it. */
     List<String> recentTerms() {
-        return List.copyOf(recent);
+        return List.copyOf(recentTerms);
     }
 
     private static String describe(JsonNode entry) {

@@ -5,6 +5,7 @@ import io.incumbent.election.WorkState;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,8 +25,7 @@ final class RunningWork {
     private Optional<Observation> observation = Optional.empty();
 
     RunningWork(Duration timeout, Ticker ticker) {
-        var half = timeout.dividedBy(2);
-        this.observationTime = half.compareTo(OBSERVATION_TIME) < 0 ? half : OBSERVATION_TIME;
+        this.observationTime = Durations.min(timeout.dividedBy(2), OBSERVATION_TIME);
         this.ticker = ticker;
     }
 

@@ -2,6 +2,7 @@ package io.incumbent.cli.smoke;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.incumbent.cli.http.HttpConnector;
+import io.incumbent.cli.syntax.ExitCode;
 import io.incumbent.platform.kubernetes.ServiceAccount;
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
@@ -25,10 +26,6 @@ import java.util.Optional;
  * {@code smoke-test-}, which is delivered like any other signal.
  */
 public final class SmokeTestCommand {
-
-    private static final int PASSED = 0;
-    private static final int FAILED = 1;
-    private static final int USAGE_ERROR = 2;
 
     /** The timeout for a single request. A test retries until its own deadline. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
@@ -65,13 +62,13 @@ public final class SmokeTestCommand {
         var name = String.join(" ", arguments);
         try {
             out.println("passed: " + name + ": " + runTest(name));
-            return PASSED;
+            return ExitCode.SUCCESS;
         } catch (SmokeTestFailure e) {
             err.println("failed: " + name + ": " + e.getMessage());
-            return FAILED;
+            return ExitCode.FAILURE;
         } catch (ConfigurationException e) {
             err.println("incumbent smoke-test cannot run: " + e.getMessage());
-            return USAGE_ERROR;
+            return ExitCode.SHELL_USAGE_ERROR;
         }
     }
 

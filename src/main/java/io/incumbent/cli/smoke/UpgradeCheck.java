@@ -58,6 +58,7 @@ final class UpgradeCheck implements Retry.Attempt<String> {
         };
     }
 
+    /** A rejection by the Kubernetes API is retried like an I/O error, until rejections have lasted for ERROR_GRACE. */
     private Rollout readRollout() throws IOException, SmokeTestFailure {
         try {
             var rollout = Rollout.read(kubernetes, selector);

@@ -23,7 +23,10 @@ final class UpgradeVerdict {
     private final Duration stableTime;
     private final NewVersionFailures failures;
     private final Ticker ticker;
+
+    /** When failing pods fail the check. The first failing poll sets it, and a healthy poll clears it. */
     private Optional<Deadline> podErrorDeadline = Optional.empty();
+
     private Optional<Window> window = Optional.empty();
 
     /** The conclusion from the polls so far. */
@@ -71,7 +74,8 @@ final class UpgradeVerdict {
     }
 
     private Result judgeLeader(Replica leader, boolean failing, long polledAt) {
-        if (!continueWindow(List.of(leader)).hasPassed(polledAt)) {
+        var stableAt = recordHealthyPoll(List.of(leader));
+        if (!stableAt.hasPassed(polledAt)) {
             return notStableYet();
         }
         if (failing) {
@@ -82,7 +86,8 @@ final class UpgradeVerdict {
     }
 
     private Result judgeStandbys(List<Replica> standbys, Optional<String> historyError, long polledAt) {
-        if (!continueWindow(standbys).hasPassed(polledAt)) {
+        var stableAt = recordHealthyPoll(standbys);
+        if (!stableAt.hasPassed(polledAt)) {
             return notStableYet();
         }
         if (historyError.isPresent()) {
@@ -97,8 +102,11 @@ final class UpgradeVerdict {
                 + ". Their work was not tested, because the leader " + leader + " is in another release.");
     }
 
-    /** Keeps the current window, or starts a new one if the term or an incarnation has changed. Returns its end. */
-    private Deadline continueWindow(List<Replica> replicas) {
+    /**
+     * Records a poll that found the replicas healthy, and returns the end of their window. A new window starts if the
+     * term or an incarnation has changed.
+     */
+    private Deadline recordHealthyPoll(List<Replica> replicas) {
         long term = replicas.getFirst().leaderTerm();
         var incarnations = replicas.stream()
                 .collect(Collectors.toMap(replica -> replica.pod().uid(), Replica::incarnation));

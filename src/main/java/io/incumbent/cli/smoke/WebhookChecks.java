@@ -79,7 +79,8 @@ record WebhookChecks(SmokeTestSettings settings, HttpConnector http, Retry retry
         if (response.status() >= 500 || (response.status() == 200 && status.equals("rejected"))) {
             throw new IOException(describe(response)); // Retry, because the request may have reached a standby.
         }
-        return switch (response.status() == 200 ? status : String.valueOf(response.status())) {
+        var bodyStatusOrErrorCode = response.status() == 200 ? status : String.valueOf(response.status());
+        return switch (bodyStatusOrErrorCode) {
             case "accepted" -> Outcome.ACCEPTED;
             case "duplicate" -> Outcome.DUPLICATE;
             case "401" -> Outcome.UNAUTHENTICATED;

@@ -68,11 +68,7 @@ final class OptionValues {
         }
     }
 
-    static int integer(String text, int min, int max) {
-        return Math.toIntExact(longInteger(text, min, max));
-    }
-
-    static long longInteger(String text, long min, long max) {
+    static long integer(String text, long min, long max) {
         if (!text.matches("\\d{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
             throw invalid(text, "an integer from %d to %d".formatted(min, max));
         }

@@ -51,7 +51,7 @@ public final class Options {
     private static final int MAX_LIMIT = 1000;
     private static final int MAX_PORT = 65_535;
 
-    static final String TIME_FORMAT =
+    private static final String TIME_FORMAT =
             " TIME is a timestamp, such as 2026-01-31T08:00:00Z, or a duration before now, such as 2h.";
 
     private Options() {}
@@ -107,9 +107,9 @@ public final class Options {
             case TRANSFER -> List.of(instance(), reason(), term());
             case PAUSE, RESUME, RETIRE -> List.of(reason());
             case CORDON, UNCORDON -> List.of(instance(), reason());
-            case SIGNALS -> QueueOptions.signals();
-            case QUEUE -> QueueOptions.queue();
-            case RETRY -> QueueOptions.retry();
+            case SIGNALS -> signals();
+            case QUEUE -> queue();
+            case RETRY -> retry();
             // The command validates the name, so that its error can list the tests.
             case SMOKE_TEST -> List.of(positionals("NAME", "The test to run."));
             case COPY_TO -> List.of(positional("DIRECTORY", true, "The directory to write to."));
@@ -126,6 +126,53 @@ public final class Options {
                 time(TO, "Show only entries that began before this time."),
                 limit(),
                 cursor());
+    }
+
+    private static List<ArgSpec> signals() {
+        return List.of(
+                positional("ID", false, "The ID of the signal to show."),
+                choice(
+                        STATUS,
+                        "STATUS",
+                        "Show only signals with this status",
+                        List.of("QUEUED", "PROCESSING", "COMPLETED", "FAILED", "DEAD", "DELETED")),
+                text(SOURCE, "SOURCE", "Show only signals from this source."),
+                text(KEY, "KEY", "Show only signals with exactly this key."),
+                limit(),
+                cursor());
+    }
+
+    private static List<ArgSpec> queue() {
+        return List.of(
+                positional("ACTION", false, "pause, resume or delete."),
+                positional(1, "ID", false, "The ID of the signal to delete."),
+                text(SOURCE, "SOURCE", "Pause, resume or delete only this source."),
+                text(KEY, "KEY", "Delete the signal with exactly this key."),
+                choice(
+                        STATUS,
+                        "STATUS",
+                        "Delete all signals with this status",
+                        List.of("QUEUED", "FAILED", "DEAD", "COMPLETED")),
+                text(ERROR, "TEXT", "Delete only signals whose last error contains this text."),
+                text(EXACT_ERROR, "TEXT", "Delete only signals whose last error is exactly this text."),
+                time(RECEIVED_AFTER, "Delete only signals that were received at or after this time." + TIME_FORMAT),
+                time(RECEIVED_BEFORE, "Delete only signals that were received before this time."),
+                flag(YES, "Delete in bulk without asking."),
+                reason());
+    }
+
+    private static List<ArgSpec> retry() {
+        return List.of(
+                positional("ID", false, "The signal ID, as shown by 'incumbent signals'."),
+                text(KEY, "KEY", "Retry the signal with exactly this key, such as the provider's event ID."),
+                choice(STATUS, "STATUS", "Retry all signals with this status", List.of("DEAD", "FAILED", "COMPLETED")),
+                text(SOURCE, "SOURCE", "Retry only signals from this source."),
+                text(ERROR, "TEXT", "Retry only signals whose last error contains this text."),
+                text(EXACT_ERROR, "TEXT", "Retry only signals whose last error is exactly this text."),
+                time(RECEIVED_AFTER, "Retry only signals that were received at or after this time." + TIME_FORMAT),
+                time(RECEIVED_BEFORE, "Retry only signals that were received before this time."),
+                time(COMPLETED_AFTER, "Replay only signals that were completed at or after this time."),
+                time(COMPLETED_BEFORE, "Replay only signals that were completed before this time."));
     }
 
     private static List<ArgSpec> connection() {
@@ -178,7 +225,7 @@ public final class Options {
         return positional("INSTANCE", true, "The name or ID of the instance, or a unique prefix of the ID.");
     }
 
-    static OptionSpec reason() {
+    private static OptionSpec reason() {
         return text(REASON, "TEXT", "A reason to record with the command.");
     }
 
@@ -187,23 +234,23 @@ public final class Options {
                 TERM,
                 "TERM",
                 Long.class,
-                text -> OptionValues.longInteger(text, 1, Term.MAX_NUMBER),
+                text -> OptionValues.integer(text, 1, Term.MAX_NUMBER),
                 "Do nothing if this term has already ended. This makes the command safe to repeat.");
     }
 
-    static OptionSpec limit() {
+    private static OptionSpec limit() {
         return integer(LIMIT, "N", 1, MAX_LIMIT, "Show at most N entries (up to 1000). Default: 20.");
     }
 
-    static OptionSpec cursor() {
+    private static OptionSpec cursor() {
         return text(CURSOR, "CURSOR", "Show the next page. The previous page prints the value to use.");
     }
 
-    static ArgSpec positional(String label, boolean required, String description) {
+    private static ArgSpec positional(String label, boolean required, String description) {
         return positional(0, label, required, description);
     }
 
-    static ArgSpec positional(int index, String label, boolean required, String description) {
+    private static ArgSpec positional(int index, String label, boolean required, String description) {
         return PositionalParamSpec.builder()
                 .paramLabel(label)
                 .description(description)
@@ -238,7 +285,7 @@ public final class Options {
         return option(name, "FILE", Path.class, Path::of, description);
     }
 
-    static OptionSpec time(String name, String description) {
+    private static OptionSpec time(String name, String description) {
         return option(name, "TIME", Instant.class, OptionValues::time, description);
     }
 
@@ -247,7 +294,7 @@ public final class Options {
     }
 
     private static OptionSpec integer(String name, String label, int min, int max, String description) {
-        return option(name, label, Integer.class, text -> OptionValues.integer(text, min, max), description);
+        return option(name, label, Integer.class, text -> (int) OptionValues.integer(text, min, max), description);
     }
 
     static OptionSpec choice(String name, String label, String description, List<String> choices) {
