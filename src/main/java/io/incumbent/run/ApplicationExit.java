@@ -54,7 +54,7 @@ record ApplicationExit(
             LOG.info(report.message());
         }
         switch (ending) {
-            // Earlier releases count a term that ends as "exited" as a run, so only these two cases end it that way.
+            // stepDownAndExit ends the term as "exited", which earlier releases count as a completed run.
             // The leader of a job rarely lives long enough for the periodic cleanup, so it deletes old runs now.
             case JobEnding.Ran(var term, var result)
             when result instanceof RunResult.Exited || result instanceof RunResult.TimedOut ->

@@ -7,6 +7,7 @@ import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.loop.Loop;
 import io.incumbent.platform.os.Kernel;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.run.lifecycle.JobLifecycle;
 import io.incumbent.run.lifecycle.Lifecycle;
@@ -155,7 +156,7 @@ public final class ProgramLoop {
         if (thread.getState() == Thread.State.NEW) {
             return; // The loop will see the request before it can start the program.
         }
-        var _ = finished.thenRun(gone::countDown);
+        var _ = finished.thenRun(gone::countDown); // A loop that has finished never runs the submitted task.
         // Count short waits instead of measuring the time, so that a pause of this process does not use up the limit.
         for (long seconds = 0; !gone.await(1, TimeUnit.SECONDS); seconds++) {
             if (seconds >= stopLimit.toSeconds()) {
@@ -203,7 +204,7 @@ public final class ProgramLoop {
         long now = ticker.nanos();
         var remaining =
                 lifecycle.wakeAt(state, now).map(at -> at.remaining(now)).orElse(MAX_POLL_INTERVAL);
-        return remaining.compareTo(MAX_POLL_INTERVAL) < 0 ? remaining : MAX_POLL_INTERVAL;
+        return Durations.min(remaining, MAX_POLL_INTERVAL);
     }
 
     private void detectExit() throws InterruptedException {
@@ -268,6 +269,7 @@ public final class ProgramLoop {
             case ProgramCommand.Terminate _ -> runner.signal(Kernel.SIGTERM);
             case ProgramCommand.Kill _ -> runner.current().ifPresent(ProgramProcess::kill);
             case ProgramCommand.ReportRestart restart -> records.recordRestart(restart.exitCode());
+            // These commands are only logged.
             case ProgramCommand.ReportDelayedStart _,
                     ProgramCommand.ReportHistoryTimeout _,
                     ProgramCommand.ReportRestartInPlace _ -> {}

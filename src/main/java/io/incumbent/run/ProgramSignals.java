@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
@@ -29,15 +30,17 @@ public final class ProgramSignals {
     private static final Map<String, Integer> FORWARDED_SIGNALS =
             Map.of("HUP", SIGHUP, "USR1", SIGUSR1, "USR2", SIGUSR2);
 
+    /** The signal numbers that HotSpot accepts in {@code _JAVA_SR_SIGNUM} as a replacement for SIGUSR2: 13 to 64. */
+    private static final String OTHER_SIGNAL = "1[3-9]|[2-5][0-9]|6[0-4]";
+
+    /** The name of the sampler thread, which differs between JDK versions. The kernel keeps 15 characters of it. */
+    private static final String SAMPLER_THREAD = "(?s)JFR (Thread )?Samp.*";
+
     private final IntPredicate forwarder;
     private final boolean hadTerminal = hasTerminal();
     private final AtomicBoolean sigusr2Reserved = new AtomicBoolean();
 
-    /**
-     * Creates the handlers without installing them.
-     *
-     * @param forwarder sends a signal number to the program, and returns false if no program is running
-     */
+    /** @param forwarder sends a signal number to the program, and returns false if no program is running */
     ProgramSignals(IntPredicate forwarder) {
         this.forwarder = forwarder;
     }
@@ -50,7 +53,7 @@ public final class ProgramSignals {
     /** If the flight recorder already uses SIGUSR2, the JVM's handler stays in place so that profiling works. */
     private static void handleForwardedSignals(IntConsumer handler) {
         FORWARDED_SIGNALS.forEach((name, number) -> {
-            if (number != SIGUSR2 || !FlightRecorderSignal.isSigusr2()) {
+            if (number != SIGUSR2 || !flightRecorderUsesSigusr2()) {
                 SystemSignals.handle(name, () -> handler.accept(number));
             }
         });
@@ -62,7 +65,7 @@ public final class ProgramSignals {
      */
     void install() {
         handleForwardedSignals(this::forward);
-        var _ = checkSigusr2Reserved();
+        var _ = checkSigusr2Reserved(); // Warns now if a recording is already running.
         if (ImageMode.current() == ImageMode.NATIVE_RUN) {
             SystemSignals.handle("QUIT", () -> System.exit(Kernel.SIGNAL_EXIT_BASE + SIGQUIT));
         } else {
@@ -107,11 +110,33 @@ public final class ProgramSignals {
      * begin at any time, and a Java handler cannot tell who sent a signal.
      */
     private boolean checkSigusr2Reserved() {
-        if (!sigusr2Reserved.get() && FlightRecorderSignal.isSigusr2() && !sigusr2Reserved.getAndSet(true)) {
+        if (!sigusr2Reserved.get() && flightRecorderUsesSigusr2() && !sigusr2Reserved.getAndSet(true)) {
             LOG.warn("SIGUSR2 is not forwarded to the program because Java Flight Recorder uses it in this JVM."
                     + " To use both, start Incumbent with _JAVA_SR_SIGNUM=40 in its environment.");
         }
         return sigusr2Reserved.get();
+    }
+
+    /**
+     * Returns whether Java Flight Recorder has started sampling, for which HotSpot sends itself SIGUSR2 many times per
+     * second to suspend threads. This looks for the sampler thread, because the flight recorder's API is not part of
+     * every runtime, and a recording without sampling sends no signals.
+     */
+    private static boolean flightRecorderUsesSigusr2() {
+        if (System.getenv().getOrDefault("_JAVA_SR_SIGNUM", "").matches(OTHER_SIGNAL)) {
+            return false;
+        }
+        var threads = new File("/proc/self/task").listFiles();
+        return threads != null && Arrays.stream(threads).anyMatch(ProgramSignals::isSampler);
+    }
+
+    private static boolean isSampler(File thread) {
+        try {
+            return Files.readString(thread.toPath().resolve("comm"), StandardCharsets.ISO_8859_1)
+                    .matches(SAMPLER_THREAD);
+        } catch (IOException _) {
+            return false; // The thread has exited.
+        }
     }
 
     /**

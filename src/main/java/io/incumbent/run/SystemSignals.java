@@ -12,7 +12,6 @@ public final class SystemSignals {
      * direct use causes a compiler warning that cannot be suppressed.
      *
      * @param name the signal name without the SIG prefix, such as HUP
-     * @param action runs every time this process receives the signal
      */
     public static void handle(String name, Runnable action) {
         try {

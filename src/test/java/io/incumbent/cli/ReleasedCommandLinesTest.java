@@ -3,10 +3,10 @@ package io.incumbent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.cli.syntax.CommandTree;
-import io.incumbent.run.lifecycle.RestartMode;
-import io.incumbent.run.options.DaemonOptions;
+import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.options.JobOptions;
 import io.incumbent.run.options.ProgramOptions;
+import io.incumbent.run.options.ProgramOptions.DaemonOptions;
 import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
 import java.util.List;

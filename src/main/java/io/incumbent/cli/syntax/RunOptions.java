@@ -9,11 +9,11 @@ import static io.incumbent.cli.syntax.Options.positionals;
 import io.incumbent.platform.probe.ContainerProbe;
 import io.incumbent.platform.probe.Probe.Kind;
 import io.incumbent.platform.time.Recurrence;
-import io.incumbent.run.lifecycle.ExitZero;
-import io.incumbent.run.lifecycle.RestartMode;
-import io.incumbent.run.options.DaemonOptions;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
+import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.options.JobOptions;
 import io.incumbent.run.options.ProgramOptions;
+import io.incumbent.run.options.ProgramOptions.DaemonOptions;
 import io.incumbent.run.protocol.KillMode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,6 +128,7 @@ public final class RunOptions {
         if (!invocation.has(EXIT_ON_FAILURE)) {
             return invocation.has(RESTART) ? RestartMode.IN_PLACE : RestartMode.NEVER;
         }
+        // With --once, readDaemon rejects the option with a more helpful message.
         if (!invocation.has(RESTART) && !invocation.has(ONCE)) {
             throw invocation.usageError("--exit-on-failure changes what --restart does. Add --restart.");
         }

@@ -4,6 +4,7 @@ import io.incumbent.election.RecentFailures;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.run.lifecycle.JobPhase.InRun;
 import io.incumbent.run.lifecycle.JobPhase.RecordingResult;
+import io.incumbent.run.lifecycle.JobPhase.StartDeadline;
 import io.incumbent.run.lifecycle.JobPhase.Waiting;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
@@ -17,8 +18,14 @@ import java.util.stream.Stream;
  * The lifecycle of a {@code --once} job. The job starts only after its run has been recorded, and only under the term
  * that recorded it. While its processes exist, {@link ProgramLifecycle} supervises them. However they end, the
  * invocation ends too.
+ *
+ * @param timeout how long the job may run, or empty for no limit
+ * @param startDeadline how long to try to start the job, or empty for the default
+ * @param outageLimit how long a leader may ride through a PostgreSQL outage, or zero if it does not
  */
-public final class JobLifecycle implements Lifecycle {
+public record JobLifecycle(
+        ProgramPolicy policy, Optional<Duration> timeout, Optional<Duration> startDeadline, Duration outageLimit)
+        implements Lifecycle {
 
     static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
 
@@ -28,31 +35,9 @@ public final class JobLifecycle implements Lifecycle {
     /** An invocation normally reads the runs within this time. */
     private static final Duration USUAL_WAIT = Duration.ofSeconds(2);
 
-    private final ProgramPolicy policy;
-    private final Optional<Duration> timeout;
-    private final Duration maxWait;
-    private final Duration outageLimit;
-    private final ProgramLifecycle program;
-
-    /**
-     * Creates the lifecycle of one invocation.
-     *
-     * @param timeout how long the job may run, or empty for no limit
-     * @param startDeadline how long to try to start the job, or empty for the default
-     * @param outageLimit how long a leader may ride through a PostgreSQL outage, or zero if it does not
-     */
-    public JobLifecycle(
-            ProgramPolicy policy, Optional<Duration> timeout, Optional<Duration> startDeadline, Duration outageLimit) {
-        this.policy = policy;
-        this.timeout = timeout;
-        this.maxWait = startDeadline.orElseGet(policy::defaultStartDeadline);
-        this.outageLimit = outageLimit;
-        this.program = new ProgramLifecycle(policy);
-    }
-
     @Override
     public ProgramState initialState(long now) {
-        var deadline = StartDeadline.after(maxWait, now);
+        var deadline = StartDeadline.after(maxWait(), now);
         var waiting = new Waiting(deadline, Optional.of(new Deadline(now)), Optional.empty(), Optional.empty());
         return new ProgramState(waiting, Goal.RUN);
     }
@@ -76,14 +61,15 @@ public final class JobLifecycle implements Lifecycle {
             return Optional.empty();
         }
         return switch (phase) {
-            // A check that is overdue is waiting for a change of leadership.
+            // A check needs a leader, so an overdue one needs no timer: the election of a leader causes an event.
             case Waiting waiting ->
                 Optional.of(waiting.checkAt()
                         .filter(checkAt -> !checkAt.hasPassed(now))
                         .map(waiting.giveUpAt()::earlier)
                         .orElse(waiting.giveUpAt()));
             case InRun run -> {
-                var programWakeAt = program.wakeAt(new ProgramState(run.program(), state.goal()), now);
+                var programWakeAt =
+                        new ProgramLifecycle(policy).wakeAt(new ProgramState(run.program(), state.goal()), now);
                 var timeoutAt = run.stopReason().isEmpty() ? run.timeoutAt() : Optional.<Deadline>empty();
                 yield Stream.concat(programWakeAt.stream(), timeoutAt.stream()).reduce(Deadline::earlier);
             }
@@ -91,8 +77,12 @@ public final class JobLifecycle implements Lifecycle {
         };
     }
 
+    private Duration maxWait() {
+        return startDeadline.orElseGet(policy::defaultStartDeadline);
+    }
+
     private Step whileWaiting(Waiting waiting, Goal goal, ProgramEvent event, long now) {
-        var nextCheck = Optional.of(Deadline.after(CHECK_INTERVAL, now));
+        var nextCheck = Deadline.after(CHECK_INTERVAL, now);
         return switch (event) {
             case Observed observed -> {
                 var deadline = waiting.deadline().afterObservation(observed.awaitsPromotion(), now);
@@ -106,27 +96,29 @@ public final class JobLifecycle implements Lifecycle {
                 var overlap = Optional.of(new JobPhase.Overlap(run, skipAt));
                 yield skipAt.hasPassed(now)
                         ? end(goal, new JobEnding.Skipped(reason, run))
-                        : to(new Waiting(waiting.deadline(), nextCheck, Optional.empty(), overlap), goal);
+                        : to(waiting.afterCheck(overlap, nextCheck), goal);
             }
             case ProgramEvent.RunsChecked(RunDecision.Skip(var reason, var run)) ->
                 end(goal, new JobEnding.Skipped(reason, run));
             case ProgramEvent.RunsChecked(RunDecision.Vacant _) ->
-                to(new Waiting(waiting.deadline(), nextCheck, Optional.empty(), Optional.empty()), goal);
+                to(waiting.afterCheck(Optional.empty(), nextCheck), goal);
             case ProgramEvent.RunsChecked(RunDecision.TooLate _) ->
-                end(goal, new JobEnding.Unconfirmed(maxWait, "PostgreSQL responded only after the deadline"));
-            case ProgramEvent.CheckFailed(var cause) -> to(waiting.withCheck(nextCheck, Optional.of(cause)), goal);
+                end(goal, new JobEnding.Unconfirmed(maxWait(), "PostgreSQL responded only after the deadline"));
+            case ProgramEvent.CheckFailed(var cause) -> to(waiting.afterFailedCheck(cause, nextCheck), goal);
             case ProgramEvent.Requested _,
                     ProgramEvent.FailuresCounted _,
                     ProgramEvent.Unhealthy _,
                     ProgramEvent.StoppedUnhealthy _,
-                    ProgramEvent.NoSuccessor _ -> to(waiting, goal);
-            case ProgramEvent.Exited _, ProgramEvent.ResultRecorded _ -> to(waiting, goal);
+                    ProgramEvent.NoSuccessor _,
+                    ProgramEvent.Exited _,
+                    ProgramEvent.ResultRecorded _ -> to(waiting, goal);
         };
     }
 
     /** Just after an outage, a run that appears to be running may have ended, and be about to record its result. */
     private boolean mayFollowOutage(Waiting waiting, long now) {
-        var waited = maxWait.plus(waiting.deadline().extension())
+        var waited = maxWait()
+                .plus(waiting.deadline().extension())
                 .minus(waiting.giveUpAt().remaining(now));
         boolean wasDelayed =
                 waiting.failure().isPresent() || waiting.overlap().isPresent() || waited.compareTo(USUAL_WAIT) > 0;
@@ -140,15 +132,13 @@ public final class JobLifecycle implements Lifecycle {
         if (waiting.giveUpAt().hasPassed(now)) {
             return end(goal, reasonToGiveUp(waiting, observed));
         }
-        if (waiting.checkAt().filter(checkAt -> checkAt.hasPassed(now)).isEmpty()) {
+        if (!Deadline.isDue(waiting.checkAt(), now)) {
             return to(waiting, goal);
         }
-        var checking = waiting.withCheck(Optional.empty(), waiting.failure());
+        var checking = waiting.whileChecking();
         if (policy.startable(observed, goal).isPresent()) {
-            return to(
-                    checking,
-                    goal,
-                    new ProgramCommand.RecordRun(waiting.deadline().extension()));
+            var extension = waiting.deadline().extension();
+            return to(checking, goal, new ProgramCommand.RecordRun(extension));
         }
         return observed.otherLeader() ? to(checking, goal, new ProgramCommand.ReadRuns()) : to(waiting, goal);
     }
@@ -160,11 +150,11 @@ public final class JobLifecycle implements Lifecycle {
                     waiting.overlap().get().run());
         }
         if (observed.trust().isEmpty() && !observed.otherLeader()) {
-            return new JobEnding.NoLeader(maxWait);
+            return new JobEnding.NoLeader(maxWait());
         }
         return observed.otherLeader() && waiting.failure().isEmpty()
-                ? new JobEnding.LeaderWithoutRun(maxWait)
-                : new JobEnding.Unconfirmed(maxWait, waiting.failure().orElse("PostgreSQL did not respond in time"));
+                ? new JobEnding.LeaderWithoutRun(maxWait())
+                : new JobEnding.Unconfirmed(maxWait(), waiting.failure().orElse("PostgreSQL did not respond in time"));
     }
 
     private static Step prepareStart(RunDecision.Recorded recorded, Goal goal) {
@@ -178,11 +168,12 @@ public final class JobLifecycle implements Lifecycle {
     }
 
     private Step duringRun(InRun run, Goal goal, ProgramEvent event, long now) {
-        boolean timedOut = run.timeoutAt().filter(at -> at.hasPassed(now)).isPresent();
+        boolean timedOut = Deadline.isDue(run.timeoutAt(), now);
         var programGoal = timedOut && !goal.isPermanent() ? Goal.STOP : goal;
-        var step = program.step(new ProgramState(run.program(), programGoal), event, now);
+        var step = new ProgramLifecycle(policy).step(new ProgramState(run.program(), programGoal), event, now);
+        // Both are computed for every event, but matter only if the step stops the job or finds it gone.
         var stopReason = run.stopReason().orElseGet(() -> stopReason(timedOut, goal));
-        var result = result(run, event, stopReason);
+        var result = resultIfGone(run, event, stopReason);
         return switch (step.state().phase()) {
             // Unlike a daemon, a job is restarted only after a failure.
             case ProgramState.BackingOff _
@@ -240,7 +231,8 @@ public final class JobLifecycle implements Lifecycle {
         return timedOut ? new RunResult.TimedOut() : new RunResult.LostLeadership();
     }
 
-    private static RunResult result(InRun run, ProgramEvent event, RunResult stopReason) {
+    private static RunResult resultIfGone(InRun run, ProgramEvent event, RunResult stopReason) {
+        // With failures, this start is a restart, so the job has run before.
         if (run.program() instanceof ProgramState.Starting starting
                 && starting.failures().count() == 0) {
             return new RunResult.NotStarted();

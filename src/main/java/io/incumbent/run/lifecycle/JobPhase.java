@@ -2,6 +2,7 @@ package io.incumbent.run.lifecycle;
 
 import io.incumbent.election.Term;
 import io.incumbent.platform.time.Deadline;
+import java.time.Duration;
 import java.util.Optional;
 
 /** The phases that only a {@code --once} job has. A job passes through each of them at most once, in this order. */
@@ -26,8 +27,16 @@ public sealed interface JobPhase extends ProgramState.Phase {
             return new Waiting(next, checkAt, failure, overlap);
         }
 
-        Waiting withCheck(Optional<Deadline> checkAt, Optional<String> failure) {
-            return new Waiting(deadline, checkAt, failure, overlap);
+        Waiting whileChecking() {
+            return new Waiting(deadline, /* checkAt= */ Optional.empty(), failure, overlap);
+        }
+
+        Waiting afterFailedCheck(String cause, Deadline nextCheck) {
+            return new Waiting(deadline, Optional.of(nextCheck), Optional.of(cause), overlap);
+        }
+
+        Waiting afterCheck(Optional<Overlap> found, Deadline nextCheck) {
+            return new Waiting(deadline, Optional.of(nextCheck), /* failure= */ Optional.empty(), found);
         }
     }
 
@@ -50,4 +59,31 @@ public sealed interface JobPhase extends ProgramState.Phase {
      * @param limit the latest time to which a ride-through can postpone {@code giveUpAt}
      */
     record RecordingResult(Term term, RunResult result, Deadline giveUpAt, Deadline limit) implements JobPhase {}
+
+    /**
+     * When an invocation gives up on starting its job. The wait after a promotion of PostgreSQL does not count. It
+     * begins only when an instance first sees the promotion, so an invocation would otherwise fail although both stores
+     * work.
+     *
+     * @param extension how much the deadline has been extended
+     * @param waitSeenAt the time of the latest observation, if the election was waiting then
+     */
+    record StartDeadline(Deadline at, Duration extension, Optional<Long> waitSeenAt) {
+
+        /** Observations are at most a second apart, so a longer interval means that the process was paused. */
+        private static final Duration MAX_STEP = Duration.ofSeconds(2);
+
+        static StartDeadline after(Duration limit, long now) {
+            return new StartDeadline(Deadline.after(limit, now), Duration.ZERO, Optional.empty());
+        }
+
+        /** Extends the deadline by the time since the previous observation, if the election was waiting then. */
+        StartDeadline afterObservation(boolean awaitsPromotion, long now) {
+            var waited = Duration.ofNanos(Math.min(now - waitSeenAt.orElse(now), MAX_STEP.toNanos()));
+            return new StartDeadline(
+                    Deadline.after(waited, at.nanos()),
+                    extension.plus(waited),
+                    awaitsPromotion ? Optional.of(now) : Optional.empty());
+        }
+    }
 }

@@ -36,11 +36,7 @@ public sealed interface ProgramCommand {
     /** Lets the program run until the given time on the supervisor's clock. */
     record ExtendDeadline(long until) implements ProgramCommand {}
 
-    /**
-     * Sends SIGTERM.
-     *
-     * @param renewalsFailing whether the reason is that the validity period is about to end
-     */
+    /** Sends SIGTERM. If renewals are failing, the reason is that the validity period is about to end. */
     record Terminate(boolean renewalsFailing) implements ProgramCommand {}
 
     /** Sends SIGKILL. */
@@ -61,7 +57,6 @@ public sealed interface ProgramCommand {
     /** Reports that the program did not exit within the stop timeout. */
     record ReportOverrun(Term term) implements ProgramCommand {}
 
-    /** Reports that the program has exited and will be restarted. */
     record ReportRestart(int exitCode, Duration delay) implements ProgramCommand {}
 
     /** Reports that the exit history could not be read in time and is treated as empty. */

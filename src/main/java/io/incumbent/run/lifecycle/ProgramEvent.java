@@ -20,10 +20,6 @@ public sealed interface ProgramEvent {
      */
     record Observed(Optional<Trust> trust, boolean otherLeader, boolean awaitsPromotion) implements ProgramEvent {
 
-        public Observed(Optional<Trust> trust, boolean otherLeader) {
-            this(trust, otherLeader, false);
-        }
-
         Optional<Trust> trustIn(Term term) {
             return trust.filter(current -> current.term().equals(term));
         }

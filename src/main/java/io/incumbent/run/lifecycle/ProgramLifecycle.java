@@ -9,6 +9,7 @@ import io.incumbent.run.lifecycle.ProgramEvent.FailuresCounted;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
 import io.incumbent.run.lifecycle.ProgramEvent.Requested;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
 import io.incumbent.run.lifecycle.ProgramState.Abandoned;
 import io.incumbent.run.lifecycle.ProgramState.Active;
 import io.incumbent.run.lifecycle.ProgramState.BackingOff;
@@ -29,7 +30,7 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** The lifecycle of a daemon, which runs whenever this instance is the leader. */
-public final class ProgramLifecycle implements Lifecycle {
+public record ProgramLifecycle(ProgramPolicy policy) implements Lifecycle {
 
     private record Transition(Phase phase, List<ProgramCommand> commands) {
 
@@ -41,12 +42,6 @@ public final class ProgramLifecycle implements Lifecycle {
 
     /** Replaces the exit code 0 of an unhealthy program, which a container runtime would take for a success. */
     private static final int UNHEALTHY_EXIT_CODE = 1;
-
-    private final ProgramPolicy policy;
-
-    public ProgramLifecycle(ProgramPolicy policy) {
-        this.policy = policy;
-    }
 
     @Override
     public ProgramState initialState(long now) {
@@ -95,17 +90,18 @@ public final class ProgramLifecycle implements Lifecycle {
             case Idle _ when goal.isPermanent() -> to(new Finished());
             case Idle _ ->
                 startable.map(trust -> readHistory(trust.term(), now)).orElseGet(() -> to(phase));
-            case ReadingHistory(var term, var _) when !isIn(term, startable) -> cancelStart(goal, observed, now);
+            case ReadingHistory(var term, var _) when !isForTerm(startable, term) -> cancelStart(goal, observed, now);
             case ReadingHistory(var term, var timeoutAt) ->
                 timeoutAt.hasPassed(now)
                         ? prepareStart(term, RecentFailures.NONE)
                                 .precededBy(new ProgramCommand.ReportHistoryTimeout(ProgramPolicy.HISTORY_TIMEOUT))
                         : to(phase);
-            case BackingOff(var term, var _, var _) when !isIn(term, startable) -> cancelStart(goal, observed, now);
+            case BackingOff(var term, var _, var _)
+            when !isForTerm(startable, term) -> cancelStart(goal, observed, now);
             case BackingOff(var term, var failures, var startAt) ->
                 startAt.hasPassed(now) ? prepareStart(term, failures) : to(phase);
             case Starting(var term, var _)
-            when !isIn(term, startable) ->
+            when !isForTerm(startable, term) ->
                 cancelStart(goal, observed, now).precededBy(new ProgramCommand.UnblockRelease());
             case Starting starting -> start(starting, startable.orElseThrow(), now);
             case Running _ when goal == Goal.KILL -> kill(now);
@@ -156,7 +152,7 @@ public final class ProgramLifecycle implements Lifecycle {
         return to(new Finished(), new ProgramCommand.ExitAfterFailure(failed.term(), failed.exitCode(), termEnded));
     }
 
-    private static boolean isIn(Term term, Optional<Trust> trust) {
+    private static boolean isForTerm(Optional<Trust> trust, Term term) {
         return trust.map(Trust::term).equals(Optional.of(term));
     }
 
@@ -229,8 +225,9 @@ public final class ProgramLifecycle implements Lifecycle {
         var next = phase instanceof Running running && !exited.deadlineExpired()
                 ? onExitedOnItsOwn(running, exited.exitCode(), now)
                 : to(new Idle());
+        // The commands are prepended, so they run in this order: the report, UnblockRelease, and those of next. The
+        // report comes first, because the term may be released as soon as it is unblocked.
         var unblocked = next.precededBy(new ProgramCommand.UnblockRelease());
-        // The reports come first, because the term may be released as soon as it is unblocked.
         return switch (phase) {
             case Running running
             when !exited.deadlineExpired() && !isExpected(exited.exitCode()) ->
@@ -260,11 +257,12 @@ public final class ProgramLifecycle implements Lifecycle {
         }
         // Every exit counts as a quick failure here, so that no restart is immediate.
         boolean resetsCount = running.stableAt().hasPassed(now) || isExpected(exitCode);
-        var failures = (resetsCount ? RecentFailures.NONE : running.failures()).plus(Duration.ZERO, true);
+        var earlier = resetsCount ? RecentFailures.NONE : running.failures();
+        var failures = earlier.plus(Duration.ZERO, /* quick= */ true);
         var delay = failures.restartDelay();
         var restart = new BackingOff(running.term(), failures, Deadline.after(delay, now));
-        boolean failed = exitCode != 0 || policy.exitZero() == ExitZero.FAILURE;
-        return failed && policy.exitsOnFailure()
+        boolean isFailure = exitCode != 0 || policy.exitZero() == ExitZero.FAILURE;
+        return isFailure && policy.exitsOnFailure()
                 ? to(failed(running.term(), exitCode, restart, now), new ProgramCommand.RequestHandover(exitCode))
                 : to(restart, new ProgramCommand.ReportRestart(exitCode, delay));
     }

@@ -1,12 +1,12 @@
 package io.incumbent.run.lifecycle;
 
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * The options and time limits that govern the program's lifecycle.
  *
- * @param stopTimeout how long the program has to exit after SIGTERM
  * @param trustPeriod the full length of the leadership validity period
  * @param worstCaseFailover the longest time without a leader after a crash
  * @param noticeTime how long a leader may take to notice a store outage or an operator command
@@ -54,8 +54,7 @@ public record ProgramPolicy(
 
     /** Returns how long {@code --once} waits by default. The time always covers a failover after a crash. */
     Duration defaultStartDeadline() {
-        var failover = worstCaseFailover.plus(JOIN_ALLOWANCE);
-        return failover.compareTo(MIN_LEADER_TIMEOUT) > 0 ? failover : MIN_LEADER_TIMEOUT;
+        return Durations.max(worstCaseFailover.plus(JOIN_ALLOWANCE), MIN_LEADER_TIMEOUT);
     }
 
     /** Returns how long the program may run before it receives SIGTERM, which leaves it a quarter of the period. */
@@ -68,5 +67,27 @@ public record ProgramPolicy(
         return observed.trust()
                 .filter(trust ->
                         goal == ProgramState.Goal.RUN && timeUntilSigterm(trust).isPositive());
+    }
+
+    /** What it means when a long-running program exits with code 0 without having been told to stop. */
+    public enum ExitZero {
+        /** It is not a failure, but a loop of early exits degrades the status. */
+        UNSPECIFIED,
+        FAILURE,
+        /** The program recycles itself. */
+        EXPECTED
+    }
+
+    /** Who starts the program again after it has exited on its own, or has become unhealthy. */
+    public enum RestartMode {
+        /** Incumbent steps down and exits when the program exits. */
+        NEVER,
+        /** Incumbent restarts the program, and hands over only if it keeps failing. */
+        IN_PLACE,
+        /**
+         * After a failure, Incumbent hands over and exits, so that the container is replaced. It restarts the program
+         * in place after any other exit, and whenever an exit would leave the group unable to elect a leader.
+         */
+        EXIT_ON_FAILURE
     }
 }

@@ -5,12 +5,7 @@ import io.incumbent.election.Term;
 import io.incumbent.election.WorkState;
 import io.incumbent.platform.time.Deadline;
 
-/**
- * The state of the program's lifecycle.
- *
- * @param phase what the program is doing
- * @param goal what the rest of Incumbent has requested
- */
+/** The state of the lifecycle: what the program is doing, and what the rest of Incumbent has requested. */
 public record ProgramState(Phase phase, Goal goal) {
 
     /** The requested behavior. {@link #STOP} and {@link #KILL} cannot be revoked. */

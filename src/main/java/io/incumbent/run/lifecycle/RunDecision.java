@@ -8,18 +8,10 @@ import java.util.Optional;
 /** What the recorded runs of a group mean for one invocation. */
 public sealed interface RunDecision {
 
-    /**
-     * No run stands in the way.
-     *
-     * @param unknown the previous run, if its outcome is unknown
-     */
+    /** No run stands in the way. The previous run is included only if its outcome is unknown. */
     record Vacant(Optional<RecordedRun> unknown) implements RunDecision {}
 
-    /**
-     * The run of this invocation is recorded.
-     *
-     * @param unknown the previous run, if its outcome is unknown
-     */
+    /** The run of this invocation is recorded. The previous run is included only if its outcome is unknown. */
     record Recorded(Term term, Optional<RecordedRun> unknown) implements RunDecision {}
 
     /** The invocation must not start the job because of another run. */

@@ -8,12 +8,7 @@ public sealed interface RunResult {
      *
      * @param leftoversKilled whether processes outlived its first process and had to be stopped
      */
-    record Exited(int exitCode, boolean leftoversKilled) implements RunResult {
-
-        public Exited(int exitCode) {
-            this(exitCode, false);
-        }
-    }
+    record Exited(int exitCode, boolean leftoversKilled) implements RunResult {}
 
     /** The job was stopped because it ran for longer than {@code --timeout}. */
     record TimedOut() implements RunResult {}

@@ -1,7 +1,9 @@
 package io.incumbent.run.options;
 
 import io.incumbent.platform.os.Kernel;
-import io.incumbent.run.lifecycle.RestartMode;
+import io.incumbent.platform.probe.Probe;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
+import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.process.Launch;
 import io.incumbent.run.process.StandardInput;
 import io.incumbent.run.protocol.KillMode;
@@ -15,10 +17,6 @@ import java.util.Optional;
 /**
  * The arguments of {@code incumbent run}.
  *
- * @param command the program and its arguments
- * @param explicitStopTimeout the value of {@code --stop-timeout}, if it is set
- * @param killMode which processes receive SIGTERM
- * @param http whether this instance serves HTTP
  * @param job the options of {@code --once}, or empty if the program is a daemon
  * @param passSettings whether to keep Incumbent's settings in the program's environment
  */
@@ -91,5 +89,11 @@ public record ProgramOptions(
         boolean isNative = ImageMode.current() == ImageMode.NATIVE_RUN;
         int start = isNative ? words.indexOf("run") : words.size() - mainArguments.length;
         return words.subList(start, words.size());
+    }
+
+    /** The options of a long-running program. The health command is for a shell, and the probes are in JSON. */
+    public record DaemonOptions(ExitZero exitZero, Optional<String> healthCommand, Map<Probe.Kind, String> probes) {
+
+        public static final DaemonOptions DEFAULT = new DaemonOptions(ExitZero.UNSPECIFIED, Optional.empty(), Map.of());
     }
 }

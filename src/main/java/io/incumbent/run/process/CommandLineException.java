@@ -10,14 +10,10 @@ public final class CommandLineException extends RuntimeException {
 
     private final int exitCode;
 
-    /**
-     * Creates the exception.
-     *
-     * @param message the message as raw bytes, one per character, which this constructor decodes as UTF-8
-     */
-    CommandLineException(int status, String message) {
+    /** @param message the message as raw bytes, one per character, which this constructor decodes as UTF-8 */
+    CommandLineException(int exitCode, String message) {
         super(new String(message.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
-        this.exitCode = status;
+        this.exitCode = exitCode;
     }
 
     /** Returns the exit code, which follows shell conventions. */

@@ -12,17 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The process attributes that Incumbent changes for itself, as they were when it was started. The program gets these
  * original values. Other attributes, such as the umask and the remaining limits, reach the program by inheritance.
  */
-public final class InheritedState {
+public record InheritedState(long openFileLimit, SignalState signals) {
 
     private static @Nullable InheritedState atStartup;
-
-    private final long openFileLimit;
-    private final SignalState signals;
-
-    private InheritedState(long openFileLimit, SignalState signals) {
-        this.openFileLimit = openFileLimit;
-        this.signals = signals;
-    }
 
     /**
      * Records the attributes, and then raises the soft limit on open files for this process. Later calls return the
@@ -60,13 +52,5 @@ public final class InheritedState {
                 .filter(parent -> parent.hard() == own.hard())
                 .orElse(own)
                 .soft();
-    }
-
-    long openFileLimit() {
-        return openFileLimit;
-    }
-
-    SignalState signals() {
-        return signals;
     }
 }

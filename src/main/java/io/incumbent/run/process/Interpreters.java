@@ -1,5 +1,8 @@
 package io.incumbent.run.process;
 
+import static io.incumbent.run.process.CommandLineException.NOT_EXECUTABLE;
+import static io.incumbent.run.process.CommandLineException.NOT_FOUND;
+
 import io.incumbent.platform.os.Descriptors;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -10,8 +13,10 @@ import java.util.stream.Stream;
 /**
  * Checks the chain of interpreters that an executable needs. It reports only certain failures: a file that cannot be
  * read, or a shebang line that is not fully understood, passes. All strings hold raw bytes, one per character.
+ *
+ * @param path the program's PATH variable, if it is set
  */
-final class Interpreters {
+record Interpreters(Optional<String> path) {
 
     /** The number of bytes in which the kernel looks for the shebang line. */
     private static final int HEADER_LENGTH = 256;
@@ -32,19 +37,8 @@ final class Interpreters {
     /** Covers the directories that the implementations of {@code env} search if PATH is not set. */
     private static final String DEFAULT_PATH = "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin";
 
-    /**
-     * The reason why a file cannot be executed.
-     *
-     * @param notFound whether an interpreter is missing, as opposed to unusable
-     */
-    record Problem(boolean notFound, String message) {}
-
-    private final String path;
-
-    /** @param path the program's PATH variable, if it is set */
-    Interpreters(Optional<String> path) {
-        this.path = path.orElse(DEFAULT_PATH);
-    }
+    /** The reason why a file cannot be executed. The exit code tells a missing interpreter from an unusable one. */
+    record Problem(int exitCode, String message) {}
 
     /** Returns the existing files that a command name can refer to, in search order. */
     static List<String> candidates(String name, String path) {
@@ -69,12 +63,13 @@ final class Interpreters {
             return Optional.empty();
         }
         var header = new String(Descriptors.read(file, 0, HEADER_LENGTH), StandardCharsets.ISO_8859_1);
-        var shebang = SHEBANG.matcher(header.length() < HEADER_LENGTH ? header + "\n" : header);
+        boolean isWholeFile = header.length() < HEADER_LENGTH; // The end of the file also ends the shebang line.
+        var shebang = SHEBANG.matcher(isWholeFile ? header + "\n" : header);
         if (!shebang.lookingAt()) {
             return ElfLoader.of(file)
                     .filter(loader -> !Descriptors.exists(loader))
                     .map(loader -> new Problem(
-                            true,
+                            NOT_FOUND,
                             file + " needs the dynamic loader " + loader
                                     + ", which was not found. Use a build for this system's C library."));
         }
@@ -97,7 +92,7 @@ final class Interpreters {
         }
         if (!Descriptors.isExecutable(interpreter) || isDirectory(interpreter)) {
             return Optional.of(new Problem(
-                    false, script + " needs the interpreter " + interpreter + ", which is not executable."));
+                    NOT_EXECUTABLE, script + " needs the interpreter " + interpreter + ", which is not executable."));
         }
         return check(interpreter, depth + 1);
     }
@@ -112,7 +107,7 @@ final class Interpreters {
 
     /** {@code env} tries each candidate in turn, so one that works is enough. */
     private Optional<Problem> checkCommand(String script, String name, int depth) {
-        var problems = candidates(name, path).stream()
+        var problems = candidates(name, path.orElse(DEFAULT_PATH)).stream()
                 .map(candidate -> checkInterpreter(script, candidate, depth))
                 .toList();
         if (problems.isEmpty()) {
@@ -129,11 +124,13 @@ final class Interpreters {
                 ? "To pass arguments to an interpreter, use env -S."
                 : "Install it, or correct the #! line.";
         return new Problem(
-                true, script + " needs the interpreter " + name + ", which was not found" + location + ". " + advice);
+                NOT_FOUND,
+                script + " needs the interpreter " + name + ", which was not found" + location + ". " + advice);
     }
 
     private static Problem windowsLineEndings(String script) {
         return new Problem(
-                false, script + " has Windows line endings (CRLF). Convert them to LF, for example with dos2unix.");
+                NOT_EXECUTABLE,
+                script + " has Windows line endings (CRLF). Convert them to LF, for example with dos2unix.");
     }
 }

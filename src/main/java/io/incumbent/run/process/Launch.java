@@ -20,7 +20,6 @@ import java.util.Map;
  * @param arguments the arguments, starting with the program name
  * @param environment the environment variables, each in the form {@code NAME=value}
  * @param inheritedFiles the open files to pass on, each in the form {@code /proc/<pid>/fd/<number>}
- * @param openFileLimit the program's limit on open files
  * @param signals the OS signals that the program starts out ignoring or blocking
  */
 public record Launch(
@@ -35,7 +34,6 @@ public record Launch(
      * Resolves the command and builds the program's environment.
      *
      * @param variables the variables to add to the environment of this process
-     * @param passSettings whether to keep Incumbent's settings in the environment
      * @throws CommandLineException if the program or its interpreter is missing or not executable
      */
     public static Launch of(List<String> command, Map<String, String> variables, boolean passSettings) {

@@ -33,6 +33,7 @@ public record ProgramEnvironment(boolean passSettings, boolean portable) {
             return Optional.empty();
         }
         var original = portable && variable.startsWith(HIDDEN) ? variable.substring(HIDDEN.length()) : variable;
+        // A hidden Quarkus password belongs to the program, so that pattern is matched before the prefix is removed.
         boolean isSetting = SETTING.matcher(original).lookingAt()
                 || QUARKUS_PASSWORD.matcher(variable).lookingAt();
         return isSetting && !passSettings ? Optional.empty() : Optional.of(original);

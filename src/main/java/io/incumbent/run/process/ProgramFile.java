@@ -31,9 +31,8 @@ final class ProgramFile {
         var file = executable.orElseGet(candidates::getFirst);
         var problem = new Interpreters(path).check(file);
         if (problem.isPresent()) {
-            boolean notFound = executable.isPresent() && problem.get().notFound();
-            throw new CommandLineException(
-                    notFound ? NOT_FOUND : NOT_EXECUTABLE, problem.get().message());
+            int exitCode = executable.isPresent() ? problem.get().exitCode() : NOT_EXECUTABLE;
+            throw new CommandLineException(exitCode, problem.get().message());
         }
         return executable.orElseThrow(
                 () -> new CommandLineException(NOT_EXECUTABLE, file + " is not executable. Use chmod +x to fix it."));

@@ -18,10 +18,8 @@ public sealed interface Command {
     /** Checks whether any process is outside the session of the main process. */
     record CheckForDaemon(int session) implements Command {}
 
-    /** Sends SIGTERM to all processes. */
     record TerminateAll() implements Command {}
 
-    /** Sends SIGTERM to the main process. */
     record TerminateMain(int pid) implements Command {}
 
     /** Sends SIGTERM to the processes that were reparented to the supervisor, unless they have already received it. */

@@ -1,16 +1,26 @@
 package io.incumbent.run.protocol;
 
 /** An input to the state machine: a {@link Message} from Incumbent, or something that the supervisor has observed. */
-public sealed interface Event
-        permits Message,
-                Event.Tick,
-                Event.PipeClosed,
-                Event.Spawned,
-                Event.SpawnFailed,
-                Event.SpawnSkipped,
-                Event.ChildExited,
-                Event.NoChildrenLeft,
-                Event.DaemonChecked {
+public sealed interface Event {
+
+    /** A request that Incumbent sends to the supervisor through the control pipe. */
+    sealed interface Message extends Event {
+
+        /** Starts the program, which may run until the deadline. */
+        record Start(long deadline) implements Message {}
+
+        /** Moves the deadline after a lease renewal. */
+        record ExtendDeadline(long deadline) implements Message {}
+
+        /** Forwards an OS signal to the program's main process. */
+        record Signal(int number) implements Message {}
+
+        /** Sends SIGTERM according to the {@link KillMode}, and SIGKILL to all processes after the stop timeout. */
+        record Terminate() implements Message {}
+
+        /** Kills all of the program's processes immediately. */
+        record Kill() implements Message {}
+    }
 
     /** Time has passed. It is due at {@link State#wakeAt}, and harmless at any other time. */
     record Tick() implements Event {}
@@ -21,7 +31,6 @@ public sealed interface Event
     /** The main process has started. This event precedes every {@link ChildExited}. */
     record Spawned(int pid) implements Event {}
 
-    /** The program could not be executed. */
     record SpawnFailed() implements Event {}
 
     /** The program was not started, because the deadline passed just before the system call. */

@@ -1,16 +1,13 @@
 package io.incumbent.run.protocol;
 
+import io.incumbent.run.protocol.Event.Message;
 import java.util.ArrayList;
 import java.util.List;
 
 /** What the supervisor knows about the program's processes. */
 public sealed interface Program {
 
-    /**
-     * The main process is being started.
-     *
-     * @param pendingSignals the OS signals to forward as soon as it exists
-     */
+    /** The main process is being started. It receives the pending OS signals as soon as it exists. */
     record Spawning(List<Integer> pendingSignals) implements Program {}
 
     /** The main process is running. */
@@ -26,11 +23,7 @@ public sealed interface Program {
      */
     record Detaching(int session, long checkAt, int exitCode) implements Program {}
 
-    /**
-     * The program has daemonized.
-     *
-     * @param exitCode the exit code of the process that exited last
-     */
+    /** The program has daemonized. The exit code is that of the process that exited last. */
     record Daemon(int exitCode) implements Program {}
 
     /**

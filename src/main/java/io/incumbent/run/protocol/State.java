@@ -1,5 +1,7 @@
 package io.incumbent.run.protocol;
 
+import io.incumbent.run.protocol.Event.Message;
+
 /** The state of the supervisor. */
 public sealed interface State {
 
@@ -7,7 +9,15 @@ public sealed interface State {
 
     /** Returns when the next {@link Event.Tick} is due, or {@link #NEVER}. */
     default long wakeAt() {
-        return NEVER;
+        return switch (this) {
+            case Idle _, Exited _ -> NEVER;
+            case AwaitingDeadline(long giveUpAt) -> giveUpAt;
+            case Running(Program.Detaching detaching, long deadline) -> Math.min(deadline, detaching.checkAt());
+            case Running(Program.Lingering lingering, long deadline) -> Math.min(deadline, lingering.stopAt());
+            case Running running -> running.deadline();
+            case Terminating terminating -> Math.min(terminating.deadline(), terminating.killAt());
+            case Killing killing -> killing.retryAt();
+        };
     }
 
     /** Waits for {@link Message.Start}, for as long as Incumbent is running. No program exists yet. */
@@ -17,32 +27,13 @@ public sealed interface State {
      * Waits for a new deadline, because the first one had passed when it was read. If the supervisor was slow to start,
      * a newer one is usually next in the pipe.
      */
-    record AwaitingDeadline(long giveUpAt) implements State {
-        @Override
-        public long wakeAt() {
-            return giveUpAt;
-        }
-    }
+    record AwaitingDeadline(long giveUpAt) implements State {}
 
     /** Waits for the program to exit, until the deadline. */
-    record Running(Program program, long deadline) implements State {
-        @Override
-        public long wakeAt() {
-            return switch (program) {
-                case Program.Detaching detaching -> Math.min(deadline, detaching.checkAt());
-                case Program.Lingering lingering -> Math.min(deadline, lingering.stopAt());
-                case Program.Spawning _, Program.Foreground _, Program.Daemon _, Program.Finished _ -> deadline;
-            };
-        }
-    }
+    record Running(Program program, long deadline) implements State {}
 
     /** Waits for the processes to exit after SIGTERM, until the stop timeout or the deadline. */
-    record Terminating(Program program, long deadline, long killAt) implements State {
-        @Override
-        public long wakeAt() {
-            return Math.min(deadline, killAt);
-        }
-    }
+    record Terminating(Program program, long deadline, long killAt) implements State {}
 
     /**
      * Waits for the processes to exit after SIGKILL, for up to {@link Supervision#KILL_TIMEOUT}.
@@ -51,12 +42,7 @@ public sealed interface State {
      * @param waited the sum of the delays between the attempts. Unlike elapsed time, it does not grow while the
      *     supervisor is suspended, so a suspension cannot make the supervisor give up early.
      */
-    record Killing(Program program, boolean expired, long waited, long retryAt) implements State {
-        @Override
-        public long wakeAt() {
-            return retryAt;
-        }
-    }
+    record Killing(Program program, boolean expired, long waited, long retryAt) implements State {}
 
     /** The supervisor must exit with this code. */
     record Exited(int exitCode) implements State {}

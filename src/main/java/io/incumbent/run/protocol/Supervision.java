@@ -1,9 +1,6 @@
 package io.incumbent.run.protocol;
 
-import static io.incumbent.run.protocol.SignalRouting.forward;
-import static io.incumbent.run.protocol.SignalRouting.onSpawned;
-import static io.incumbent.run.protocol.SignalRouting.sigterm;
-
+import io.incumbent.run.protocol.Event.Message;
 import io.incumbent.run.protocol.Program.Daemon;
 import io.incumbent.run.protocol.Program.Detaching;
 import io.incumbent.run.protocol.Program.Finished;
@@ -17,13 +14,17 @@ import io.incumbent.run.protocol.State.Killing;
 import io.incumbent.run.protocol.State.Running;
 import io.incumbent.run.protocol.State.Terminating;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The supervisor's state machine: a function from a state, an event, and the current time to a new state and a list of
  * commands. It uses no I/O, threads, clocks, or logging.
+ *
+ * @param stopTimeout how long the program has to exit after SIGTERM
+ * @param once whether the program is a job, which cannot daemonize
  */
-public final class Supervision {
+public record Supervision(Duration stopTimeout, boolean once, KillMode killMode) {
 
     /** How long processes may take to disappear after SIGKILL before they are considered unkillable. */
     public static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
@@ -56,22 +57,6 @@ public final class Supervision {
 
     /** With a stop timeout of zero, the end of a job's grace period makes SIGKILL due in the same step as SIGTERM. */
     private static final int MAX_TIMEOUTS_PER_STEP = 2;
-
-    private final long stopTimeoutNanos;
-    private final boolean once;
-    private final KillMode killMode;
-
-    /**
-     * Creates the state machine.
-     *
-     * @param stopTimeout how long the program has to exit after SIGTERM
-     * @param once whether the program is a job, which cannot daemonize
-     */
-    public Supervision(Duration stopTimeout, boolean once, KillMode killMode) {
-        this.stopTimeoutNanos = stopTimeout.toNanos();
-        this.once = once;
-        this.killMode = killMode;
-    }
 
     /** Returns the delay in nanoseconds before the next SIGKILL. It equals the time waited so far, so it doubles. */
     public static long killRetryDelay(long waitedNanos) {
@@ -142,6 +127,7 @@ public final class Supervision {
             case Message.Terminate _, Event.PipeClosed _ -> terminate(next, now);
             case Message.Kill _ -> kill(program, now);
             case Event.Spawned(var pid) -> onSpawned(next, state.program(), pid);
+            // A program that is Finished while the state is still Running has lost its main process with this event.
             case Event.ChildExited(var pid, var exitCode)
             when program instanceof Finished -> onMainExited(next, pid, exitCode, now);
             // Remember the failure of a background process. Program.after() does not, because it also applies while
@@ -180,9 +166,10 @@ public final class Supervision {
                         new Command.ArmDeadManSwitch());
             case Message.Signal(var number) -> forward(next, program, number);
             case Message.Kill _ -> kill(program, now);
-            case Event.Spawned(var pid) -> onSpawned(next, state.program(), pid).then(sigterm(next, killMode));
+            case Event.Spawned(var pid) -> onSpawned(next, state.program(), pid).then(sigterm(next));
+            // Once the main process is gone, each exit can leave new orphans, which have not received SIGTERM yet.
             case Event.ChildExited _
-            when killMode == KillMode.MIXED && !(program instanceof Foreground) -> sigterm(next, killMode);
+            when killMode == KillMode.MIXED && !(program instanceof Foreground) -> sigterm(next);
             case Event.SpawnFailed _ -> Step.to(new Exited(EXIT_SPAWN_FAILED));
             case Event.SpawnSkipped _ -> Step.to(new Exited(EXIT_DEADLINE_EXPIRED));
             case Event.NoChildrenLeft _ -> Step.to(new Exited(exitCodeOf(program)));
@@ -235,8 +222,37 @@ public final class Supervision {
     }
 
     private Step terminate(Running state, long now) {
-        var next = new Terminating(state.program(), state.deadline(), now + stopTimeoutNanos);
-        return sigterm(next, killMode);
+        return sigterm(new Terminating(state.program(), state.deadline(), now + stopTimeout.toNanos()));
+    }
+
+    private static Step onSpawned(State next, Program previous, int pid) {
+        var commands = new ArrayList<Command>();
+        commands.add(new Command.ArmDeadManSwitch());
+        if (previous instanceof Spawning(var pendingSignals)) {
+            for (int number : pendingSignals) {
+                commands.add(new Command.SignalProcess(pid, number));
+            }
+        }
+        return new Step(next, List.copyOf(commands));
+    }
+
+    private static Step forward(State next, Program program, int number) {
+        return switch (program) {
+            case Spawning _ -> Step.to(next); // The signal is pending until the main process exists.
+            case Foreground(var pid) -> Step.to(next, new Command.SignalProcess(pid, number));
+            case Detaching _, Daemon _, Lingering _, Finished _ -> Step.to(next, new Command.SignalChildren(number));
+        };
+    }
+
+    private Step sigterm(Terminating next) {
+        boolean mixed = killMode == KillMode.MIXED;
+        return switch (next.program()) {
+            case Spawning _ -> Step.to(next); // The main process receives SIGTERM as soon as it exists.
+            case Foreground(var pid) ->
+                Step.to(next, mixed ? new Command.TerminateMain(pid) : new Command.TerminateAll());
+            case Detaching _, Daemon _, Lingering _, Finished _ ->
+                Step.to(next, mixed ? new Command.TerminateOrphans() : new Command.TerminateAll());
+        };
     }
 
     private static Step kill(Program program, long now) {
@@ -263,5 +279,20 @@ public final class Supervision {
                     case Spawning _, Foreground _ -> EXIT_REMAPPED;
                 };
         return exitCode == EXIT_DEADLINE_EXPIRED ? EXIT_REMAPPED : exitCode;
+    }
+
+    /** The result of applying one event: the new state and the commands to execute, in order. */
+    public record Step(State state, List<Command> commands) {
+
+        static Step to(State state, Command... commands) {
+            return new Step(state, List.of(commands));
+        }
+
+        /** Returns the state of the next step, with the commands of both steps. */
+        Step then(Step next) {
+            var all = new ArrayList<>(commands);
+            all.addAll(next.commands);
+            return new Step(next.state, List.copyOf(all));
+        }
     }
 }

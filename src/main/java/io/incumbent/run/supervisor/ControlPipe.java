@@ -1,6 +1,6 @@
 package io.incumbent.run.supervisor;
 
-import io.incumbent.run.protocol.Message;
+import io.incumbent.run.protocol.Event.Message;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

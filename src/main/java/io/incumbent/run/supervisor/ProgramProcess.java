@@ -7,7 +7,7 @@ import io.incumbent.run.options.ProgramOptions;
 import io.incumbent.run.process.Launch;
 import io.incumbent.run.process.PortableLayout;
 import io.incumbent.run.process.StandardInput;
-import io.incumbent.run.protocol.Message;
+import io.incumbent.run.protocol.Event.Message;
 import io.incumbent.run.protocol.Supervision;
 import io.quarkus.runtime.ImageMode;
 import java.io.ByteArrayOutputStream;
@@ -42,6 +42,7 @@ public final class ProgramProcess {
             "-XX:+ExitOnOutOfMemoryError",
             "--enable-native-access=ALL-UNNAMED");
 
+    /** A deadline that is less than this much later than the previous one is not sent. */
     private static final long MIN_DEADLINE_STEP_NANOS = 100_000_000;
 
     private final Process supervisor;
@@ -49,7 +50,7 @@ public final class ProgramProcess {
     private final SupervisorPipes pipes;
     private final boolean inheritsInput;
     private long lastSentDeadline;
-    private boolean killed;
+    private boolean killRequested;
     private boolean hadOrphans;
 
     private ProgramProcess(Process supervisor, SupervisorPipes pipes, boolean inheritsInput) {
@@ -111,13 +112,9 @@ public final class ProgramProcess {
         }
     }
 
-    /**
-     * Extends the time that the program may run.
-     *
-     * @param deadline a future time on the {@link Kernel#now} clock
-     */
+    /** Lets the program run until a future time on the {@link Kernel#now} clock. */
     public void extendDeadline(long deadline) {
-        if (!killed && deadline - lastSentDeadline >= MIN_DEADLINE_STEP_NANOS) {
+        if (!killRequested && deadline - lastSentDeadline >= MIN_DEADLINE_STEP_NANOS) {
             lastSentDeadline = deadline;
             send(new Message.ExtendDeadline(deadline));
         }
@@ -133,10 +130,10 @@ public final class ProgramProcess {
      * itself, in case it is suspended or unresponsive.
      */
     public void kill() {
-        if (killed) {
+        if (killRequested) {
             supervisor.destroyForcibly();
         }
-        killed = true;
+        killRequested = true;
         send(new Message.Kill());
     }
 
@@ -189,6 +186,7 @@ public final class ProgramProcess {
         supervisor.destroyForcibly();
         // Add up the delays instead of reading a clock, so that time spent suspended does not count.
         long waited = 0;
+        // Until the supervisor is gone, waitFor provides the delay. From then on, the loop kills orphans and sleeps.
         while (!supervisor.waitFor(Duration.ofNanos(Supervision.killRetryDelay(waited))) || killOrphans()) {
             if (waited >= timeout.toNanos()) {
                 var reason = ProcessTree.describeSurvivors(orphans().stream().flatMap(ProgramProcess::withDescendants));

@@ -1,6 +1,6 @@
 package io.incumbent.election.simulation;
 
-import io.incumbent.run.lifecycle.ExitZero;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

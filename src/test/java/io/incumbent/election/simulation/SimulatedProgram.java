@@ -9,9 +9,9 @@ import io.incumbent.run.lifecycle.ProgramCommand;
 import io.incumbent.run.lifecycle.ProgramEvent;
 import io.incumbent.run.lifecycle.ProgramLifecycle;
 import io.incumbent.run.lifecycle.ProgramPolicy;
+import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.lifecycle.ProgramState;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
-import io.incumbent.run.lifecycle.RestartMode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -101,7 +101,7 @@ final class SimulatedProgram {
         if (monitor.needsRestart()) {
             apply(new ProgramEvent.Unhealthy());
         }
-        apply(new ProgramEvent.Observed(trust, false));
+        apply(new ProgramEvent.Observed(trust, false, false));
         if (state.phase() instanceof ProgramState.Failed) {
             ProgramEvent.NoSuccessor.of(monitor, instance.state()).ifPresent(this::apply);
         }

@@ -10,7 +10,7 @@ import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.StatusEvaluator;
 import io.incumbent.metrics.SimulatedWorkMeter;
-import io.incumbent.run.lifecycle.ExitZero;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

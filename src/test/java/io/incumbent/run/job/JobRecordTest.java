@@ -121,13 +121,13 @@ class JobRecordTest {
         log.recordRun(Duration.ZERO);
         var matches = "SELECT count(*) FROM leadership_jobs JOIN leadership_history ON succeeded_at = run_ended_at";
 
-        for (var failure : List.of(new RunResult.Exited(3), new RunResult.TimedOut(), new RunResult.Stopped())) {
+        for (var failure : List.of(new RunResult.Exited(3, false), new RunResult.TimedOut(), new RunResult.Stopped())) {
             log.recordResult(term, failure);
             assertThat(instance.rows(matches)).containsExactly("0");
             instance.execute(
                     "UPDATE leadership_history SET run_outcome = NULL, run_ended_at = NULL, run_exit_code = NULL");
         }
-        log.recordResult(term, new RunResult.Exited(0));
+        log.recordResult(term, new RunResult.Exited(0, false));
 
         assertThat(instance.rows(matches)).containsExactly("1");
     }

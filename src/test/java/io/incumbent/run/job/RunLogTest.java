@@ -71,7 +71,7 @@ class RunLogTest {
 
     @Test
     void skipsQuietlyOnlyForTheSameCommandInTheSameWindow() {
-        runOnFirst(0, new RunResult.Exited(3));
+        runOnFirst(0, new RunResult.Exited(3, false));
         second.acquireLeadership();
 
         var duplicate =
@@ -92,7 +92,7 @@ class RunLogTest {
     @ParameterizedTest
     @CsvSource({"5, 5, Skip", "5, 0, Recorded", "0, 5, Recorded"})
     void windowCountsFromTheInvocation(int firstAge, int secondAge, String expected) {
-        runOnFirst(firstAge, new RunResult.Exited(0));
+        runOnFirst(firstAge, new RunResult.Exited(0, false));
         second.acquireLeadership();
 
         assertThat(decision(invocation(second, secondAge, "backup").recordRun(Duration.ZERO))
@@ -230,7 +230,7 @@ class RunLogTest {
     @ParameterizedTest
     @CsvSource({"0, true", "3, false", "69, false", "75, false", "137, false", "143, false"})
     void failedJobIsReportedAtEveryLogLevel(int exitCode, boolean routine) {
-        var ending = new JobEnding.Ran(first.acquireLeadership(), new RunResult.Exited(exitCode));
+        var ending = new JobEnding.Ran(first.acquireLeadership(), new RunResult.Exited(exitCode, false));
         var report = JobReport.of(ending, first.state());
 
         assertThat(report.routine()).isEqualTo(routine);

@@ -20,6 +20,8 @@ import io.incumbent.run.lifecycle.ProgramEvent.Requested;
 import io.incumbent.run.lifecycle.ProgramEvent.ResultRecorded;
 import io.incumbent.run.lifecycle.ProgramEvent.RunsChecked;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
+import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,10 +38,10 @@ class JobLifecycleTest {
 
     private static final Term TERM = new Term(7);
     private static final Trust TRUST = new Trust(TERM, ofSeconds(8), 42);
-    private static final Observed LEADER = new Observed(Optional.of(TRUST), false);
-    private static final Observed EXPIRING = new Observed(Optional.of(new Trust(TERM, ofSeconds(2), 42)), false);
-    private static final Observed STANDBY = new Observed(Optional.empty(), true);
-    private static final Observed NO_LEADER = new Observed(Optional.empty(), false);
+    private static final Observed LEADER = new Observed(Optional.of(TRUST), false, false);
+    private static final Observed EXPIRING = new Observed(Optional.of(new Trust(TERM, ofSeconds(2), 42)), false, false);
+    private static final Observed STANDBY = new Observed(Optional.empty(), true, false);
+    private static final Observed NO_LEADER = new Observed(Optional.empty(), false, false);
     private static final RunsChecked RECORDED = new RunsChecked(new RunDecision.Recorded(TERM, Optional.empty()));
     private static final RunsChecked VACANT = new RunsChecked(new RunDecision.Vacant(Optional.empty()));
 
@@ -99,7 +101,7 @@ class JobLifecycleTest {
     void keepsTheTermUntilTheResultIsStored() {
         start();
 
-        assertEndsWith(on(new Exited(3, false)), new RunResult.Exited(3));
+        assertEndsWith(on(new Exited(3, false)), new RunResult.Exited(3, false));
     }
 
     @Test
@@ -108,7 +110,7 @@ class JobLifecycleTest {
         on(new Exited(0, false));
 
         assertThat(sleep()).isEqualTo(JobLifecycle.RESULT_TIMEOUT);
-        assertThat(on(NO_LEADER)).endsWith(new EndJob(new JobEnding.Ran(TERM, new RunResult.Exited(0))));
+        assertThat(on(NO_LEADER)).endsWith(new EndJob(new JobEnding.Ran(TERM, new RunResult.Exited(0, false))));
     }
 
     @ParameterizedTest
@@ -169,7 +171,7 @@ class JobLifecycleTest {
     void deadlineAfterTheFirstProcessHasExitedDoesNotChangeTheOutcome() {
         start();
 
-        assertEndsWith(on(new Exited(3, true, true, false)), new RunResult.Exited(3));
+        assertEndsWith(on(new Exited(3, true, true, false)), new RunResult.Exited(3, false));
     }
 
     @Test
@@ -193,7 +195,7 @@ class JobLifecycleTest {
 
     @Test
     void doesNotStartUnderAnotherTermThanTheOneThatRecordedTheRun() {
-        var nextTerm = new Observed(Optional.of(new Trust(new Term(8), ofSeconds(8), 42)), false);
+        var nextTerm = new Observed(Optional.of(new Trust(new Term(8), ofSeconds(8), 42)), false, false);
 
         assertEndsWith(on(LEADER, RECORDED, nextTerm), new RunResult.NotStarted());
     }
@@ -291,6 +293,6 @@ class JobLifecycleTest {
         sleep();
 
         assertThat(on(LEADER, LEADER)).endsWith(new Start(TRUST));
-        assertEndsWith(on(new Exited(0, false)), new RunResult.Exited(0));
+        assertEndsWith(on(new Exited(0, false)), new RunResult.Exited(0, false));
     }
 }

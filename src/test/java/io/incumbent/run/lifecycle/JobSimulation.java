@@ -2,6 +2,8 @@ package io.incumbent.run.lifecycle;
 
 import io.incumbent.election.Term;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
+import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.lifecycle.RecordedRun.Status;
 import io.incumbent.run.lifecycle.RunDecision.SkipReason;
 import java.time.Duration;
@@ -213,7 +215,7 @@ final class JobSimulation {
                     ? Optional.of(new Trust(new Term(ownTerm), Duration.ofNanos(trustedUntil - now), trustedUntil))
                     : Optional.empty();
             boolean otherLeader = isHeld(term) && !holder.equals(Optional.of(this));
-            apply(new ProgramEvent.Observed(trust, otherLeader));
+            apply(new ProgramEvent.Observed(trust, otherLeader, false));
         }
 
         private void bidOrRenew() {

@@ -26,6 +26,8 @@ import io.incumbent.run.lifecycle.ProgramEvent.NoSuccessor;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
 import io.incumbent.run.lifecycle.ProgramEvent.Requested;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
+import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,9 +41,9 @@ class ProgramLifecycleTest {
     private static final Term TERM = new Term(7);
     private static final Term NEXT_TERM = new Term(8);
     private static final Trust TRUST = new Trust(TERM, ofSeconds(8), 42);
-    private static final Observed LEADER = new Observed(Optional.of(TRUST), false);
-    private static final Observed STANDBY = new Observed(Optional.empty(), true);
-    private static final Observed NO_LEADER = new Observed(Optional.empty(), false);
+    private static final Observed LEADER = new Observed(Optional.of(TRUST), false, false);
+    private static final Observed STANDBY = new Observed(Optional.empty(), true, false);
+    private static final Observed NO_LEADER = new Observed(Optional.empty(), false, false);
     private static final ExtendDeadline EXTEND = new ExtendDeadline(42);
 
     private static final ProgramPolicy DAEMON = policy(RestartMode.NEVER);
@@ -55,7 +57,7 @@ class ProgramLifecycleTest {
     }
 
     private static Observed leader(Term term, Duration remaining) {
-        return new Observed(Optional.of(new Trust(term, remaining, 42)), false);
+        return new Observed(Optional.of(new Trust(term, remaining, 42)), false, false);
     }
 
     private static final class Instance {

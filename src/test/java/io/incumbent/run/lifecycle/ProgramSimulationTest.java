@@ -8,6 +8,8 @@ import io.incumbent.run.lifecycle.Lifecycle.Step;
 import io.incumbent.run.lifecycle.ProgramEvent.Observed;
 import io.incumbent.run.lifecycle.ProgramEvent.Requested;
 import io.incumbent.run.lifecycle.ProgramEvent.Trust;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
+import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.lifecycle.ProgramState.Goal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ class ProgramSimulationTest {
                 }),
                 new Mutant("started without trust", (lifecycle, state, event, now) -> {
                     if (state.phase() instanceof ProgramState.Starting(var term, var _) && event instanceof Observed) {
-                        var assumed = new Observed(Optional.of(new Trust(term, TRUST_PERIOD, now)), false);
+                        var assumed = new Observed(Optional.of(new Trust(term, TRUST_PERIOD, now)), false, false);
                         return lifecycle.step(state, assumed, now);
                     }
                     return lifecycle.step(state, event, now);
@@ -215,7 +217,7 @@ class ProgramSimulationTest {
 
         private void observe() {
             observedWhileBlocked = releaseBlocked;
-            apply(new Observed(trust(), otherLeader));
+            apply(new Observed(trust(), otherLeader, false));
             check(
                     program.isEmpty() || killed || program.equals(trust().map(Trust::term)),
                     "not killed after its term ended");

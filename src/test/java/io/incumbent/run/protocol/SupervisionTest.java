@@ -2,6 +2,7 @@ package io.incumbent.run.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.run.protocol.Event.Message;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package io.incumbent.run.protocol;
 
+import io.incumbent.run.protocol.Event.Message;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -29,7 +29,10 @@ public class SupervisorSimulationTest {
             mutant("Start(var deadline) when now < deadline", "Start(var deadline) when now >= 0", "starts once"),
             mutant("AwaitingDeadline && now < deadline", "AwaitingDeadline", "starts once"),
             mutant("now >= step.state().wakeAt()", "event instanceof Event.Tick", "does not spin"),
-            mutant("state.deadline(), now + stopTimeoutNanos", "State.NEVER, now + stopTimeoutNanos", "on time"),
+            mutant(
+                    "state.deadline(), now + stopTimeout.toNanos()",
+                    "State.NEVER, now + stopTimeout.toNanos()",
+                    "on time"),
             mutant("once && now < state.deadline()", "once", "has a result"),
             mutant("now + LEFTOVER_GRACE.toNanos()", "now", "for a reason"),
             mutant(
@@ -38,7 +41,7 @@ public class SupervisorSimulationTest {
                     "killed early"),
             mutant("? reportLeftovers(step) : step", "? step : step", "leftovers are reported"),
             mutant("&& !(program instanceof Foreground)", "&& program instanceof Daemon", "orphans receive"),
-            mutant(".then(sigterm(next, killMode))", "", "receive SIGTERM"),
+            mutant(".then(sigterm(next))", "", "receive SIGTERM"),
             mutant("now + DAEMONIZE_GRACE.toNanos()", "now", "time to detach"),
             new CoreMutant(
                     "any child counts as the main process",

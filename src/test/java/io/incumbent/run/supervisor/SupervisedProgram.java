@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.os.Kernel;
 import io.incumbent.platform.probe.Probe;
-import io.incumbent.run.lifecycle.ExitZero;
-import io.incumbent.run.lifecycle.RestartMode;
-import io.incumbent.run.options.DaemonOptions;
+import io.incumbent.run.lifecycle.ProgramPolicy.ExitZero;
+import io.incumbent.run.lifecycle.ProgramPolicy.RestartMode;
 import io.incumbent.run.options.JobOptions;
 import io.incumbent.run.options.ProgramOptions;
+import io.incumbent.run.options.ProgramOptions.DaemonOptions;
 import io.incumbent.run.process.DiscardedInput;
 import io.incumbent.run.process.InheritedFiles;
 import io.incumbent.run.process.Launch;
