@@ -1,12 +1,9 @@
 package io.incumbent.platform.config;
 
-import java.io.IOException;
-import java.io.StringReader;
-import java.io.UncheckedIOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigValue;
@@ -21,7 +18,7 @@ import org.eclipse.microprofile.config.ConfigValue;
 public final class ConfigKeys {
 
     /** Maps each key to a comma-separated list of tags. */
-    private static final Properties TAGS = load("/config-keys.properties");
+    private static final Properties TAGS = TextFile.parseProperties(Resources.readString("/config-keys.properties"));
 
     /** All keys. An asterisk stands for a user-defined segment, such as a source name. */
     public static final Set<String> ALL = Set.copyOf(TAGS.stringPropertyNames());
@@ -29,7 +26,6 @@ public final class ConfigKeys {
     /** The keys from earlier releases that are still accepted but have no effect. */
     public static final Set<String> OBSOLETE = keysWithTag("obsolete");
 
-    /** The keys whose value is a duration. */
     static final Set<String> DURATIONS = keysWithTag("duration");
 
     private ConfigKeys() {}
@@ -55,23 +51,9 @@ public final class ConfigKeys {
         return value.getValue() != null && value.getSourceOrdinal() > 0;
     }
 
-    private static Properties load(String resource) {
-        var properties = new Properties();
-        try {
-            properties.load(new StringReader(Resources.readString(resource)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return properties;
-    }
-
     private static Set<String> keysWithTag(String tag) {
-        var keys = new HashSet<String>();
-        for (var key : ALL) {
-            if (List.of(TAGS.getProperty(key).split(",")).contains(tag)) {
-                keys.add(key);
-            }
-        }
-        return Set.copyOf(keys);
+        return ALL.stream()
+                .filter(key -> List.of(TAGS.getProperty(key).split(",")).contains(tag))
+                .collect(Collectors.toUnmodifiableSet());
     }
 }

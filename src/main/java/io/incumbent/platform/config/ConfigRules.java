@@ -37,7 +37,6 @@ public final class ConfigRules {
         }
     }
 
-    /** Requires a value of {@code min} or more. */
     public static <T extends Comparable<T>> void requireAtLeast(String key, T value, T min, T example) {
         if (value.compareTo(min) < 0) {
             throw invalidValue(key, value, format(min) + " or more", example);
@@ -100,12 +99,12 @@ public final class ConfigRules {
         if (value.isZero()) {
             return "0s";
         }
-        return UNITS.stream()
-                .filter(unit -> unit.length()
-                        .multipliedBy(value.dividedBy(unit.length()))
-                        .equals(value))
-                .findFirst()
-                .map(unit -> value.dividedBy(unit.length()) + unit.name())
-                .orElseGet(value::toString);
+        for (var unit : UNITS) {
+            long count = value.dividedBy(unit.length());
+            if (unit.length().multipliedBy(count).equals(value)) {
+                return count + unit.name();
+            }
+        }
+        return value.toString();
     }
 }

@@ -15,7 +15,6 @@ import java.util.random.RandomGenerator;
  * @param group the name of the election group
  * @param name the prefix of the instance ID, which need not be unique
  * @param hostname the host or pod that this process runs on
- * @param version the Incumbent version
  * @param nonce distinguishes this process from another one that generated the same ID
  */
 public record InstanceIdentity(String group, String name, String hostname, String version, String nonce, Id id) {

@@ -46,16 +46,10 @@ public final class KeyAliases implements ConfigSourceInterceptorFactory {
                 return current;
             }
             if (current != null && ConfigKeys.isSetByUser(current) && !haveSameValue(former, current)) {
+                var message = "%s ('%s') and %s ('%s') are two names for the same setting, but their values differ."
+                        + " Remove %3$s, which is the former name, and give the other the value that you want.";
                 throw new ConfigurationException(
-                        ("%s ('%s') and %s ('%s') are two names for the same setting, but their values differ."
-                                        + " Remove %s, which is the former name, and give the other the value"
-                                        + " that you want.")
-                                .formatted(
-                                        currentName,
-                                        current.getValue(),
-                                        former.getName(),
-                                        former.getValue(),
-                                        former.getName()));
+                        message.formatted(currentName, current.getValue(), former.getName(), former.getValue()));
             }
             return former;
         }

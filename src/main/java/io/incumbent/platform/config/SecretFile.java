@@ -12,11 +12,7 @@ public final class SecretFile {
     private final boolean isPassword;
     private volatile String lastValue;
 
-    /**
-     * Reads the file for the first time.
-     *
-     * @throws ConfigurationException if the file is unreadable or empty
-     */
+    /** @throws ConfigurationException if the file is unreadable or empty */
     public SecretFile(String key, String path) {
         this.path = Path.of(path);
         this.isPassword = !key.endsWith("username-file");

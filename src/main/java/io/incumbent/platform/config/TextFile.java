@@ -8,6 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -18,6 +20,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Objects;
+import java.util.Properties;
 
 /**
  * Reads a text file that a user provides, in any encoding that common editors and shells produce: UTF-8, UTF-16 or
@@ -34,6 +37,17 @@ public final class TextFile {
         var bytes = Files.readAllBytes(file);
         var charset = detectCharset(bytes);
         return withoutByteOrderMark(charset.equals(UTF_8) ? decodeUtf8OrLatin1(bytes) : new String(bytes, charset));
+    }
+
+    /** @throws IllegalArgumentException if the text contains a malformed Unicode escape */
+    public static Properties parseProperties(String text) {
+        var properties = new Properties();
+        try {
+            properties.load(new StringReader(text));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return properties;
     }
 
     /** Describes why a file could not be read, such as "permission denied". */

@@ -6,15 +6,12 @@ import io.incumbent.platform.config.TextFile;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.smallrye.config.EnvConfigSource;
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.spi.ConfigSource;
@@ -32,22 +29,18 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
 
     private static final Pattern COMMENT = Pattern.compile("[ \\t\\f]*[#!].*", Pattern.DOTALL);
 
-    /** What {@link ConfigFileCheck} needs to report about an entry of a {@code .env} file, if it is a setting. */
-    enum Remark {
-        NONE,
-        /** The value is read as in a properties file, as earlier versions did; see {@link DotEnvFile}. */
-        EARLIER_MEANING,
-        UNSET_VARIABLE,
+    /** The syntax in which an entry was read. One {@code .env} file can mix them; see {@link DotEnvFile}. */
+    enum Syntax {
+        PROPERTIES,
+        COMPOSE,
+        /** The value refers to a variable that is not set, which Docker Compose replaces with the empty string. */
+        COMPOSE_WITH_UNSET_VARIABLE,
+        /** Docker Compose would reject the line, so the entry sets nothing. */
         INVALID
     }
 
     /** A key and its value, which can span several lines. */
-    record Entry(int lineNumber, List<String> lines, String key, String value, Remark remark) {
-
-        Entry withRemark(Remark newRemark) {
-            return new Entry(lineNumber, lines, key, value, newRemark);
-        }
-    }
+    record Entry(int lineNumber, List<String> lines, String key, String value, Syntax syntax) {}
 
     /**
      * Parses a properties file the way SmallRye Config does.
@@ -63,10 +56,8 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
                 entry.ifPresent(entries::add);
                 start += entry.map(found -> found.lines().size()).orElse(1);
             } catch (IllegalArgumentException _) {
-                throw new ConfigurationException(errorMessage(
-                        path,
-                        start + 1,
-                        "a backslash starts a malformed Unicode escape. Write each backslash as \\\\."));
+                var cause = "a backslash starts a malformed Unicode escape. Write each backslash as \\\\.";
+                throw new ConfigurationException(errorMessage(path, start + 1, cause));
             }
         }
         return new ConfigFile(path, /* dotEnv= */ false, entries);
@@ -79,7 +70,7 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
     /** Returns the last value of each key. */
     Map<String, String> values() {
         return entries.stream()
-                .filter(entry -> entry.remark() != Remark.INVALID)
+                .filter(entry -> entry.syntax() != Syntax.INVALID)
                 .collect(Collectors.toMap(Entry::key, Entry::value, (_, last) -> last));
     }
 
@@ -102,10 +93,8 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
                 .collect(Collectors.toSet());
         for (var entry : entries) {
             if (PREFIX.matcher(entry.key()).find() && !found.contains(entry.key())) {
-                throw new ConfigurationException(errorMessage(
-                        path,
-                        entry.lineNumber(),
-                        "the line cannot be parsed. Save the file with LF or CRLF line endings, not CR."));
+                var cause = "the line cannot be parsed. Save the file with LF or CRLF line endings, not CR.";
+                throw new ConfigurationException(errorMessage(path, entry.lineNumber(), cause));
             }
         }
     }
@@ -144,12 +133,7 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
             end++;
         }
         var lines = rest.subList(0, end);
-        var properties = new Properties();
-        try {
-            properties.load(new StringReader(String.join("\n", lines)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        var properties = TextFile.parseProperties(String.join("\n", lines));
         return properties.stringPropertyNames().stream()
                 .findFirst()
                 .map(key -> new Entry(
@@ -157,6 +141,6 @@ record ConfigFile(Path path, boolean dotEnv, List<Entry> entries) {
                         lines,
                         TextFile.withoutByteOrderMark(key),
                         properties.getProperty(key),
-                        Remark.NONE));
+                        Syntax.PROPERTIES));
     }
 }

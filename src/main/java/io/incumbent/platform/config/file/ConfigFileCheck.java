@@ -3,7 +3,7 @@ package io.incumbent.platform.config.file;
 import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.config.TextFile;
 import io.incumbent.platform.config.file.ConfigFile.Entry;
-import io.incumbent.platform.config.file.ConfigFile.Remark;
+import io.incumbent.platform.config.file.ConfigFile.Syntax;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +47,11 @@ final class ConfigFileCheck {
     private final Map<String, Entry> seen = new HashMap<>();
     private final List<Problem> problems = new ArrayList<>();
 
-    private ConfigFileCheck(
+    /**
+     * @param referenced the names that are used in expressions, in environment variable form
+     * @param isDefined whether a name is set in the environment or in any file
+     */
+    ConfigFileCheck(
             ConfigFile file, Set<String> referenced, Map<String, String> environment, Predicate<String> isDefined) {
         this.file = file;
         this.referenced = referenced;
@@ -55,15 +59,9 @@ final class ConfigFileCheck {
         this.isDefined = isDefined;
     }
 
-    /**
-     * @param referenced the names that are used in expressions, in environment variable form
-     * @param isDefined whether a name is set in the environment or in any file
-     */
-    static List<Problem> findProblems(
-            ConfigFile file, Set<String> referenced, Map<String, String> environment, Predicate<String> isDefined) {
-        var check = new ConfigFileCheck(file, referenced, environment, isDefined);
-        file.entries().forEach(check::checkEntry);
-        return check.problems;
+    List<Problem> findProblems() {
+        file.entries().forEach(this::checkEntry);
+        return problems;
     }
 
     /** Returns the name that a line is meant to set, or an empty string for a comment or a blank line. */
@@ -73,21 +71,25 @@ final class ConfigFileCheck {
     }
 
     private void checkEntry(Entry entry) {
-        boolean usesPropertiesSyntax = !file.dotEnv() || entry.remark() == Remark.EARLIER_MEANING;
-        if (usesPropertiesSyntax) {
+        if (entry.syntax() == Syntax.PROPERTIES) {
             checkContinuationLines(entry);
         }
-        var name = intendedName(entry.lines().getFirst());
-        if (name.isEmpty() || (file.dotEnv() && environment.containsKey(name))) {
+        // For "export incumbent.x=1" in a properties file, the parser reads the key "export", not the intended name.
+        var parsedKey = entry.key();
+        var intendedName = intendedName(entry.lines().getFirst());
+        if (intendedName.isEmpty() || (file.dotEnv() && environment.containsKey(intendedName))) {
             return; // A shell or Docker Compose has read this line with its own syntax, and that value is used.
         }
-        if (isSetting(entry.key())) {
+        if (isSetting(parsedKey)) {
             checkDuplicate(entry);
             checkValue(entry);
-        } else if (isReferenced(entry.key())) {
+        } else if (isReferenced(parsedKey)) {
             checkValue(entry);
+        } else if (isSetting(intendedName) || isReferenced(intendedName)) {
+            // The name is valid, so the characters around it caused the parser to read a different key.
+            report(entry, intendedName, /* fatal= */ true, describeMisreadKey(entry));
         } else {
-            checkUnknownName(entry, name);
+            checkUnknownName(entry, intendedName);
         }
     }
 
@@ -119,14 +121,9 @@ final class ConfigFileCheck {
     private void checkUnknownName(Entry entry, String name) {
         var baseName = SettingNames.baseName(name);
         var similar = SettingNames.similarKey(name);
-        if (isSetting(name) || isReferenced(name)) {
-            // The name is valid, so the characters around it caused the parser to read a different key.
-            error(entry, name, describeSyntax(entry));
-        } else if (baseName.matches("(?i)incumbent|quarkus") && !file.dotEnv()) {
-            error(
-                    entry,
-                    Problem.ANY_SETTING,
-                    "YAML, JSON and INI sections are not supported. Write one key=value pair per line.");
+        if (baseName.matches("(?i)incumbent|quarkus") && !file.dotEnv()) {
+            var cause = "YAML, JSON and INI sections are not supported. Write one key=value pair per line.";
+            report(entry, Problem.ANY_SETTING, /* fatal= */ true, cause);
         } else if (similar.isPresent() || SettingNames.hasKnownPrefix(name)) {
             // Other tools also read .env, so it may contain a variable such as INCUMBENT_IMAGE.
             boolean fatal = !file.dotEnv() || similar.isPresent();
@@ -148,7 +145,7 @@ final class ConfigFileCheck {
         return mayIncludeValue ? "unknown setting. " : "unknown setting " + name + ". ";
     }
 
-    private static String describeSyntax(Entry entry) {
+    private static String describeMisreadKey(Entry entry) {
         var line = TextFile.withoutByteOrderMark(entry.lines().getFirst());
         return line.split("=", 2)[0]
                 .chars()
@@ -161,53 +158,46 @@ final class ConfigFileCheck {
     private void checkDuplicate(Entry entry) {
         var earlier = seen.put(file.dotEnv() ? SettingNames.toVariable(entry.key()) : entry.key(), entry);
         if (earlier != null && !TextFile.strip(earlier.value()).equals(TextFile.strip(entry.value()))) {
-            error(
-                    entry,
-                    entry.key(),
-                    "%s is already set to a different value on line %d. Remove one of the lines."
-                            .formatted(entry.key(), earlier.lineNumber()));
+            var cause = "%s is already set to a different value on line %d. Remove one of the lines."
+                    .formatted(entry.key(), earlier.lineNumber());
+            report(entry, entry.key(), /* fatal= */ true, cause);
         }
     }
 
     private void checkValue(Entry entry) {
         var key = entry.key();
         if (entry.value().contains("\uFFFD")) {
-            error(entry, key, "the value of " + key + " is not valid UTF-8. Save the file as UTF-8.");
+            reportValue(entry, /* fatal= */ true, " is not valid UTF-8. Save the file as UTF-8.");
         } else if (file.dotEnv()) {
-            boolean fatal = entry.remark() == Remark.INVALID;
-            describeRemark(entry.remark()).ifPresent(cause -> reportValue(entry, fatal, cause));
+            boolean fatal = entry.syntax() == Syntax.INVALID;
+            describeDotEnvProblem(entry.syntax()).ifPresent(cause -> reportValue(entry, fatal, cause));
         } else if (SettingNames.isSecret(key)) {
-            checkSecret(entry);
+            // This is only a warning, because a secret may contain any characters.
+            describeSecretProblem(entry).ifPresent(cause -> reportValue(entry, /* fatal= */ false, cause));
         } else if (!SettingNames.isLiteral(key)) {
             // A Quarkus setting may contain quotes or '#' on purpose, so only an Incumbent setting is rejected.
             boolean fatal = SettingNames.isKey(key) || SettingNames.isVariable(key);
-            describeDecoration(entry).ifPresent(cause -> reportValue(entry, fatal, cause));
+            describeStrayCharacters(entry).ifPresent(cause -> reportValue(entry, fatal, cause));
         }
     }
 
-    /** Only warns, because a secret may contain any characters. */
-    private void checkSecret(Entry entry) {
-        var problem = refersToUnsetVariable(entry.value())
+    private Optional<String> describeSecretProblem(Entry entry) {
+        var reference = REFERENCE.matcher(entry.value().strip());
+        return reference.matches() && !isDefined.test(reference.group(1))
                 ? Optional.of(" refers to a variable that is not set, so the reference itself is the secret, which"
                         + " anyone can guess. Set the variable.")
-                : describeDecoration(entry);
-        problem.ifPresent(cause -> reportValue(entry, /* fatal= */ false, cause));
+                : describeStrayCharacters(entry);
     }
 
-    private boolean refersToUnsetVariable(String value) {
-        var reference = REFERENCE.matcher(value.strip());
-        return reference.matches() && !isDefined.test(reference.group(1));
-    }
-
-    private static Optional<String> describeRemark(Remark remark) {
-        return switch (remark) {
-            case NONE -> Optional.empty();
-            case EARLIER_MEANING ->
+    private static Optional<String> describeDotEnvProblem(Syntax syntax) {
+        return switch (syntax) {
+            case COMPOSE -> Optional.empty();
+            case PROPERTIES ->
                 Optional.of(" is read as in a properties file, which differs from Docker Compose in quotes, '#',"
                         + " '$', backslashes and trailing spaces. If the setting works, you can leave it. To read"
                         + " the file as Compose does, write each value that must not change as 'exact value',"
                         + " and add the line: " + DotEnvFile.DIRECTIVE);
-            case UNSET_VARIABLE ->
+            case COMPOSE_WITH_UNSET_VARIABLE ->
                 Optional.of(" refers to a variable that is not set. If '$' is part of the value, put the value in"
                         + " single quotes.");
             case INVALID ->
@@ -217,7 +207,7 @@ final class ConfigFileCheck {
         };
     }
 
-    private static Optional<String> describeDecoration(Entry entry) {
+    private static Optional<String> describeStrayCharacters(Entry entry) {
         var stripped = TextFile.strip(entry.value());
         if (QUOTED.matcher(stripped).matches()) {
             return Optional.of(" begins and ends with quotes, which are part of the value."
@@ -229,10 +219,6 @@ final class ConfigFileCheck {
         return SettingNames.isSecret(entry.key()) && !stripped.equals(entry.value())
                 ? Optional.of(" has leading or trailing whitespace, which becomes part of the value.")
                 : Optional.empty();
-    }
-
-    private void error(Entry entry, String name, String cause) {
-        report(entry, name, /* fatal= */ true, cause);
     }
 
     private void reportValue(Entry entry, boolean fatal, String cause) {

@@ -49,7 +49,10 @@ public final class ConfigFiles {
 
     private final Path directory;
     private final Map<String, String> environment;
+
+    /** The files that have been read. The loaders add them while the constructor builds {@link #config}. */
     private final Map<Path, ConfigFile> loaded = new LinkedHashMap<>();
+
     private final SmallRyeConfig config;
 
     /**
@@ -131,7 +134,7 @@ public final class ConfigFiles {
         }
         return unread.stream()
                 .distinct()
-                .filter(file -> !isLoaded(file) && !isForInactiveProfile(file))
+                .filter(this::isUnread)
                 .flatMap(file -> checkUnreadFile(file, isRelevant).stream())
                 .toList();
     }
@@ -140,17 +143,13 @@ public final class ConfigFiles {
     public List<String> checkIgnoredDirectory(Path ignored) {
         return Stream.of(ignored, ignored.resolve("config"))
                 .flatMap(path -> UnreadFiles.candidates(path).stream())
-                .filter(file -> !isLoaded(file) && !isForInactiveProfile(file))
+                .filter(this::isUnread)
                 .flatMap(file -> UnreadFiles.settings(file)
                         .filter(setting -> !environment.containsKey(setting.name()))
                         .limit(1))
-                .map(setting -> ("%s, line %d: %s is ignored, because this command does not read files in the working"
-                                + " directory. Use environment variables, or specify the file with --config.%s")
-                        .formatted(
-                                setting.file(),
-                                setting.lineNumber(),
-                                setting.name(),
-                                SettingNames.caution(setting.name())))
+                .map(setting -> setting.ignoredBecause("this command does not read files in the working directory."
+                        + " Use environment variables, or specify the file with --config."
+                        + SettingNames.caution(setting.name())))
                 .toList();
     }
 
@@ -172,11 +171,10 @@ public final class ConfigFiles {
         var missing =
                 settings.stream().filter(candidate -> !isSet(candidate.name())).findFirst();
         var setting = missing.orElse(settings.getFirst());
-        var message = ("%s, line %d: %s is ignored, because Incumbent does not read this file. Write the settings as"
-                        + " key=value lines in config/application.properties, or in a .properties"
-                        + " file that is specified with --config or listed in %s.")
-                .formatted(file, setting.lineNumber(), setting.name(), LOCATIONS);
-        return Optional.of(new Problem(setting.name(), missing.isPresent(), message));
+        var message = setting.ignoredBecause("Incumbent does not read this file. Write the settings as key=value lines"
+                + " in config/application.properties, or in a .properties file that is specified with --config or"
+                + " listed in " + LOCATIONS + ".");
+        return Optional.of(new Problem(setting.name(), /* fatal= */ missing.isPresent(), message));
     }
 
     private boolean isSet(String name) {
@@ -189,8 +187,9 @@ public final class ConfigFiles {
                 .anyMatch(key -> SettingNames.toBaseVariable(key).equals(variable));
     }
 
-    private boolean isLoaded(Path file) {
-        return loaded.keySet().stream().anyMatch(path -> isSameFile(path, file));
+    /** The file of an inactive profile does not count, because it is skipped on purpose. */
+    private boolean isUnread(Path file) {
+        return loaded.keySet().stream().noneMatch(path -> isSameFile(path, file)) && !isForInactiveProfile(file);
     }
 
     private static boolean isSameFile(Path first, Path second) {
@@ -216,8 +215,8 @@ public final class ConfigFiles {
 
     private Stream<Problem> problemsInLoadedFiles() {
         var referenced = referencedVariables();
-        return loaded.values().stream()
-                .flatMap(file -> ConfigFileCheck.findProblems(file, referenced, environment, this::isSet).stream());
+        return loaded.values().stream().flatMap(file -> new ConfigFileCheck(file, referenced, environment, this::isSet)
+                .findProblems().stream());
     }
 
     /** Returns the names that the files and the environment use in expressions, in environment variable form. */
@@ -247,6 +246,7 @@ public final class ConfigFiles {
         }
     }
 
+    /** As a source factory, it loads {@code quarkus.config.locations}. It adds each local file to {@link #loaded}. */
     private final class PropertiesLoader extends PropertiesLocationConfigSourceFactory {
 
         List<ConfigSource> load(Path file) {

@@ -9,7 +9,6 @@ import io.smallrye.config.PropertiesConfigSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.eclipse.microprofile.config.spi.ConfigSource;
@@ -63,9 +62,8 @@ public final class ConfigOption implements ConfigSourceFactory {
 
     @Override
     public Iterable<ConfigSource> getConfigSources(ConfigSourceContext context) {
-        return read(Utf8Environment.variables())
-                .map(file -> List.of(load(file)))
-                .orElse(List.of());
+        return read(Utf8Environment.variables()).map(ConfigOption::load).stream()
+                .toList();
     }
 
     static Optional<ConfigFile> read(Map<String, String> environment) {

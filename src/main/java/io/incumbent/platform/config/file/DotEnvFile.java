@@ -2,7 +2,7 @@ package io.incumbent.platform.config.file;
 
 import io.incumbent.platform.config.SettingNames;
 import io.incumbent.platform.config.file.ConfigFile.Entry;
-import io.incumbent.platform.config.file.ConfigFile.Remark;
+import io.incumbent.platform.config.file.ConfigFile.Syntax;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +46,7 @@ final class DotEnvFile {
                     rest, name -> Optional.ofNullable(environment.getOrDefault(name, variables.get(name))));
             var entry = forCompose
                     ? composeEntry(start + 1, rest, assignment)
-                    : compatibleEntry(start + 1, rest, assignment);
+                    : propertiesOrComposeEntry(start + 1, rest, assignment);
             if (entry.isEmpty()) {
                 start++;
                 continue;
@@ -76,32 +76,34 @@ final class DotEnvFile {
     private static Optional<Entry> composeEntry(int lineNumber, List<String> rest, Optional<Assignment> assignment) {
         if (assignment.isPresent()) {
             var found = assignment.get();
-            var remark = found.usesUnsetVariable() ? Remark.UNSET_VARIABLE : Remark.NONE;
-            return Optional.of(new Entry(lineNumber, found.lines(), found.name(), found.value(), remark));
+            var syntax = found.usesUnsetVariable() ? Syntax.COMPOSE_WITH_UNSET_VARIABLE : Syntax.COMPOSE;
+            return Optional.of(new Entry(lineNumber, found.lines(), found.name(), found.value(), syntax));
         }
         var line = rest.getFirst();
         return NO_VALUE.matcher(line).matches()
                 ? Optional.empty()
                 : Optional.of(
-                        new Entry(lineNumber, List.of(line), ConfigFileCheck.intendedName(line), "", Remark.INVALID));
+                        new Entry(lineNumber, List.of(line), ConfigFileCheck.intendedName(line), "", Syntax.INVALID));
     }
 
-    private static Optional<Entry> compatibleEntry(int lineNumber, List<String> rest, Optional<Assignment> assignment) {
+    private static Optional<Entry> propertiesOrComposeEntry(
+            int lineNumber, List<String> rest, Optional<Assignment> assignment) {
         try {
             var property = ConfigFile.parseProperty(lineNumber, rest);
             boolean useCompose =
                     property.isPresent() && assignment.isPresent() && supersedes(assignment.get(), property.get());
             if (!useCompose) {
-                return property.map(entry -> entry.withRemark(Remark.EARLIER_MEANING));
+                return property;
             }
         } catch (IllegalArgumentException _) {
-            // The line is not valid in a properties file, so it has no earlier meaning.
+            // The line is not valid in a properties file, so only the syntax of Compose can apply.
         }
         return composeEntry(lineNumber, rest, assignment);
     }
 
     /** Returns whether both readings of a line agree, or only that of Compose can have been intended. */
     private static boolean supersedes(Assignment assignment, Entry property) {
+        // The names differ for "export NAME=value", in which a properties file sees the key "export".
         if (!assignment.name().equals(property.key()) || assignment.value().equals(property.value())) {
             return true;
         }

@@ -17,7 +17,11 @@ final class UnreadFiles {
     private static final Pattern CONFIG_FILE_NAME = Pattern.compile(
             "(?i)((application|incumbent)(-[\\w-]+)?(\\.(properties|ya?ml|conf|ini|toml))+|\\.env)(\\.txt)?");
 
-    record Setting(Path file, int lineNumber, String name) {}
+    record Setting(Path file, int lineNumber, String name) {
+        String ignoredBecause(String reason) {
+            return "%s, line %d: %s is ignored, because %s".formatted(file, lineNumber, name, reason);
+        }
+    }
 
     private UnreadFiles() {}
 
