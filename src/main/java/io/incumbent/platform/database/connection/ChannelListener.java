@@ -119,11 +119,7 @@ public class ChannelListener {
         this.healthCheckInterval = healthCheckInterval;
     }
 
-    /**
-     * Subscribes to a channel. Does not block.
-     *
-     * @param channel a lowercase SQL identifier
-     */
+    /** Subscribes to a channel, whose name must be a lowercase SQL identifier. Does not block. */
     public synchronized Subscription subscribe(String channel, Subscriber subscriber) {
         var subscription = new Subscription(channel, subscriber);
         subscriptions.add(subscription);
@@ -208,8 +204,7 @@ public class ChannelListener {
         var nextHealthCheck = Deadline.after(healthCheckInterval, System.nanoTime());
         current = connection;
         try {
-            boolean hasSubscribers = true;
-            while (hasSubscribers) {
+            while (true) {
                 loop.expectProgressWithin(DATABASE_TIMEOUT);
                 connectionLock.lock();
                 try {
@@ -217,10 +212,11 @@ public class ChannelListener {
                         PoolerCheck.execute(connection, "SELECT 1");
                         nextHealthCheck = Deadline.after(healthCheckInterval, System.nanoTime());
                     }
-                    hasSubscribers = updateSubscriptions(connection, listening);
-                    if (hasSubscribers) {
-                        poll(connection, listening);
+                    updateSubscriptions(connection, listening);
+                    if (listening.isEmpty()) {
+                        return;
                     }
+                    poll(connection, listening);
                 } finally {
                     connectionLock.unlock();
                 }
@@ -240,8 +236,8 @@ public class ChannelListener {
         consecutiveFailures = 0;
     }
 
-    /** Listens on exactly the channels of the active subscribers, and returns whether there are any. */
-    private boolean updateSubscriptions(Connection connection, Set<Subscription> listening) throws SQLException {
+    /** Listens on exactly the channels of the active subscribers, and updates {@code listening} to match. */
+    private void updateSubscriptions(Connection connection, Set<Subscription> listening) throws SQLException {
         var active = activeSubscriptions();
         for (var subscription : List.copyOf(listening)) {
             if (!active.contains(subscription)) {
@@ -256,7 +252,7 @@ public class ChannelListener {
                 continue;
             }
             if (losesNotifications) {
-                subscription.subscriber.onPoolerDetected();
+                subscription.subscriber.onPoolerDetected(); // The subscriber may become inactive.
             }
             if (subscription.subscriber.isActive()) {
                 PoolerCheck.execute(connection, "LISTEN " + subscription.channel);
@@ -264,7 +260,6 @@ public class ChannelListener {
                 subscription.subscriber.onListening();
             }
         }
-        return !listening.isEmpty();
     }
 
     private List<Subscription> activeSubscriptions() {

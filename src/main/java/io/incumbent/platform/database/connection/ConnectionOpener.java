@@ -3,6 +3,7 @@ package io.incumbent.platform.database.connection;
 import io.agroal.api.AgroalDataSource;
 import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.logging.DurationText;
+import io.incumbent.platform.time.Durations;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -53,7 +54,7 @@ final class ConnectionOpener {
      */
     Connection connect(Duration maxWait, boolean hasIdleConnection) throws SQLException {
         var pending = new CompletableFuture<Connection>();
-        var timeout = maxWait.compareTo(MIN_TIMEOUT) > 0 ? maxWait : MIN_TIMEOUT;
+        var timeout = Durations.max(maxWait, MIN_TIMEOUT);
         try {
             Executor opener = hasIdleConnection ? Runnable::run : executor;
             opener.execute(() -> open(pending));
@@ -64,7 +65,7 @@ final class ConnectionOpener {
         try {
             return pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            return releaseAndThrow(e);
+            throw releasePermitAfter(e);
         } catch (TimeoutException e) {
             return getNowOrCancel(
                     pending, unreachable("could not get a connection within " + DurationText.of(timeout), e));
@@ -96,7 +97,7 @@ final class ConnectionOpener {
     private void open(CompletableFuture<Connection> pending) {
         try {
             var connection = pool.getConnection();
-            if (!pending.complete(connection)) {
+            if (!pending.complete(connection)) { // The caller has abandoned the attempt.
                 connection.close();
                 finishAbandonedAttempt();
             }
@@ -117,9 +118,10 @@ final class ConnectionOpener {
             throw reason;
         }
         abandonedAttempts.decrementAndGet();
-        return pending.isCompletedExceptionally()
-                ? releaseAndThrow(new ExecutionException(pending.exceptionNow()))
-                : pending.resultNow();
+        if (pending.isCompletedExceptionally()) {
+            throw releasePermitAfter(new ExecutionException(pending.exceptionNow()));
+        }
+        return pending.resultNow();
     }
 
     private void finishAbandonedAttempt() {
@@ -127,10 +129,10 @@ final class ConnectionOpener {
         permits.release();
     }
 
-    private Connection releaseAndThrow(ExecutionException e) throws SQLException {
+    private SQLException releasePermitAfter(ExecutionException e) {
         permits.release();
         // Agroal's own exceptions, such as its acquisition timeout, have no SQL state.
-        throw e.getCause() instanceof SQLException sqlException && sqlException.getSQLState() != null
+        return e.getCause() instanceof SQLException sqlException && sqlException.getSQLState() != null
                 ? sqlException
                 : unreachable("could not open a connection: " + e.getCause(), e);
     }

@@ -7,6 +7,7 @@ import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogRateLimiter;
+import io.incumbent.platform.time.Durations;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.Startup;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -123,7 +124,7 @@ public class ConnectionPool {
      * @throws SQLException if the work throws it, or if no connection could be opened and the work was not started
      */
     public <T> T withConnection(Duration maxWait, Work<T> work) throws SQLException {
-        var connection = borrow(maxWait.compareTo(acquisitionTimeout) < 0 ? maxWait : acquisitionTimeout);
+        var connection = borrow(Durations.min(maxWait, acquisitionTimeout));
         long startNanos = System.nanoTime();
         boolean broken = false;
         boolean roleMayBeDropped = false;
@@ -152,7 +153,7 @@ public class ConnectionPool {
         try {
             return withConnection(work);
         } finally {
-            if (wasEmpty && borrowCount() == borrowCountBefore + 1) {
+            if (wasEmpty && borrowCount() == borrowCountBefore + 1) { // No other caller has used the pool since.
                 pool.flush(FlushMode.IDLE);
             }
         }

@@ -30,8 +30,7 @@ public final class MonitoredPool {
     private volatile @Nullable Instant exhaustedSince;
 
     /**
-     * Wraps a pool, which must have metrics enabled.
-     *
+     * @param pool must have metrics enabled
      * @param sharingTimeout how long a call waits for other calls before it uses another connection
      */
     public MonitoredPool(AgroalDataSource pool, Duration sharingTimeout) {

@@ -5,6 +5,7 @@ import io.incumbent.platform.database.driver.SqlStates;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.database.waits.ReplicationWaits;
 import io.incumbent.platform.database.waits.TransactionTimeouts;
+import io.incumbent.platform.time.Durations;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
@@ -62,7 +63,6 @@ public class PoolSession implements AgroalPoolInterceptor {
 
     private final Duration statementTimeout;
     private final Duration idleInTransactionTimeout;
-    private final Duration networkTimeout;
     private final SearchPath searchPath;
 
     /** Creates the session settings of the traffic pool. */
@@ -75,7 +75,6 @@ public class PoolSession implements AgroalPoolInterceptor {
         this.searchPath = searchPath;
         this.statementTimeout = statementTimeout;
         this.idleInTransactionTimeout = idleInTransactionTimeout;
-        this.networkTimeout = statementTimeout.plus(NETWORK_TIMEOUT_MARGIN);
     }
 
     /** Configures a new connection, and closes it on failure because Agroal would leak it. */
@@ -92,6 +91,7 @@ public class PoolSession implements AgroalPoolInterceptor {
             if (session.mayBeStalled()) {
                 ReplicationWaits.suspectStall(connection, statementTimeout);
             }
+            var networkTimeout = statementTimeout.plus(NETWORK_TIMEOUT_MARGIN);
             connection.setNetworkTimeout(Runnable::run, Math.toIntExact(networkTimeout.toMillis()));
         } catch (SQLException e) {
             try {
@@ -109,7 +109,7 @@ public class PoolSession implements AgroalPoolInterceptor {
                 .with("backend_pid", backendPid)
                 .with("statement_timeout_ms", statementTimeout)
                 .with("idle_timeout_ms", idleInTransactionTimeout)
-                .with("silence_ms", Math.max(idleInTransactionTimeout.toMillis(), MIN_HOST_SILENCE.toMillis()));
+                .with("silence_ms", Durations.max(idleInTransactionTimeout, MIN_HOST_SILENCE));
         try {
             return settings.then(INSPECT.with("backend_pid", backendPid).with("statement_timeout_ms", statementTimeout))
                     .queryOne(
@@ -119,7 +119,8 @@ public class PoolSession implements AgroalPoolInterceptor {
                 throw e;
             }
             // An administrator has revoked access to the activity statistics.
-            return new Session(settings.queryFirst(connection, _ -> true).isPresent(), false);
+            boolean direct = settings.queryFirst(connection, _ -> true).isPresent();
+            return new Session(direct, /* mayBeStalled= */ false);
         }
     }
 

@@ -6,9 +6,7 @@ import java.util.List;
 @FunctionalInterface
 public interface PoolStates {
 
-    /**
-     * The number of connections that are opened outside the pools: three to verify terms and one to set up the schema.
-     */
+    /** The connections that are opened outside the pools: three to verify terms and one to set up the schema. */
     int UNPOOLED_CONNECTIONS = 4;
 
     /** The number of connections that an instance without traffic keeps open: one for the election, one to listen. */

@@ -47,14 +47,14 @@ class DatabaseCredentials implements CredentialsProvider {
         this.config = config;
         this.usernameFile = config.usernameFile().map(path -> new SecretFile(USERNAME_FILE, path));
         this.passwordFile = config.passwordFile().map(path -> new SecretFile(PASSWORD_FILE, path));
-        this.current = read(config, usernameFile, passwordFile);
+        this.current = read();
         this.previous = current;
         warnAboutIgnoredValues(config);
     }
 
     @Override
     public synchronized Map<String, String> getCredentials(String provider) {
-        var latest = read(config, usernameFile, passwordFile);
+        var latest = read();
         if (!latest.equals(current)) {
             previous = current;
             current = latest;
@@ -84,10 +84,10 @@ class DatabaseCredentials implements CredentialsProvider {
         return usernameFile.isPresent() && passwordFile.isPresent() && sameUser != samePassword;
     }
 
-    private static Login read(DatabaseConfig config, Optional<SecretFile> username, Optional<SecretFile> password) {
+    private Login read() {
         return new Login(
-                username.map(SecretFile::read).orElseGet(config::username).strip(),
-                password.map(SecretFile::read).or(config::password));
+                usernameFile.map(SecretFile::read).orElseGet(config::username).strip(),
+                passwordFile.map(SecretFile::read).or(config::password));
     }
 
     private static void warnAboutIgnoredValues(DatabaseConfig config) {

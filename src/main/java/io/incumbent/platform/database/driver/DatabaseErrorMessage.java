@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.driver;
 
+import static java.util.Objects.requireNonNullElse;
 import static java.util.stream.Collectors.joining;
 
 import io.incumbent.platform.config.DataSourceUrl;
@@ -12,10 +13,8 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
-import org.postgresql.util.PSQLState;
 
 /** Formats a database error as one line with advice, the relevant setting and the server's message. */
 @Singleton
@@ -155,8 +154,8 @@ public final class DatabaseErrorMessage implements FailureMessage {
         var sqlError = PostgresFailure.innermostSqlError(error);
         var innermost = sqlError.map(DatabaseErrorMessage::unwrapUnexpectedError)
                 .orElseGet(() -> Causes.of(error).reduce(error, (outer, inner) -> inner));
-        var message = Optional.ofNullable(innermost.getMessage())
-                .orElse(innermost.getClass().getSimpleName());
+        var message =
+                requireNonNullElse(innermost.getMessage(), innermost.getClass().getSimpleName());
         return LogText.detail(message.lines().findFirst().orElse("")).replace('"', '\'');
     }
 
@@ -165,8 +164,8 @@ public final class DatabaseErrorMessage implements FailureMessage {
      * occurred". Other errors are returned unchanged.
      */
     private static Throwable unwrapUnexpectedError(SQLException error) {
-        return PSQLState.UNEXPECTED_ERROR.getState().equals(error.getSQLState())
-                ? Optional.ofNullable(error.getCause()).orElse(error)
+        return SqlStates.UNEXPECTED_DRIVER_ERROR.equals(error.getSQLState())
+                ? requireNonNullElse(error.getCause(), error)
                 : error;
     }
 }

@@ -22,7 +22,7 @@ import org.postgresql.util.HostSpec;
  */
 final class HostOrder {
 
-    /** A host that has worked before and still responds is probably the primary, so it is tried first. */
+    /** The rank of a host that has worked before and still responds. It is probably the primary. */
     private static final long FIRST = -1;
 
     private static final long UNRANKED = 0;

@@ -96,12 +96,14 @@ final class LibpqParameters {
     }
 
     private void passToDriver(String name, String value) {
-        if (UNSUPPORTED.contains(name)) {
-            throw unsupported(name);
-        } else if (PGProperty.forName(name) != null) {
+        boolean isKnown = PGProperty.forName(name) != null;
+        boolean mayAffectTls = name.toLowerCase(Locale.ROOT).matches(".*(ssl|tls).*");
+        if (UNSUPPORTED.contains(name) || (!isKnown && mayAffectTls)) {
+            throw new IllegalArgumentException("the parameter " + name
+                    + " is not supported. Check its spelling or remove it; see docs/database.md#connection-url");
+        }
+        if (isKnown) {
             properties.put(name, value);
-        } else if (name.toLowerCase(Locale.ROOT).matches(".*(ssl|tls).*")) {
-            throw unsupported(name);
         } else {
             ignored.add(name);
         }
@@ -125,10 +127,5 @@ final class LibpqParameters {
         if (!List.of(allowed).contains(value)) {
             throw new IllegalArgumentException(name + " must be one of " + String.join(", ", allowed));
         }
-    }
-
-    private static IllegalArgumentException unsupported(String name) {
-        return new IllegalArgumentException("the parameter " + name
-                + " is not supported. Check its spelling or remove it; see docs/database.md#connection-url");
     }
 }

@@ -99,7 +99,7 @@ final class LoginSettings {
             boolean usesSystemCas = value(SSL_ROOT_CERT).equals(PostgresSslFactory.SYSTEM_CAS);
             modes.add(usesSystemCas ? SslMode.VERIFY_FULL : SslMode.VERIFY_CA);
         }
-        return Collections.max(modes);
+        return Collections.max(modes); // The constants are declared from weakest to strictest.
     }
 
     /** Returns all driver properties, including the credentials. */
@@ -139,11 +139,7 @@ final class LoginSettings {
         return isKnown && !parameter.matches("(user|password|sslpassword|sslmode|sslfactory|prepareThreshold)=.*");
     }
 
-    /**
-     * Returns a warning for each security setting that another one overrides.
-     *
-     * @param urlKey the name of the setting that contains the URL
-     */
+    /** Returns a warning for each security setting that another one overrides. {@code urlKey} names the URL. */
     List<String> conflicts(String urlKey) throws SQLException {
         var warnings = new ArrayList<String>();
         if (SSL_MODE.isPresent(defaults) && mode.compareTo(SslMode.of(defaults)) < 0) {

@@ -35,11 +35,7 @@ class LoginWarnings {
             "PGCHANNELBINDING", PGProperty.CHANNEL_BINDING,
             "PGREQUIREAUTH", PGProperty.REQUIRE_AUTH));
 
-    /**
-     * The settings of one data source.
-     *
-     * @param urlKey the name of the setting that contains the URL
-     */
+    /** The settings of one data source. {@code urlKey} names the setting that contains the URL. */
     record Source(String urlKey, String url, Map<String, String> driverProperties) {
 
         private LoginSettings settings() throws SQLException {

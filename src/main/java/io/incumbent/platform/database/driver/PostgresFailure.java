@@ -155,7 +155,6 @@ public enum PostgresFailure implements FailureKind {
         };
     }
 
-    /** Returns the innermost SQL error in the chain of causes, if there is one. */
     static Optional<SQLException> innermostSqlError(Throwable error) {
         return Causes.of(error)
                 .filter(SQLException.class::isInstance)

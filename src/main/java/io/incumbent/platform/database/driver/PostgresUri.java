@@ -204,6 +204,7 @@ public final class PostgresUri {
                 throw socketsNotSupported();
             }
             var listedPort = ports.size() == 1 ? ports.getFirst() : ports.get(i);
+            // The order of precedence is the port parameter, the host's own port, and a port in the authority.
             boolean hasOwnPort = portParameter.isEmpty() && !address.port().isEmpty();
             var port = hasOwnPort || listedPort.isEmpty() ? address.port() : listedPort;
             addresses.add(address.host() + portSuffix(port));

@@ -2,7 +2,7 @@ package io.incumbent.platform.database.driver;
 
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.postgresql.util.PSQLException;
 
@@ -141,6 +141,6 @@ public final class SqlStates {
     }
 
     public static String state(SQLException e) {
-        return Optional.ofNullable(e.getSQLState()).orElse("");
+        return Objects.requireNonNullElse(e.getSQLState(), "");
     }
 }

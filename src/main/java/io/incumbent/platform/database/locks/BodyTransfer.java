@@ -55,11 +55,7 @@ public final class BodyTransfer {
 
     private BodyTransfer() {}
 
-    /**
-     * Begins a transaction that sends large bodies.
-     *
-     * @param maxWait how long the transaction may wait for a lock or be idle
-     */
+    /** Begins a transaction that sends large bodies. It may wait for a lock or be idle for {@code maxWait}. */
     public static void beginUpload(Connection connection, Duration maxWait) throws SQLException {
         connection.setAutoCommit(false);
         BEGIN.with("wait_ms", maxWait).with("limit_ms", UPLOAD_LIMIT).execute(connection);

@@ -33,8 +33,6 @@ public final class LockInspector {
     private Optional<Deadline> deniedUntil = Optional.empty();
 
     /**
-     * The result of an inspection.
-     *
      * @param blocker a transaction that blocks Incumbent and could not be ended
      * @param dueAt when to inspect again, if that must not wait for the caller's regular interval
      */

@@ -51,11 +51,11 @@ final class StallTracker {
         var stalled = new ArrayList<LockHolder>();
         for (var holder : holders) {
             var seen = observations
-                    .getOrDefault(holder.key(), new Observation(holder, now, now, false))
+                    .getOrDefault(holder.key(), new Observation(holder, now, now, /* blocking= */ false))
                     .followedBy(holder, now);
             if (deadline(seen).filter(deadline -> deadline.hasPassed(now)).isPresent()) {
                 stalled.add(holder);
-                seen = new Observation(holder, seen.firstSeen(), now, seen.blocking());
+                seen = new Observation(holder, seen.firstSeen(), /* unchangedSince= */ now, seen.blocking());
             }
             next.put(holder.key(), seen);
         }

@@ -30,7 +30,7 @@ public final class BackgroundQueries {
     /** Runs a query, which must limit its own duration and must not return null. */
     public <T> T run(Work<T> query) throws SQLException {
         try {
-            if (pool.borrowCount() == lastBorrowCount) {
+            if (pool.borrowCount() == lastBorrowCount) { // The pool has been unused since the previous query.
                 var result = listener.tryWithConnection(query);
                 if (result.isPresent()) {
                     return result.get();

@@ -8,13 +8,13 @@ import io.incumbent.platform.database.sql.EachGroup;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.database.waits.TransactionTimeouts;
+import io.incumbent.platform.time.Durations;
 import io.smallrye.faulttolerance.api.Guard;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -60,8 +60,7 @@ public class QueryRunner {
         this.acquisitionTimeout = config.timeout().multipliedBy(3).dividedBy(8);
         this.maxConcurrentQueries = Math.max(1, poolSize / 4);
         this.permits = new Semaphore(maxConcurrentQueries, true);
-        this.serverTimeouts =
-                new TransactionTimeouts(Collections.min(List.of(config.timeout(), connections.statementTimeout())));
+        this.serverTimeouts = new TransactionTimeouts(Durations.min(config.timeout(), connections.statementTimeout()));
         var builder = Guard.create().withDescription("query");
         builder.withTimeout()
                 .duration(config.timeout().toMillis(), ChronoUnit.MILLIS)
@@ -89,9 +88,7 @@ public class QueryRunner {
         return new QueryRunner(this, name);
     }
 
-    /**
-     * Returns whether an error counts toward opening the circuit breaker. A busy pool and invalid input do not count.
-     */
+    /** A busy pool and invalid input do not count toward opening the circuit breaker. */
     private static boolean isDatabaseFailure(Throwable e) {
         return !(e instanceof PoolExhaustedException)
                 && !(e instanceof SQLException sqlException && SqlStates.isDataError(sqlException));

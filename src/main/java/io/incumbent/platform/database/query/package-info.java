@@ -1,5 +1,2 @@
-/**
- * Runs read-only queries with a timeout and a circuit breaker. Start with {@link
- * io.incumbent.platform.database.query.QueryRunner}.
- */
+/** Runs read-only queries with a timeout and a circuit breaker. Start with {@code QueryRunner}. */
 package io.incumbent.platform.database.query;

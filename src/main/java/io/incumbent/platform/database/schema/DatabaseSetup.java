@@ -58,8 +58,6 @@ public final class DatabaseSetup implements DatabaseReadiness {
     private volatile Duration maxBackoff;
 
     /**
-     * Creates the setup without starting it.
-     *
      * @param directConnections opens connections that bypass any connection pooler, if a direct URL is configured
      * @param identity provides the version of this release and the ID that others see as the holder of the schema lock
      */
@@ -93,7 +91,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
 
     @Override
     public Optional<String> schema() {
-        return steps.schema();
+        return status.schema();
     }
 
     /**
@@ -167,12 +165,7 @@ public final class DatabaseSetup implements DatabaseReadiness {
         }
     }
 
-    /**
-     * The reason why an attempt failed.
-     *
-     * @param isTransient whether the problem may resolve without operator action, for example because the database is
-     *     still starting
-     */
+    /** Why an attempt failed. A transient problem, such as a database that is starting, may resolve automatically. */
     private record Problem(Diagnosis message, boolean isTransient) {
 
         static Problem permanent(Diagnosis message) {

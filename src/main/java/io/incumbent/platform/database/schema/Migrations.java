@@ -58,9 +58,7 @@ final class Migrations {
         boolean inTransaction = !lockHolder.getAutoCommit();
         var connection = borrow(lockHolder, inTransaction);
         var location = SchemaLocation.read(connection, config);
-        if (!config.allowMultiple()) {
-            location.requireNoOtherInstallation();
-        }
+        location.requireNoOtherInstallation(config);
         location.createIfMissing(connection);
         var pending = prepare(connection, location, stallLimit);
 

@@ -14,7 +14,8 @@ import org.flywaydb.core.api.configuration.Configuration;
  * Runs the checks of {@link DatabaseSetup} without changing the database. Each method takes a connection in autocommit
  * mode.
  */
-public final class SchemaInspection {
+public record SchemaInspection(
+        SchemaConfig config, Configuration migrations, DatabaseErrorMessage errorMessage, InstanceIdentity identity) {
 
     /** Migrations create objects in the schema and, after the first one, alter the existing tables. */
     private static final String SELECT_MISSING_MIGRATION_PRIVILEGE = """
@@ -36,22 +37,6 @@ public final class SchemaInspection {
             HAVING count(*) > 0
             """;
 
-    private final SchemaConfig config;
-    private final Configuration migrations;
-    private final DatabaseErrorMessage errorMessage;
-    private final InstanceIdentity identity;
-
-    public SchemaInspection(
-            SchemaConfig config,
-            Configuration migrations,
-            DatabaseErrorMessage errorMessage,
-            InstanceIdentity identity) {
-        this.config = config;
-        this.migrations = migrations;
-        this.errorMessage = errorMessage;
-        this.identity = identity;
-    }
-
     /** Returns whether an instance applies pending migrations itself. */
     public boolean migratesAtStartup() {
         return config.mode() == SchemaConfig.Mode.SELF;
@@ -65,9 +50,7 @@ public final class SchemaInspection {
     public Optional<Diagnosis> findLocationProblem(Connection connection) throws SQLException {
         var location = SchemaLocation.read(connection, config);
         try {
-            if (!config.allowMultiple()) {
-                location.requireNoOtherInstallation();
-            }
+            location.requireNoOtherInstallation(config);
             if (location.installed() && (config.name().isPresent() || config.allowMultiple())) {
                 location.requireGroupNotElsewhere(connection, identity.group());
             }

@@ -17,11 +17,7 @@ import java.util.List;
  */
 record SchemaLocation(String schema, boolean installed, List<Installation> others) {
 
-    /**
-     * A schema that contains Incumbent's tables.
-     *
-     * @param readable whether the current user can read its terms and signals
-     */
+    /** A schema that contains Incumbent's tables. It is readable if this user can read its terms and signals. */
     record Installation(String schema, String quotedSchema, boolean readable) {}
 
     private static final String SELECT_SCHEMA = """
@@ -45,7 +41,7 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
                 connection, row -> new Installation(row.getString(1), row.getString(2), row.getBoolean(3)));
         var others =
                 all.stream().filter(found -> !found.schema().equals(schema)).toList();
-        return new SchemaLocation(schema, others.size() < all.size(), others);
+        return new SchemaLocation(schema, /* installed= */ others.size() < all.size(), others);
     }
 
     static boolean exists(Connection connection, String schema) throws SQLException {
@@ -54,8 +50,8 @@ record SchemaLocation(String schema, boolean installed, List<Installation> other
     }
 
     /** Fails if migrating would add a second installation. The caller holds the schema lock, which spans schemas. */
-    void requireNoOtherInstallation() throws SetupException {
-        if (!installed && !others.isEmpty()) {
+    void requireNoOtherInstallation(SchemaConfig config) throws SetupException {
+        if (!config.allowMultiple() && !installed && !others.isEmpty()) {
             throw new SetupException(Diagnosis.of(
                             "Incumbent is already installed in another schema of this database.",
                             "New tables would restart the terms and leave the stored signals undelivered. Set"

@@ -59,11 +59,15 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
      * @param programVersion the version of this release
      * @throws SQLException if a query fails or the user cannot access any schema
      */
-    static SchemaVersion read(Connection connection, String programVersion) throws SQLException {
-        boolean exists = Sql.queryFirst(connection, HISTORY_EXISTS, row -> row.getBoolean(1))
+    static SchemaVersion read(Connection connection, SchemaConfig config, String programVersion) throws SQLException {
+        var configuredSchema = config.name();
+        if (configuredSchema.isPresent() && !SchemaLocation.exists(connection, configuredSchema.get())) {
+            return behind(NOT_INSTALLED);
+        }
+        boolean hasHistory = Sql.queryFirst(connection, HISTORY_EXISTS, row -> row.getBoolean(1))
                 .orElseThrow(() -> new SQLException(
                         "the search_path contains no schema that the user can access", SqlStates.INVALID_SCHEMA_NAME));
-        if (!exists) {
+        if (!hasHistory) {
             return behind(NOT_INSTALLED);
         }
         if (FirstReleaseUpgrade.isNeeded(connection)) {
@@ -81,14 +85,6 @@ public record SchemaVersion(Compatibility compatibility, Diagnosis message) {
             return new SchemaVersion(Compatibility.CURRENT, Diagnosis.of("", ""));
         }
         return behind(applied.isEmpty() ? NOT_INSTALLED : applied.getLast());
-    }
-
-    /** Reads the version of the configured schema, which may not exist yet. */
-    static SchemaVersion read(Connection connection, SchemaConfig config, String programVersion) throws SQLException {
-        var name = config.name();
-        return name.isPresent() && !SchemaLocation.exists(connection, name.get())
-                ? behind(NOT_INSTALLED)
-                : read(connection, programVersion);
     }
 
     private static SchemaVersion behind(String foundVersion) {

@@ -11,6 +11,7 @@ import io.incumbent.platform.database.driver.DatabaseErrorMessage;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.quarkus.agroal.DataSource;
 import io.quarkus.runtime.configuration.ConfigurationException;
@@ -77,8 +78,7 @@ class SetupBeans {
                     .with("key", "incumbent.schema.lock-timeout")
                     .with("value", ConfigRules.formatDuration(configured.get())));
         }
-        var requested = configured.orElse(renewalTimeout.dividedBy(2));
-        var regular = requested.compareTo(max) < 0 ? requested : max;
+        var regular = Durations.min(configured.orElse(renewalTimeout.dividedBy(2)), max);
         var extended = configured.isPresent() ? regular : max;
         return new LockTimeouts(regular, extended, LockTimeouts.stallLimit(config, leadershipValidity));
     }

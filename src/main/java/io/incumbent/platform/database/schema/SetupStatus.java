@@ -16,6 +16,7 @@ final class SetupStatus {
 
     private volatile DatabaseStatus status = new DatabaseStatus(
             DatabaseState.UNINITIALIZED, Optional.empty(), "setup has not started", Instant.now(), 0, Optional.empty());
+    private volatile Optional<String> schema = Optional.empty();
     private Optional<MigrationProgress> progress = Optional.empty();
     private Optional<Diagnosis> lastError = Optional.empty();
     private int attempts;
@@ -24,6 +25,15 @@ final class SetupStatus {
 
     DatabaseStatus status() {
         return status;
+    }
+
+    /** Returns the schema that contains the tables, once it has been validated. */
+    Optional<String> schema() {
+        return schema;
+    }
+
+    void setSchema(String name) {
+        schema = Optional.of(name);
     }
 
     void markConnecting(int attempt) {

@@ -21,7 +21,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.flywaydb.core.api.configuration.Configuration;
 
 /** Checks, migrates and validates the schema on one connection. {@link DatabaseSetup} retries after a failure. */
-final class SetupSteps {
+record SetupSteps(
+        SchemaConfig config,
+        Duration stallLimit,
+        RunMode runMode,
+        Configuration migrations,
+        DatabaseErrorMessage errorMessage,
+        InstanceIdentity identity,
+        Ticker ticker,
+        SetupStatus status) {
 
     /**
      * The socket timeout, which detects a lost connection. During a migration, it is added to the server's statement
@@ -39,40 +47,9 @@ final class SetupSteps {
         boolean await(Duration delay) throws InterruptedException;
     }
 
-    private final SchemaConfig config;
-    private final Duration stallLimit;
-    private final RunMode runMode;
-    private final Configuration migrations;
-    private final DatabaseErrorMessage errorMessage;
-    private final InstanceIdentity identity;
-    private final Ticker ticker;
-    private final SetupStatus status;
-    private final boolean shouldMigrate;
-    private volatile Optional<String> schema = Optional.empty();
-
-    SetupSteps(
-            SchemaConfig config,
-            Duration stallLimit,
-            RunMode runMode,
-            Configuration migrations,
-            DatabaseErrorMessage errorMessage,
-            InstanceIdentity identity,
-            Ticker ticker,
-            SetupStatus status) {
-        this.config = config;
-        this.stallLimit = stallLimit;
-        this.runMode = runMode;
-        this.migrations = migrations;
-        this.errorMessage = errorMessage;
-        this.identity = identity;
-        this.ticker = ticker;
-        this.status = status;
-        this.shouldMigrate = runMode == RunMode.MIGRATE || config.mode() == SchemaConfig.Mode.SELF;
-    }
-
-    /** Returns the schema that contains the tables, once it has been validated. */
-    Optional<String> schema() {
-        return schema;
+    /** Returns whether this process migrates the schema itself, instead of waiting for {@code incumbent migrate}. */
+    private boolean shouldMigrate() {
+        return runMode == RunMode.MIGRATE || config.mode() == SchemaConfig.Mode.SELF;
     }
 
     /** Returns why the database cannot be used, or empty if it is ready. */
@@ -87,17 +64,18 @@ final class SetupSteps {
         var inspector = new LockInspector(identity.group(), StallLimits.forSchemaLock(stallLimit), ticker);
         var nextInspection = new Deadline(ticker.nanos());
         boolean migrated = false;
+        // Behind a pooler, an attempt applies one migration. The next attempt then follows without a wait.
         while (version.compatibility() == Compatibility.BEHIND && !migrated) {
-            var attempt = shouldMigrate
+            var attempt = shouldMigrate()
                     ? tryToMigrate(connection, pending, pooled, lockTimeout)
                     : new Attempt(/* migrated= */ false, Optional.of(version.message()));
             migrated = attempt.migrated();
             var waitReason = attempt.waitReason();
             if (waitReason.isPresent()) {
                 status.markWaiting(
-                        shouldMigrate ? DatabaseState.ACQUIRING_LOCK : DatabaseState.CHECKING_SCHEMA,
+                        shouldMigrate() ? DatabaseState.ACQUIRING_LOCK : DatabaseState.CHECKING_SCHEMA,
                         waitReason.get().toLogMessage());
-                if (shouldMigrate && nextInspection.hasPassed(ticker.nanos())) {
+                if (shouldMigrate() && nextInspection.hasPassed(ticker.nanos())) {
                     inspector.inspect(connection);
                     nextInspection = Deadline.after(INSPECTION_INTERVAL, ticker.nanos());
                 }
@@ -118,7 +96,7 @@ final class SetupSteps {
         boolean pooled = PoolerCheck.adaptToPooler(connection);
         SchemaLock.disableNamedStatements(connection);
         // Behind a pooler, session timeouts would affect other clients.
-        if (!pooled && shouldMigrate) {
+        if (!pooled && shouldMigrate()) {
             SchemaLock.setTimeouts(connection, config, lockTimeout);
         } else {
             new TransactionTimeouts(NETWORK_TIMEOUT).applyTo(connection);
@@ -174,7 +152,7 @@ final class SetupSteps {
         }
         boolean isInstance = runMode != RunMode.MIGRATE;
         var location = SchemaLocation.read(connection, config);
-        schema = Optional.of(location.schema());
+        status.setSchema(location.schema());
         // Installations that predate these settings may reuse a group name with separate Redis servers.
         if (isInstance && (config.name().isPresent() || config.allowMultiple())) {
             location.requireGroupNotElsewhere(connection, identity.group());

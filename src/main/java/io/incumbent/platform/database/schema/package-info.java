@@ -1,8 +1,8 @@
 /**
  * Migrates the schema to the version that this release needs and reports the progress.
  *
- * <p>Start with {@link io.incumbent.platform.database.schema.DatabaseSetup}. It retries the {@code SetupSteps} in the
- * background until they succeed, each time on a new connection, so an unavailable database does not stop the process.
+ * <p>Start with {@code DatabaseSetup}. It retries the {@code SetupSteps} in the background until they succeed, each
+ * time on a new connection, so an unavailable database does not stop the process.
  *
  * <pre>
  * CONNECTING -> CHECKING_SCHEMA -> ACQUIRING_LOCK -> MIGRATING -> VALIDATING -> READY

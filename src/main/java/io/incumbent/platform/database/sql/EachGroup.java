@@ -48,42 +48,25 @@ public record EachGroup(Map<String, Long> terms) {
     /** Returns the rows of each group that has any, in the order of the query. */
     public <T> Map<String, List<T>> query(Connection connection, SqlStatement query, Sql.RowMapper<T> mapper)
             throws SQLException {
-        var subquery = Subquery.of(query);
         var values = new ArrayList<@Nullable Object>();
         values.add(terms.keySet().toArray(String[]::new));
         values.add(terms.values().stream().mapToLong(Long::longValue).toArray());
-        values.addAll(subquery.values());
-        var sql = TEMPLATE.formatted(subquery.text());
+        // "group_name = :group_name LIMIT :limit" becomes "group_name = each_name LIMIT ?". Values stay out of the SQL.
+        var expressions = new ArrayList<String>();
+        for (var value : query.boundValues()) {
+            if (value instanceof Column column) {
+                expressions.add(column.expression);
+            } else {
+                expressions.add("?");
+                values.add(value);
+            }
+        }
+        var sql = TEMPLATE.formatted(query.text().replacePlaceholders(expressions));
         // The best plan depends on the number of groups.
         var request = new Sql.Request(sql, values, /* cached= */ false, /* indivisible= */ true);
         Sql.RowMapper<Map.Entry<String, T>> withGroup = row -> Map.entry(row.getString("each_name"), mapper.read(row));
         return Sql.query(connection, request, withGroup, /* ignoredQueries= */ 0, List.of()).stream()
                 .collect(Collectors.groupingBy(
                         Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
-    }
-
-    /**
-     * A query in which each {@link Column} parameter refers to the outer query. For example,
-     * {@code group_name = :group_name LIMIT :limit} becomes {@code group_name = each_name LIMIT ?}.
-     *
-     * @param values the values of the other parameters, which never become part of the text
-     */
-    private record Subquery(String text, List<@Nullable Object> values) {
-
-        static Subquery of(SqlStatement query) {
-            var fragments = query.fragments().iterator();
-            var text = new StringBuilder(fragments.next());
-            var values = new ArrayList<@Nullable Object>();
-            for (var value : query.boundValues()) {
-                if (value instanceof Column column) {
-                    text.append(column.expression);
-                } else {
-                    text.append('?');
-                    values.add(value);
-                }
-                text.append(fragments.next());
-            }
-            return new Subquery(text.toString(), values);
-        }
     }
 }

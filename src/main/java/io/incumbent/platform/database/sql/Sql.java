@@ -32,13 +32,11 @@ public final class Sql {
 
     private Sql() {}
 
-    /** Maps the current row of a result set to a value. */
     @FunctionalInterface
     public interface RowMapper<T> {
         T read(ResultSet row) throws SQLException;
     }
 
-    /** Processes the current row of a result set. */
     @FunctionalInterface
     public interface RowConsumer {
         void accept(ResultSet row) throws SQLException;
@@ -47,7 +45,6 @@ public final class Sql {
     /** Receives the rows of the statement at a position in a round trip, counting from zero. */
     record Listener(int position, RowConsumer rows) {}
 
-    /** Extracts the value of one column from an item. */
     @FunctionalInterface
     public interface ColumnExtractor<T> {
         @Nullable
@@ -90,7 +87,7 @@ public final class Sql {
     /** Executes the SQL and returns the rows of its last query. */
     public static <T> List<T> query(Connection connection, String sql, RowMapper<T> mapper, Object... values)
             throws SQLException {
-        return query(connection, new Request(sql, values), mapper, 0, List.of());
+        return query(connection, new Request(sql, values), mapper, /* ignoredQueries= */ 0, List.of());
     }
 
     /** @param ignoredQueries the number of queries at the end of the statement whose rows are not wanted */

@@ -1,5 +1,6 @@
 package io.incumbent.platform.database.sql;
 
+import io.incumbent.platform.config.Resources;
 import io.incumbent.platform.database.waits.ReplicationWaits;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -75,7 +76,13 @@ public final class SqlStatement {
 
     /** Returns the text that {@link #load} would parse, including its comments. */
     public static String source(String file, String name) {
-        return SqlText.readSection(file, name);
+        var sections = Arrays.stream(Resources.readString("/sql/" + file).split("(?m)^-- name: "))
+                .filter(section -> section.lines().limit(1).anyMatch(name::equals))
+                .toList();
+        if (sections.size() != 1) {
+            throw new IllegalArgumentException(file + " has " + sections.size() + " statements named " + name);
+        }
+        return sections.getFirst().substring(name.length());
     }
 
     /**
@@ -209,9 +216,8 @@ public final class SqlStatement {
         return values;
     }
 
-    /** Returns the SQL before, between and after the placeholders. A quoted question mark is not a placeholder. */
-    List<String> fragments() {
-        return sql.fragments();
+    SqlText text() {
+        return sql;
     }
 
     /** Returns the name of each placeholder in {@link #toString}. */

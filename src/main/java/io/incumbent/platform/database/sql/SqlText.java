@@ -1,10 +1,7 @@
 package io.incumbent.platform.database.sql;
 
-import io.incumbent.platform.config.Resources;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,17 +30,6 @@ record SqlText(String text, List<String> parameters, int statementCount) {
     private static final Pattern WRITE =
             Pattern.compile("(?i)\\b(?:INSERT\\s+INTO|DELETE\\s+FROM|MERGE\\s+INTO|UPDATE(?:\\s+\\S+){1,3}\\s+SET)\\b");
 
-    /** Returns the text that follows the line {@code -- name: <name>} in a file of the resource directory sql. */
-    static String readSection(String file, String name) {
-        var sections = Arrays.stream(Resources.readString("/sql/" + file).split("(?m)^-- name: "))
-                .filter(section -> section.lines().limit(1).anyMatch(name::equals))
-                .toList();
-        if (sections.size() != 1) {
-            throw new IllegalArgumentException(file + " has " + sections.size() + " statements named " + name);
-        }
-        return sections.getFirst().substring(name.length());
-    }
-
     static SqlText parse(String sql) {
         var parameters = new ArrayList<String>();
         var replaced = TOKEN.matcher(sql).replaceAll(token -> {
@@ -63,8 +49,11 @@ record SqlText(String text, List<String> parameters, int statementCount) {
                             + sql.substring(token.start()));
         });
         var text = replaced.strip().replaceFirst(";$", "");
-        return new SqlText(
-                text, List.copyOf(parameters), findUnquoted(text, ";").size() + 1);
+        long separators = TOKEN.matcher(text)
+                .results()
+                .filter(token -> token.group().equals(";"))
+                .count();
+        return new SqlText(text, List.copyOf(parameters), (int) separators + 1);
     }
 
     boolean changesRows() {
@@ -76,22 +65,11 @@ record SqlText(String text, List<String> parameters, int statementCount) {
         return new SqlText(text + ";\n" + next.text, List.of(), statementCount + next.statementCount);
     }
 
-    /** Returns the SQL before, between and after the placeholders. */
-    List<String> fragments() {
-        var fragments = new ArrayList<String>();
-        int start = 0;
-        for (var placeholder : findUnquoted(text, "?")) {
-            fragments.add(text.substring(start, placeholder.start()));
-            start = placeholder.end();
-        }
-        fragments.add(text.substring(start));
-        return fragments;
-    }
-
-    private static List<MatchResult> findUnquoted(String text, String symbol) {
+    /** Returns the text with one expression for each placeholder. A quoted question mark is not a placeholder. */
+    String replacePlaceholders(List<String> expressions) {
+        var remaining = expressions.iterator();
         return TOKEN.matcher(text)
-                .results()
-                .filter(token -> token.group().equals(symbol))
-                .toList();
+                .replaceAll(token ->
+                        Matcher.quoteReplacement(token.group().equals("?") ? remaining.next() : token.group()));
     }
 }

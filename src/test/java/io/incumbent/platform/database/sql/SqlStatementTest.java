@@ -9,6 +9,7 @@ import io.incumbent.stores.PostgresServer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +37,8 @@ class SqlStatementTest {
 
         assertThat(statement).hasToString("SELECT ?, " + text + ", ?::int");
         assertThat(statement.parameters()).containsExactly("first", "last");
-        assertThat(statement.fragments()).containsExactly("SELECT ", ", " + text + ", ", "::int");
+        assertThat(statement.text().replacePlaceholders(List.of("$1", "$2")))
+                .isEqualTo("SELECT $1, " + text + ", $2::int");
     }
 
     @Test
