@@ -29,11 +29,8 @@ public record StandardWebhooks(List<Hmac> keys) {
     private static final int MAX_SECRET_BYTES = 64;
 
     /**
-     * Creates a signer from configured secrets.
-     *
      * @param key the configuration key to report in an error
-     * @throws ConfigurationException if there are no secrets or one is malformed. The message does not reveal any
-     *     secret.
+     * @throws ConfigurationException if there are no secrets or one is malformed. The message reveals no secret.
      */
     public static StandardWebhooks of(String key, List<String> secrets) {
         return new StandardWebhooks(
@@ -41,8 +38,6 @@ public record StandardWebhooks(List<Hmac> keys) {
     }
 
     /**
-     * Parses each of the configured secrets.
-     *
      * @param parser receives the name under which to report an error, and the secret
      * @throws ConfigurationException if there are no secrets
      */

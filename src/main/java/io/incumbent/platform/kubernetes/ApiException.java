@@ -1,5 +1,6 @@
 package io.incumbent.platform.kubernetes;
 
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 
 /**
@@ -29,6 +30,6 @@ public final class ApiException extends Exception {
 
     /** Returns the caller's own backoff, or the delay that the server requested if that is longer. */
     public Duration retryDelay(Duration backoff) {
-        return retryAfter.compareTo(backoff) > 0 ? retryAfter : backoff;
+        return Durations.max(retryAfter, backoff);
     }
 }

@@ -24,6 +24,8 @@ import io.vertx.core.net.PemTrustOptions;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -81,6 +83,25 @@ public final class ApiServer {
         this.timeout = timeout;
     }
 
+    /** The RBAC verb of a request, and the HTTP method that implements it. */
+    private enum Verb {
+        GET("GET"),
+        LIST("GET"),
+        CREATE("POST"),
+        UPDATE("PUT"),
+        PATCH("PATCH");
+
+        final String method;
+
+        Verb(String method) {
+            this.method = method;
+        }
+
+        String rbacName() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
     private record Response(Verb verb, Resource resource, int status, String text, Duration retryAfter) {}
 
     /** Returns the metadata of all objects that match the label selector. */
@@ -136,16 +157,16 @@ public final class ApiServer {
         if (success && body.isObject()) {
             return body;
         }
-        var verb = response.verb();
+        var verb = response.verb().rbacName();
         var kind = KubernetesFailure.ofStatus(response.status());
         var message = body.path("message").asText(response.text());
-        var advice = kind == KubernetesFailure.RIGHTS_MISSING && message.contains(" cannot " + verb.rbacName() + " ")
+        var advice = kind == KubernetesFailure.RIGHTS_MISSING && message.contains(" cannot " + verb + " ")
                 ? ". Add this rule to the Role of the pod's service account: "
                         + response.resource().rbacRule(verb)
                 : "";
         throw new ApiException(
                 kind,
-                verb.rbacName() + " " + response.resource() + " failed with HTTP " + response.status() + " ("
+                verb + " " + response.resource() + " failed with HTTP " + response.status() + " ("
                         + LogText.excerpt(message) + ")" + advice,
                 response.retryAfter());
     }
@@ -180,7 +201,8 @@ public final class ApiServer {
             timeout = Backoff.doubled(timeout, 1, MAX_TIMEOUT);
             throw handleNoResponse(verb, resource, "timed out after " + DurationText.of(waited), e);
         } catch (ExecutionException e) {
-            throw handleNoResponse(verb, resource, "", e);
+            var cause = Objects.requireNonNull(e.getCause());
+            throw handleNoResponse(verb, resource, cause.getClass().getSimpleName() + ": " + cause.getMessage(), e);
         }
     }
 
@@ -204,11 +226,8 @@ public final class ApiServer {
      * Closes the client, so that the next request reconnects with the current CA certificate, and returns the exception
      * to throw.
      */
-    private ApiException handleNoResponse(Verb verb, Resource resource, String fallbackReason, Exception error) {
+    private ApiException handleNoResponse(Verb verb, Resource resource, String reason, Exception error) {
         close();
-        var cause = Optional.ofNullable(error.getCause());
-        var reason = cause.map(failure -> failure.getClass().getSimpleName() + ": " + failure.getMessage())
-                .orElse(fallbackReason);
         return new ApiException(
                 KubernetesFailure.valueOf(Causes.classifyNetworkError(error)),
                 verb.rbacName() + " " + resource + " got no response (" + LogText.excerpt(reason) + ")");

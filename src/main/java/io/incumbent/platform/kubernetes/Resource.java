@@ -20,8 +20,8 @@ public enum Resource {
     }
 
     /** Returns the RBAC rule that allows the verb on this resource. */
-    String rbacRule(Verb verb) {
-        return "apiGroups: [\"" + group + "\"], resources: [" + plural + "], verbs: [" + verb.rbacName() + "]";
+    String rbacRule(String verb) {
+        return "apiGroups: [\"" + group + "\"], resources: [" + plural + "], verbs: [" + verb + "]";
     }
 
     @Override

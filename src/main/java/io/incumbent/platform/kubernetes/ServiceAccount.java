@@ -31,9 +31,7 @@ public record ServiceAccount(Path directory) {
         return new String(read("namespace"), UTF_8).strip();
     }
 
-    /**
-     * Builds the API server URL from the values of {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}.
-     */
+    /** Takes the values of {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}. */
     public static URI apiUrl(String host, String port) {
         return URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
     }

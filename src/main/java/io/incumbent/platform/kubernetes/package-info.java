@@ -1,5 +1,5 @@
 /**
  * A minimal Kubernetes API client that authenticates as the pod's service account and classifies failures. Start with
- * {@link io.incumbent.platform.kubernetes.ApiServer}.
+ * {@code ApiServer}.
  */
 package io.incumbent.platform.kubernetes;

@@ -8,7 +8,6 @@ import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -30,7 +29,7 @@ public final class Causes {
     }
 
     public static String message(Throwable error) {
-        return Optional.ofNullable(error.getMessage()).orElse("");
+        return Objects.requireNonNullElse(error.getMessage(), "");
     }
 
     /** Returns whether the chain contains a {@code TimeoutException} from any package. Socket timeouts do not count. */

@@ -10,10 +10,8 @@ public final class DurationText {
     private DurationText() {}
 
     /**
-     * Formats a duration with at most two units, rounding down. Examples are {@code 180 ms}, {@code 2.5 s}, {@code 41
-     * s}, {@code 6 min 41 s}, {@code 3 h} and {@code 2 d 4 h}.
-     *
-     * @param duration a non-negative duration
+     * Formats a non-negative duration with at most two units, rounding down. Examples are {@code 180 ms},
+     * {@code 2.5 s}, {@code 41 s}, {@code 6 min 41 s}, {@code 3 h} and {@code 2 d 4 h}.
      */
     public static String of(Duration duration) {
         if (duration.toDays() > 0) {
@@ -33,7 +31,10 @@ public final class DurationText {
         return duration.toSeconds() + (showsTenths ? "." + tenths : "") + " s";
     }
 
-    /** Keeps one decimal below a minute, so that a failover time such as 10.5 s is not rounded down. */
+    /**
+     * Rounds a duration below one minute up to a tenth of a second, so that a failover time such as 10.5 s is not
+     * understated. A longer duration is rounded down, as in {@link #of(Duration)}.
+     */
     public static String roundedUp(Duration duration) {
         long tenths = Math.ceilDiv(duration.toMillis(), 100);
         return duration.toMinutes() > 0 ? of(duration) : tenths / 10 + "." + tenths % 10 + " s";

@@ -10,9 +10,7 @@ import java.util.Set;
  */
 public interface FailureKind {
 
-    /**
-     * Returns the name in lowercase with hyphens. Codes are stable because monitoring tools and clients compare them.
-     */
+    /** Returns the name in lowercase with hyphens. It is stable, because monitoring tools and clients compare it. */
     default String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -38,11 +38,7 @@ public final class KnownSecrets {
 
     private KnownSecrets() {}
 
-    /**
-     * Remembers a secret.
-     *
-     * @param origin the setting or the file that holds the secret. A new value replaces the previous one.
-     */
+    /** Remembers a secret. It replaces the previous one from the same origin, which is a setting or a file. */
     public static void add(String origin, String secret) {
         put(origin, Stream.of(secret));
     }

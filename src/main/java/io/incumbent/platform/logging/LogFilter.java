@@ -150,7 +150,7 @@ public final class LogFilter implements Filter {
         // Evict expired entries. Messages that contain a connection ID never repeat and would accumulate.
         occurrences.values().removeIf(occurrence -> isExpired(occurrence.at(), now));
         if (last.sequence() != record.getSequenceNumber()) {
-            return false;
+            return false; // An earlier record with this text has been logged.
         }
         if (thrown.isPresent()) {
             record.setThrown(null);

@@ -30,7 +30,6 @@ public final class LogMessage {
         this.fields = fields;
     }
 
-    /** Returns a message with the given text and no fields. */
     public static LogMessage of(String text) {
         return new LogMessage(text, Map.of());
     }
@@ -59,7 +58,7 @@ public final class LogMessage {
 
     /** Returns the complete message, including its fields, as a single line. */
     public String text() {
-        return sanitize(text);
+        return LogText.toPrintable(text);
     }
 
     /** Returns the fields in the order in which they were added. If a key was added twice, its first value is used. */
@@ -68,14 +67,10 @@ public final class LogMessage {
     }
 
     private LogMessage withField(String key, @Nullable Object value, String quote) {
-        var valueText = sanitize(String.valueOf(value));
+        var valueText = LogText.toPrintable(String.valueOf(value));
         var extended = new LinkedHashMap<>(fields);
         extended.putIfAbsent(key, valueText);
         return new LogMessage(text + " " + key + "=" + quote + valueText + quote, extended);
-    }
-
-    private static String sanitize(String text) {
-        return LogText.isPrintable(text) ? text : LogText.oneLine(text);
     }
 
     @Override

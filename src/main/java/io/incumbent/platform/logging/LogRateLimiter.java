@@ -16,12 +16,7 @@ public final class LogRateLimiter {
     private final LongSupplier clock;
     private final Map<String, Window> windows = new ConcurrentHashMap<>();
 
-    /**
-     * The current rate-limiting interval for one kind of message.
-     *
-     * @param previouslySuppressed the number of messages suppressed in the previous window
-     * @param suppressed the number of messages suppressed in this window
-     */
+    /** The current interval for one kind of message. The first count is carried over from the previous interval. */
     private record Window(long startedAt, int previouslySuppressed, int suppressed) {}
 
     /** @param clock a monotonic clock, in nanoseconds */
@@ -46,9 +41,10 @@ public final class LogRateLimiter {
                 return new Window(now, 0, 0);
             }
             return now - current.startedAt() >= intervalNanos
-                    ? new Window(now, current.suppressed(), 0)
+                    ? new Window(now, /* previouslySuppressed= */ current.suppressed(), 0)
                     : new Window(current.startedAt(), current.previouslySuppressed(), current.suppressed() + 1);
         });
-        return window.suppressed() == 0 ? OptionalInt.of(window.previouslySuppressed()) : OptionalInt.empty();
+        boolean isFirstInWindow = window.suppressed() == 0;
+        return isFirstInWindow ? OptionalInt.of(window.previouslySuppressed()) : OptionalInt.empty();
     }
 }

@@ -37,10 +37,7 @@ final class LogRecordSanitizer {
         }
     }
 
-    /**
-     * Sanitizes a format argument. An unchanged argument keeps its type, so that specifiers such as {@code %d} still
-     * work.
-     */
+    /** An unchanged argument keeps its type, so that format specifiers such as {@code %d} still work. */
     private static @Nullable Object sanitizeArgument(@Nullable Object argument) {
         var text = String.valueOf(argument);
         var sanitized = sanitize(text);
@@ -48,8 +45,7 @@ final class LogRecordSanitizer {
     }
 
     private static String sanitize(String text) {
-        var redacted = LogText.withoutCredentials(text);
-        return LogText.isPrintable(redacted) ? redacted : LogText.oneLine(redacted);
+        return LogText.toPrintable(LogText.withoutCredentials(text));
     }
 
     /** A copy of a throwable that prints the same stack trace, but with each message on a single line. */

@@ -58,9 +58,9 @@ public final class LogText {
         return truncate(oneLine(text), MAX_EXCERPT_LENGTH);
     }
 
-    /** Returns whether the text is a single line of printable characters. */
-    static boolean isPrintable(String text) {
-        return !UNPRINTABLE_CHARACTER.matcher(text).find();
+    /** Returns a single line of printable characters unchanged, and {@link #oneLine} of any other text. */
+    static String toPrintable(String text) {
+        return UNPRINTABLE_CHARACTER.matcher(text).find() ? oneLine(text) : text;
     }
 
     /** Replaces each run of whitespace and unprintable characters with a single space, and strips both ends. */
@@ -68,10 +68,7 @@ public final class LogText {
         return WHITESPACE_OR_UNPRINTABLE.matcher(text).replaceAll(" ").strip();
     }
 
-    /**
-     * Replaces each unprintable character with a question mark, and truncates the result to
-     * {@link #MAX_EXCERPT_LENGTH}.
-     */
+    /** Replaces each unprintable character with a question mark, and truncates to {@link #MAX_EXCERPT_LENGTH}. */
     public static String sanitizeValue(String value) {
         return truncate(UNPRINTABLE_CHARACTER.matcher(value).replaceAll("?"), MAX_EXCERPT_LENGTH);
     }

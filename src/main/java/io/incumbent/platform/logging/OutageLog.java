@@ -47,8 +47,8 @@ public final class OutageLog {
     private final Duration minOutageDuration;
 
     /**
-     * True if there is no outage and no recovery message is waiting to be logged. This flag lets successful calls skip
-     * the lock.
+     * Lets successful calls skip the lock. It is true if a status has been recorded, there is no outage, and no
+     * recovery message is waiting to be logged.
      */
     private volatile boolean healthy;
 
@@ -59,8 +59,8 @@ public final class OutageLog {
     /** The number of failures since the last recovery line. */
     private int unreportedFailures;
     /**
-     * The reason why the service rejects calls during this outage. Later timeouts are attributed to it. For example, an
-     * authentication failure also causes pool timeouts.
+     * The reason why the service rejects calls during this outage, or null if it is unavailable or only times out.
+     * Later timeouts are attributed to it. For example, an authentication failure also causes pool timeouts.
      */
     private @Nullable FailureKind rejectionKind;
 
@@ -134,9 +134,7 @@ public final class OutageLog {
         return recordFailure(ANY_OPERATION, cause);
     }
 
-    /**
-     * Like {@link #recordFailure(Throwable)}, but for a named operation. The name must come from a small, fixed set.
-     */
+    /** Like {@link #recordFailure(Throwable)}, for an operation whose name comes from a small, fixed set. */
     public synchronized int recordFailure(String operation, Throwable cause) {
         var now = clock.instant();
         var kind = classifier.apply(cause);

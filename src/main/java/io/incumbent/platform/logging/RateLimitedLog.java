@@ -23,8 +23,6 @@ public final class RateLimitedLog {
     }
 
     /**
-     * Logs a message unless one of the same kind was logged within the last minute.
-     *
      * @param kind the rate-limiting key, which must come from a small, fixed set
      * @param cause the error whose stack trace is logged, or null
      * @return whether the message was logged

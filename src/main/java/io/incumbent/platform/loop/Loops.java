@@ -19,9 +19,7 @@ import java.util.logging.LogManager;
 @Singleton
 public class Loops {
 
-    /**
-     * How long a loop may be overdue before it is reported as stuck. This allows for a paused or CPU-starved process.
-     */
+    /** How long a loop may be overdue before it counts as stuck. This allows for a paused or CPU-starved process. */
     static final Duration OVERDUE_TOLERANCE = Duration.ofSeconds(30);
 
     /** The exit code for an internal error, from {@code sysexits.h}. */
@@ -43,8 +41,6 @@ public class Loops {
     }
 
     /**
-     * Creates a registry with custom failure handling.
-     *
      * @param backoff the delay after a failed iteration
      * @param exitProcess terminates the process with the given reason
      */
@@ -70,11 +66,7 @@ public class Loops {
         }
     }
 
-    /**
-     * Creates and registers a loop.
-     *
-     * @param name identifies the loop in logs, metrics and the liveness response. It does not have to be unique.
-     */
+    /** @param name identifies the loop in logs, metrics and the liveness response. It need not be unique. */
     public Loop create(String name, Work work) {
         var failures = meters.counter("incumbent.loop.failures", "loop", name);
         var loop = new Loop(name, work, ticker, failures, backoff, exitProcess);

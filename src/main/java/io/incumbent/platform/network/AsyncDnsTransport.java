@@ -10,7 +10,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.impl.VertxBuilder;
 import io.vertx.core.impl.transports.JDKTransport;
-import java.io.Serial;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -61,7 +60,6 @@ public final class AsyncDnsTransport extends JDKTransport {
     /** Hides a hostname from Netty's resolver, which passes addresses of unknown types to the channel unchanged. */
     private static final class NamedAddress extends SocketAddress {
 
-        @Serial
         private static final long serialVersionUID = 1;
 
         private final InetSocketAddress unresolved;

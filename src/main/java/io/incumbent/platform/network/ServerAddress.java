@@ -13,8 +13,6 @@ import java.util.regex.Pattern;
  */
 public record ServerAddress(String host, int port) {
 
-    private static final int HTTP_PORT = 80;
-    private static final int HTTPS_PORT = 443;
     private static final int MAX_PORT = 65_535;
     private static final Pattern NAME_AND_PORT = Pattern.compile("(\\w[\\w.-]*)(?::(\\d{0,5}))?");
 
@@ -25,7 +23,7 @@ public record ServerAddress(String host, int port) {
         if ((!secure && !"http".equals(url.getScheme())) || authority == null || authority.contains("@")) {
             return Optional.empty();
         }
-        int defaultPort = secure ? HTTPS_PORT : HTTP_PORT;
+        int defaultPort = secure ? 443 : 80;
         if (url.getHost() != null) {
             return of(url.getHost().replaceAll("[\\[\\]]", ""), url.getPort() < 0 ? defaultPort : url.getPort());
         }

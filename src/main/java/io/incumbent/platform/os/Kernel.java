@@ -66,12 +66,7 @@ public final class Kernel {
         }
     }
 
-    /**
-     * Reads a NUL-separated file in {@code /proc/self} with the given charset, bypassing the JVM's locale-dependent
-     * decoding.
-     *
-     * @param name {@code cmdline} or {@code environ}
-     */
+    /** Reads {@code cmdline} or {@code environ} in {@code /proc/self} without the JVM's locale-dependent decoding. */
     public static List<String> readProcSelf(String name, Charset charset) {
         try (var file = new FileInputStream("/proc/self/" + name)) {
             return splitNulTerminated(new String(file.readAllBytes(), charset));

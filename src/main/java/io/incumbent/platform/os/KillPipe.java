@@ -20,11 +20,7 @@ public final class KillPipe {
         this.pipe = pipe;
     }
 
-    /**
-     * Opens a pipe for a process group.
-     *
-     * @throws SystemCallException if the pipe cannot be set up, for example because the group no longer exists
-     */
+    /** @throws SystemCallException if the pipe cannot be set up, for example because the process group is gone */
     public static KillPipe open(int group) {
         var pipe = Pipe.open();
         var killPipe = new KillPipe(pipe);

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 public final class ProcessOwner {
 
-    /** The C library's function would change all threads, so this class makes the system call itself. */
+    /** The number of the system call. The function in the C library would change the user of all threads. */
     private static final Map<String, Integer> SETRESUID = Map.of("amd64", 117, "aarch64", 147);
 
     private static final int UNCHANGED = -1;
@@ -29,16 +29,18 @@ public final class ProcessOwner {
      * @return the sender's result, or false if this process may not switch to that user
      */
     public static boolean sendAsOwner(long pid, BooleanSupplier sender) {
-        var call = SETRESUID.get(System.getProperty("os.arch"));
+        var setresuid = SETRESUID.get(System.getProperty("os.arch"));
         var owner = realUserOf(pid).filter(user -> user != 0);
         long self = Integer.toUnsignedLong(Libc.GETEUID.call());
-        if (call == null || owner.isEmpty() || Libc.SYSCALL.call(call, UNCHANGED, owner.get(), UNCHANGED) != 0) {
+        if (setresuid == null
+                || owner.isEmpty()
+                || Libc.SYSCALL.call(setresuid, UNCHANGED, owner.get(), UNCHANGED) != 0) {
             return false;
         }
         try {
             return sender.getAsBoolean();
         } finally {
-            Libc.SYSCALL.require("restore the effective user", call, UNCHANGED, self, UNCHANGED);
+            Libc.SYSCALL.require("restore the effective user", setresuid, UNCHANGED, self, UNCHANGED);
         }
     }
 

@@ -67,11 +67,7 @@ public final class Processes {
         return id > 0 ? OptionalInt.of(id) : OptionalInt.empty();
     }
 
-    /**
-     * The exit of a child process.
-     *
-     * @param exitCode 128 + n if the process was killed by signal n
-     */
+    /** The exit of a child process. The exit code is 128 + n if it was killed by signal n. */
     public record Exit(int pid, int exitCode) {}
 
     /** Blocks until any child exits, and reaps it. Returns empty if this process has no children. */

@@ -13,8 +13,6 @@ import java.util.List;
  */
 public record SignalState(long ignored, long blocked) {
 
-    private static final int HEXADECIMAL = 16;
-
     // glibc reserves these two real-time signals for its own use.
     private static final int SIGCANCEL = 32;
     private static final int SIGSETXID = 33;
@@ -35,7 +33,7 @@ public record SignalState(long ignored, long blocked) {
     private static long field(List<String> status, String name) {
         for (var line : status) {
             if (line.startsWith(name)) {
-                return Long.parseUnsignedLong(line.substring(name.length()).strip(), HEXADECIMAL);
+                return Long.parseUnsignedLong(line.substring(name.length()).strip(), /* radix= */ 16);
             }
         }
         return 0;

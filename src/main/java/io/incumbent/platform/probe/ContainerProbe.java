@@ -23,11 +23,7 @@ public record ContainerProbe(Handler handler, Optional<Duration> timeout, Durati
 
     public record Exec(List<String> command) implements Handler {}
 
-    /**
-     * Reads the JSON form of a probe.
-     *
-     * @throws IllegalArgumentException with the cause and the fix, if the probe is invalid or not supported
-     */
+    /** @throws IllegalArgumentException with the cause and the fix, if the probe is invalid or not supported */
     public static ContainerProbe parse(String json) {
         return ProbeParser.parse(json);
     }

@@ -1,5 +1,5 @@
 /**
  * The health checks that Incumbent runs against an application: the health URL, {@code --health-cmd} and Kubernetes
- * probes. Start with {@link io.incumbent.platform.probe.Probe}.
+ * probes. Start with {@code Probe}.
  */
 package io.incumbent.platform.probe;

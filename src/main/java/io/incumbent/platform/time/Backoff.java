@@ -9,7 +9,6 @@ import java.util.random.RandomGenerator;
  *
  * @param initial the upper bound of the first delay
  * @param max the limit for the upper bound
- * @param random the source of jitter
  */
 public record Backoff(Duration initial, Duration max, RandomGenerator random) {
 

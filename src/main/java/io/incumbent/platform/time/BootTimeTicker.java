@@ -37,10 +37,7 @@ final class BootTimeTicker implements Ticker {
     private final MemorySegment function;
     private final int clock;
 
-    /**
-     * Creates a ticker for {@code CLOCK_BOOTTIME}. Fails if native access is denied or {@code clock_gettime} is
-     * missing.
-     */
+    /** Fails if native access is denied or {@code clock_gettime} is missing. */
     BootTimeTicker() {
         this(LINKER.defaultLookup(), CLOCK_BOOTTIME);
     }

@@ -29,12 +29,8 @@ record CronField(String name, int min, int max, List<String> names) {
             boolean hasStep = rangeAndStep.length > 1;
 
             int first = parseValue(bounds[0], min);
-            int last;
-            if (bounds.length > 1) {
-                last = parseValue(bounds[1], first);
-            } else {
-                last = hasStep ? max : first;
-            }
+            int impliedLast = hasStep ? max : first; // "5/10" stands for "5-max/10".
+            int last = bounds.length > 1 ? parseValue(bounds[1], first) : impliedLast;
             int step = hasStep ? parseStep(rangeAndStep[1]) : 1;
 
             for (int value = first; value <= last; value += step) {

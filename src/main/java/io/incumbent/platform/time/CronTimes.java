@@ -53,11 +53,7 @@ public record CronTimes(
     private static final int FORWARD = 1;
     private static final int BACKWARD = -1;
 
-    /**
-     * Parses a cron expression.
-     *
-     * @throws IllegalArgumentException if the expression is invalid or never matches
-     */
+    /** @throws IllegalArgumentException if the expression is invalid or never matches */
     public static CronTimes parse(String expression, ZoneId zone) {
         var text = expression.strip();
         var fields = MACROS.getOrDefault(text, text).split("\\s+", -1);

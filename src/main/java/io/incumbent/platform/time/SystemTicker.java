@@ -28,7 +28,8 @@ public final class SystemTicker {
             return ticker;
         } catch (RuntimeException | Error e) {
             // An Error occurs if the static initializer fails or if a native image was built without the downcall.
-            return fallBackToNanoTime(String.valueOf(unwrap(e)), onWarning);
+            var cause = e instanceof ExceptionInInitializerError && e.getCause() != null ? e.getCause() : e;
+            return fallBackToNanoTime(String.valueOf(cause), onWarning);
         }
     }
 
@@ -38,10 +39,5 @@ public final class SystemTicker {
                 + " validity period expires. Writes are still fenced. Use Linux and start the JVM with"
                 + " --enable-native-access=ALL-UNNAMED, or prevent the machine from being suspended");
         return System::nanoTime;
-    }
-
-    private static Throwable unwrap(Throwable e) {
-        var cause = e.getCause();
-        return e instanceof ExceptionInInitializerError && cause != null ? cause : e;
     }
 }

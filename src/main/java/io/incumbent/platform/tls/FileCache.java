@@ -28,11 +28,7 @@ final class FileCache<T> {
         this.loader = loader;
     }
 
-    /**
-     * Returns the current value.
-     *
-     * @throws IOException if the files have never been loaded successfully
-     */
+    /** @throws IOException if the files have never been loaded successfully */
     synchronized T get() throws IOException {
         var paths = files.get();
         var fingerprint = paths.stream().map(FileCache::fingerprint).toList();

@@ -18,6 +18,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the JDK's trust and key managers from certificates and keys. */
 final class KeyStores {
@@ -34,6 +35,11 @@ final class KeyStores {
         for (var ca : cas) {
             store.setCertificateEntry("ca-" + store.size(), ca);
         }
+        return trustManagerOf(store);
+    }
+
+    /** @param store the CAs to trust, or null for those of the JVM */
+    static X509ExtendedTrustManager trustManagerOf(@Nullable KeyStore store) throws GeneralSecurityException {
         var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];

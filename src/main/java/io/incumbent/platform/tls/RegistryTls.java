@@ -23,17 +23,9 @@ import javax.net.ssl.X509TrustManager;
  * Makes a client follow the files of a {@code quarkus.tls.*} configuration. Quarkus can reload these files, but does
  * not pass the result on to a client that already exists.
  */
-public final class RegistryTls {
-
-    private final VertxCertificateHolder configuration;
-    private final Vertx vertx;
+public record RegistryTls(VertxCertificateHolder configuration, Vertx vertx) {
 
     private record Managers(X509TrustManager trust, Optional<X509ExtendedKeyManager> key) {}
-
-    public RegistryTls(VertxCertificateHolder configuration, Vertx vertx) {
-        this.configuration = configuration;
-        this.vertx = vertx;
-    }
 
     /** Replaces the certificates in options that Quarkus has already configured, and keeps all other settings. */
     public void applyTo(ClientOptionsBase options) throws IOException {

@@ -6,14 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -32,24 +30,19 @@ final class SystemCas {
             "/etc/ssl/ca-bundle.pem",
             "/etc/ssl/cert.pem");
 
-    private final Map<String, String> environment;
-    private final FileCache<X509ExtendedTrustManager> cache;
-
-    SystemCas(Map<String, String> environment) {
-        this.environment = environment;
-        this.cache = new FileCache<>(this::locations, this::load);
-    }
+    private SystemCas() {}
 
     /** Returns a trust manager that loads the CAs at its first handshake, and again after they change. */
     static X509ExtendedTrustManager trustManager() {
-        return new SystemCas(System.getenv()).newTrustManager();
+        return trustManager(System.getenv());
     }
 
-    X509ExtendedTrustManager newTrustManager() {
+    static X509ExtendedTrustManager trustManager(Map<String, String> environment) {
+        var cache = new FileCache<>(() -> locations(environment), () -> load(environment));
         return new ForwardingTrustManager(cache::get);
     }
 
-    private List<Path> locations() {
+    private static List<Path> locations(Map<String, String> environment) {
         // A trust store that the user chose for the JVM may be meant to exclude the public CAs.
         if (System.getProperty("javax.net.ssl.trustStore") != null) {
             return List.of();
@@ -63,13 +56,11 @@ final class SystemCas {
                 .toList();
     }
 
-    private X509ExtendedTrustManager load() throws IOException {
+    private static X509ExtendedTrustManager load(Map<String, String> environment) throws IOException {
         try {
-            var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init((KeyStore) null);
-            var jvm = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+            var jvm = KeyStores.trustManagerOf(/* store= */ null);
             var cas = new LinkedHashSet<>(List.of(jvm.getAcceptedIssuers()));
-            locations().forEach(location -> cas.addAll(read(location)));
+            locations(environment).forEach(location -> cas.addAll(read(location)));
             return KeyStores.trustManager(cas);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot load the system's CA certificates: " + e, e);

@@ -21,7 +21,6 @@ public record TlsFiles(TlsSettingNames names, Optional<Path> ca, Optional<Path> 
         return new TlsFiles(TlsSettingNames.caOnly(setting), ca, Optional.empty(), Optional.empty());
     }
 
-    /** Returns the configured files. */
     public List<Path> paths() {
         return Stream.of(ca, certificate, key).flatMap(Optional::stream).toList();
     }

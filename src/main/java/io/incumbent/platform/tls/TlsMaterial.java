@@ -14,11 +14,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * The loaded certificates of one TLS client.
- *
- * @param keyManager the client certificate and its key, if configured
- */
+/** The loaded certificates of one TLS client. It has a key manager if a client certificate is configured. */
 public record TlsMaterial(X509ExtendedTrustManager trustManager, Optional<X509ExtendedKeyManager> keyManager) {
 
     /** Returns the material of a client that trusts only the given CAs and presents no certificate. */

@@ -1,9 +1,8 @@
 /**
  * TLS for outgoing connections: trusted CAs, client certificates, rotation, and advice on failures.
  *
- * <p>Start with {@link io.incumbent.platform.tls.TlsFiles}, which loads PEM files. {@link
- * io.incumbent.platform.tls.ReloadingTls} follows changes to the files. {@link
- * io.incumbent.platform.tls.ServerTls} validates the settings for incoming connections.
+ * <p>Start with {@code TlsFiles}, which loads PEM files. {@code ReloadingTls} follows changes to the files.
+ * {@code ServerTls} validates the settings for incoming connections.
  */
 @NullMarked
 package io.incumbent.platform.tls;

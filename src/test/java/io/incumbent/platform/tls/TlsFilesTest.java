@@ -95,14 +95,14 @@ class TlsFilesTest {
     @Test
     void addsCasFromEnvironmentToThoseOfTheSystem() throws Exception {
         var other = TestCa.create(directory, "other");
-        var system = new SystemCas(Map.of()).newTrustManager().getAcceptedIssuers();
+        var system = SystemCas.trustManager(Map.of()).getAcceptedIssuers();
         var environment = Map.of(
                 "SSL_CERT_FILE",
                 ca.certificate().toString(),
                 "SSL_CERT_DIR",
                 directory.resolve("missing") + ":" + other.directory());
 
-        assertThat(new SystemCas(environment).newTrustManager().getAcceptedIssuers())
+        assertThat(SystemCas.trustManager(environment).getAcceptedIssuers())
                 .contains(system)
                 .hasSize(system.length + 2);
     }
