@@ -1,6 +1,5 @@
 package io.incumbent.api.body;
 
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -8,18 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
 @Singleton
 public class BodyBudget {
 
-    private final long maxBytes;
+    /** One eighth of the heap, which holds two of the largest webhooks. */
+    private final long maxBytes = Runtime.getRuntime().maxMemory() / 8;
+
     private final AtomicLong reservedBytes = new AtomicLong();
-
-    /** Sets the budget to one eighth of the heap, which holds two of the largest webhooks. */
-    @Inject
-    BodyBudget() {
-        this(Runtime.getRuntime().maxMemory() / 8);
-    }
-
-    BodyBudget(long maxBytes) {
-        this.maxBytes = maxBytes;
-    }
 
     /** Reserves the given number of bytes. Returns false and reserves nothing if that would exceed the budget. */
     boolean tryReserve(int bytes) {

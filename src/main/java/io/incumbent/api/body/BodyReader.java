@@ -106,7 +106,7 @@ public record BodyReader(
                 return;
             }
             body.append(chunk);
-            if (body.length() > maxBytes) {
+            if (body.length > maxBytes) {
                 reject(tooLarge());
             }
         }
@@ -126,7 +126,7 @@ public record BodyReader(
             }
             finished = true;
             vertx.cancelTimer(timerId);
-            budget.release(body.length());
+            budget.release(body.length);
             return true;
         }
     }
@@ -139,13 +139,13 @@ public record BodyReader(
         return Problem.of(413, "The request body exceeds the limit of %d bytes.".formatted(maxBytes));
     }
 
-    /** Returns the Content-Length, or 0 if there is none. The HTTP decoder has already rejected non-numeric values. */
+    /** Returns the Content-Length, or 0 if there is none. */
     private static long declaredLength(HttpServerRequest request) {
         var length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         try {
             return length == null ? 0 : Long.parseLong(length);
         } catch (NumberFormatException e) {
-            return Long.MAX_VALUE;
+            return Long.MAX_VALUE; // An overflow, because the HTTP decoder has already rejected non-numeric values.
         }
     }
 
@@ -164,10 +164,6 @@ public record BodyReader(
                 segments.add(tail.getBytes());
                 tail = Buffer.buffer(0);
             }
-        }
-
-        int length() {
-            return length;
         }
 
         byte[] toBytes() {

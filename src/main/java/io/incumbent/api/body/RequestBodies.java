@@ -36,17 +36,13 @@ public class RequestBodies {
     /** Large enough for a stack trace in a worker's report. */
     private static final int MAX_BYTES = 1024 * 1024;
 
-    private final Vertx vertx;
     private final BodyReader reader;
-    private final BodyBudget budget;
 
     /** Parsing takes several times the size of a body, so bodies are parsed one at a time. */
     private final Lock parsing = new ReentrantLock();
 
     RequestBodies(
             Vertx vertx, BodyBudget budget, @ConfigProperty(name = "quarkus.http.read-timeout") Duration timeout) {
-        this.vertx = vertx;
-        this.budget = budget;
         this.reader = new BodyReader(vertx, MAX_BYTES, timeout, budget, Problem.overloaded());
     }
 
@@ -71,7 +67,7 @@ public class RequestBodies {
         var result = new CompletableFuture<T>();
         var eventLoop = ((HttpServerRequestInternal) request).context();
         Consumer<Problem> reject = problem -> {
-            EarlyRejection.discardBody(vertx, request);
+            EarlyRejection.discardBody(reader.vertx(), request);
             result.completeExceptionally(new ProblemException(problem));
         };
         eventLoop.runOnContext(_ -> reader.read(request, body -> parse(body, parser, result), reject));
@@ -84,7 +80,7 @@ public class RequestBodies {
 
     /** A body counts against the budget until it has been parsed, and nothing refers to it afterward. */
     private <T> void parse(byte[] body, Function<byte[], T> parser, CompletableFuture<T> result) {
-        if (!budget.tryReserve(body.length)) {
+        if (!reader.budget().tryReserve(body.length)) {
             result.completeExceptionally(new ProblemException(Problem.overloaded()));
             return;
         }
@@ -96,7 +92,7 @@ public class RequestBodies {
                 result.completeExceptionally(e);
             } finally {
                 parsing.unlock();
-                budget.release(body.length);
+                reader.budget().release(body.length);
             }
         });
     }

@@ -109,9 +109,13 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
     }
 
     private void evictUnusedConnections(EventExecutor executor) {
-        var connections = connectionsIfFull();
-        if (connections.isEmpty()) {
-            return;
+        List<Channel> oldestFirst;
+        synchronized (this) {
+            if (openChannels.size() < maxConnections) {
+                evicting = false;
+                return;
+            }
+            oldestFirst = List.copyOf(openChannels);
         }
         if (warningLimit.shouldLog(portName)) {
             LOG.warn(LogMessage.of("connection limit reached; closing connections that have not sent a"
@@ -119,7 +123,7 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
                     .with("port", portName)
                     .with("max", maxConnections));
         }
-        connections.stream().filter(this::isUnused).limit(MAX_EVICTIONS_PER_RUN).forEach(connection -> {
+        oldestFirst.stream().filter(this::isUnused).limit(MAX_EVICTIONS_PER_RUN).forEach(connection -> {
             evictions.increment();
             var _ = connection.close();
         });
@@ -145,14 +149,5 @@ final class AcceptLimit extends ChannelInboundHandlerAdapter {
         return OpenConnection.of(connection)
                 .filter(open -> open.isUnusedFor(firstRequestTimeout))
                 .isPresent();
-    }
-
-    /**
-     * Returns the open connections, oldest first, if the port is at its limit. Otherwise, ends the eviction and returns
-     * an empty list.
-     */
-    private synchronized List<Channel> connectionsIfFull() {
-        evicting = openChannels.size() >= maxConnections;
-        return evicting ? List.copyOf(openChannels) : List.of();
     }
 }

@@ -78,7 +78,7 @@ class ConnectionLimits {
         this.mainLimit = new AcceptLimit(
                 "main",
                 Math.clamp(maxBytes / BYTES_PER_CONNECTION, 1, config.maxConnections()),
-                config.headerTimeout().dividedBy(10),
+                /* firstRequestTimeout= */ headerTimeout.dividedBy(10),
                 registry);
         this.managementLimit =
                 new AcceptLimit("management", MAX_MANAGEMENT_CONNECTIONS, PROBE_REQUEST_TIMEOUT, registry);

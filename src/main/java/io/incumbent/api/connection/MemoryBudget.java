@@ -18,10 +18,10 @@ final class MemoryBudget {
 
     private final long maxBytes;
     private final Consumer<Channel> evict;
+    // In order of the last update, oldest first.
     private final Map<Channel, Long> bytesByConnection = new LinkedHashMap<>();
     private long totalBytes;
 
-    /** @param evict closes a connection */
     MemoryBudget(long maxBytes, Consumer<Channel> evict) {
         this.maxBytes = maxBytes;
         this.evict = evict;
@@ -42,7 +42,7 @@ final class MemoryBudget {
     private synchronized List<Channel> replaceAndFindExcess(Channel connection, long bytes) {
         var previous = bytesByConnection.remove(connection);
         if (previous == null) {
-            return List.of();
+            return List.of(); // The connection has already been closed or evicted.
         }
         bytesByConnection.put(connection, bytes);
         totalBytes += bytes - previous;

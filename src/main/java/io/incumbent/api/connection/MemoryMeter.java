@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Estimates the memory that one connection uses for itself, its request headers and its unsent responses, and reports
  * it to the {@link MemoryBudget}. Bodies have their own limits. All state is confined to the connection's event loop.
+ *
+ * <p>An HTTP/1 request counts as <em>undecoded</em> until the decoder has its complete headers, as <em>queued</em>
+ * until the router receives it, and then as the current request until its response is sent.
  */
 final class MemoryMeter {
 
@@ -91,16 +94,16 @@ final class MemoryMeter {
 
     void onRequest(RoutingContext context) {
         var received = context.request();
-        boolean http2 = received.version() == HttpVersion.HTTP_2;
-        requestBytes = Math.max(estimate(received), http2 ? requestBytes : 0);
+        long size = estimate(received);
+        requestBytes = received.version() == HttpVersion.HTTP_2 ? Math.max(requestBytes, size) : size;
         queuedBytes = 0;
         if (requestCount == 0) { // The first request may have been decoded before AfterDecoder was in place.
             undecodedBytes = 0;
             undecodedLines = 0;
         }
-        long number = ++requestCount;
+        long requestNumber = ++requestCount;
         report();
-        context.addEndHandler(_ -> onResponse(received, number));
+        context.addEndHandler(_ -> onResponse(received, requestNumber));
     }
 
     /** Records that the current request is about to enter the filters of Quarkus. */
@@ -110,7 +113,7 @@ final class MemoryMeter {
     }
 
     /** Stops counting an HTTP/1 request, unless it was rejected early and its body is still being discarded. */
-    private void onResponse(HttpServerRequest received, long number) {
+    private void onResponse(HttpServerRequest received, long requestNumber) {
         boolean hasBody = received.headers().contains(HttpHeaders.CONTENT_LENGTH)
                 || received.headers().contains(HttpHeaders.TRANSFER_ENCODING);
         boolean finished = !hasBody || received.isEnded();
@@ -119,9 +122,10 @@ final class MemoryMeter {
         long size = Math.min(received.response().bytesWritten(), MAX_BUFFERED_RESPONSE);
         // The task runs after the flush. It must not refer to the request, which would stay in memory during a burst.
         channel.eventLoop().execute(() -> {
+            boolean nextRequestStarted = requestCount != requestNumber;
             if (http2) {
                 http2Responses.put(stream, size);
-            } else if (finished && number == requestCount) {
+            } else if (finished && !nextRequestStarted) {
                 requestBytes = 0;
             }
             report();
@@ -151,13 +155,14 @@ final class MemoryMeter {
                 undecodedLines++;
             }
         }
+        // This runs the decoder and the router, which reset the counters if the bytes complete a request.
         context.fireChannelRead(message);
         if (undecodedBytes > 0 || queuedBytes > 0) {
             report();
         }
     }
 
-    private long undecoded() {
+    private long undecodedSize() {
         return undecodedBytes + FIELD_OVERHEAD * undecodedLines;
     }
 
@@ -165,16 +170,13 @@ final class MemoryMeter {
         var http2 = channel.pipeline().get(Http2ConnectionHandler.class);
         decoderBuffer = Math.max(decoderBuffer, undecodedBytes);
         boolean tls = channel.pipeline().get(SslHandler.class) != null;
-        long overhead = CONNECTION_OVERHEAD + (tls ? PROTOCOL_OVERHEAD : 0);
-        long unsent;
-        if (http2 == null) {
-            unsent = unsentHttp1Bytes();
-            budget.update(channel, overhead + decoderBuffer + undecoded() + queuedBytes + requestBytes + unsent);
-        } else {
-            long streams = requestBytes * http2.connection().numActiveStreams();
-            unsent = unsentHttp2Bytes(http2);
-            budget.update(channel, overhead + PROTOCOL_OVERHEAD + streams + unsent);
-        }
+        long overhead = CONNECTION_OVERHEAD + (tls ? PROTOCOL_OVERHEAD : 0) + (http2 == null ? 0 : PROTOCOL_OVERHEAD);
+        long requests = http2 == null
+                ? decoderBuffer + undecodedSize() + queuedBytes + requestBytes
+                : requestBytes * http2.connection().numActiveStreams();
+        long unsent = http2 == null ? unsentHttp1Bytes() : unsentHttp2Bytes(http2);
+        budget.update(channel, overhead + requests + unsent);
+        // Nothing reports when the client has read a response, so poll until it has.
         if (unsent > 0 && !unsentCheckScheduled && channel.isOpen()) {
             unsentCheckScheduled = true;
             var _ = channel.eventLoop().schedule(this::checkUnsent, UNSENT_CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -228,7 +230,7 @@ final class MemoryMeter {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            queuedBytes += message instanceof HttpRequest ? undecoded() : 0;
+            queuedBytes += message instanceof HttpRequest ? undecodedSize() : 0;
             undecodedBytes = 0;
             undecodedLines = 0;
             context.fireChannelRead(message);

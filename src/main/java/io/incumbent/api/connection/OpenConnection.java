@@ -33,7 +33,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
     /** High enough to span the gap between two requests from a busy sender. */
     private static final int IDLE_TICKS_BEFORE_CLOSE = 10;
 
-    private static final long NO_ERROR = 0;
+    private static final long HTTP2_NO_ERROR = 0;
     private static final long HTTP2_SHUTDOWN_DELAY_SECONDS = 2;
 
     /**
@@ -60,7 +60,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
     private boolean awaitingHeaders = true;
     private boolean http2;
     private long lastActivityAt = System.nanoTime();
-    private long unsentBytes;
+    private long unsentBytesAtLastCheck;
     private int stalledChecks;
     private int idleTicks;
     private boolean closing;
@@ -146,7 +146,7 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
         }
         closing = true;
         if (http2) {
-            connection.goAway(NO_ERROR, MAX_STREAM_ID);
+            connection.goAway(HTTP2_NO_ERROR, MAX_STREAM_ID);
             var _ = channel.eventLoop()
                     .schedule(() -> connection.shutdown(), HTTP2_SHUTDOWN_DELAY_SECONDS, TimeUnit.SECONDS);
         } else {
@@ -165,16 +165,17 @@ final class OpenConnection extends ChannelInboundHandlerAdapter {
     private void checkTimeouts() {
         boolean timedOut = System.nanoTime() - lastActivityAt >= timeoutNanos;
         boolean idleTooLong = activeRequests == 0 && timedOut && (awaitingHeaders || nearLimit.getAsBoolean());
-        if (idleTooLong || isClientStalled()) {
+        if (idleTooLong || checkClientStalled()) {
             var _ = channel.close();
         }
     }
 
-    /** Returns whether response data has been pending for a full timeout without the client reading any of it. */
-    private boolean isClientStalled() {
-        long previousUnsentBytes = unsentBytes;
-        unsentBytes = channel.bytesBeforeWritable();
-        stalledChecks = unsentBytes > 0 && unsentBytes >= previousUnsentBytes ? stalledChecks + 1 : 0;
+    /** Samples the pending response data, and returns whether the client has read none of it for a full timeout. */
+    private boolean checkClientStalled() {
+        long unsentBytes = channel.bytesBeforeWritable();
+        boolean noProgress = unsentBytes > 0 && unsentBytes >= unsentBytesAtLastCheck;
+        unsentBytesAtLastCheck = unsentBytes;
+        stalledChecks = noProgress ? stalledChecks + 1 : 0;
         return stalledChecks > CHECKS_PER_TIMEOUT;
     }
 }

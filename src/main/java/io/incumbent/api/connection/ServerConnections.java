@@ -120,6 +120,7 @@ public class ServerConnections {
         }
     }
 
+    /** After leadership is lost, each run is one idle tick, so a connection is closed once it stays idle. */
     private void closeIfLeadershipLost() {
         checkScheduled.set(false);
         var leaderConnections = openConnections.values().stream()

@@ -20,11 +20,7 @@ public final class EarlyRejection {
     private EarlyRejection() {}
 
     public static void send(Vertx vertx, HttpServerRequest request, Problem problem) {
-        send(vertx, request, problem, LINGER_TIMEOUT);
-    }
-
-    static void send(Vertx vertx, HttpServerRequest request, Problem problem, Duration linger) {
-        discardBody(vertx, request, linger);
+        discardBody(vertx, request);
         problem.send(request.response());
     }
 
@@ -36,17 +32,18 @@ public final class EarlyRejection {
         discardBody(vertx, request, LINGER_TIMEOUT);
     }
 
-    private static void discardBody(Vertx vertx, HttpServerRequest request, Duration linger) {
+    static void discardBody(Vertx vertx, HttpServerRequest request, Duration linger) {
         if (request.isEnded()) {
             return;
         }
-        if (request.version() != HttpVersion.HTTP_2 && request.headers().contains(HttpHeaders.EXPECT)) {
+        boolean http2 = request.version() == HttpVersion.HTTP_2;
+        if (!http2 && request.headers().contains(HttpHeaders.EXPECT)) {
             // A client that is waiting for 100 Continue will not send the body. Close the connection so that its next
             // request is not read as that body.
             request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
         long timer = vertx.setTimer(linger.toMillis(), _ -> {
-            if (request.version() == HttpVersion.HTTP_2) {
+            if (http2) {
                 request.response().reset();
             } else {
                 request.connection().close();
@@ -60,7 +57,7 @@ public final class EarlyRejection {
             vertx.cancelTimer(timer);
             closed.removeListener(onClose);
         };
-        if (request.version() != HttpVersion.HTTP_2) {
+        if (!http2) {
             closed.addListener(onClose);
         }
         request.handler(_ -> {});

@@ -32,15 +32,11 @@ public class ErrorHandler {
 
     private final RateLimitedLog log = new RateLimitedLog(Log.of(ErrorHandler.class), System::nanoTime);
 
-    void installOnMainPort(@Observes Router router) {
-        install(router);
-    }
-
     void installOnManagementPort(@Observes ManagementInterface management) {
         install(management.router());
     }
 
-    private void install(Router router) {
+    void install(@Observes Router router) {
         // Register this route first, so that its failure handler runs before the one that renders HTML.
         router.route().order(Integer.MIN_VALUE).failureHandler(this::handleFailure);
         // When no route matches, the router sets one of these statuses itself and does not call failure handlers.

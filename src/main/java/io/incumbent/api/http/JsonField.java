@@ -34,7 +34,6 @@ public final class JsonField {
         return asLong(min, max).map(Long::intValue);
     }
 
-    /** Like {@link #asInteger}, for 64-bit values. */
     public Optional<Long> asLong(long min, long max) {
         return convert("an integer from " + min + " to " + max, node -> Optional.of(node)
                 .filter(number -> number.canConvertToExactIntegral() && number.canConvertToLong())

@@ -71,11 +71,7 @@ public record Problem(
         return of(400, "bad-parameter", detail).withExtensions(members);
     }
 
-    /**
-     * Returns the problem for an invalid field in a request body.
-     *
-     * @param value the value that was received, or empty if the field was missing
-     */
+    /** Returns the problem for a field in a request body whose value is invalid, or missing if it is empty. */
     static Problem badField(String field, String expected, Optional<String> value) {
         var received = value.map("'%s'"::formatted).orElse("missing");
         var detail =
@@ -83,11 +79,7 @@ public record Problem(
         return invalidInput(detail, field, expected, value);
     }
 
-    /**
-     * Returns the problem for a query parameter that the endpoint does not support.
-     *
-     * @param supported the names of all query parameters of the endpoint
-     */
+    /** Returns the problem for a query parameter that is not among those that the endpoint supports. */
     public static Problem unknownParameter(String parameter, List<String> supported) {
         var names = String.join(", ", supported);
         var hint = supported.isEmpty() ? "This endpoint takes no query parameters" : "Supported parameters: " + names;
@@ -152,7 +144,6 @@ public record Problem(
         return response;
     }
 
-    /** Converts this problem to a Jakarta REST response. */
     public Response toResponse() {
         var response = Response.status(status).type(MEDIA_TYPE).entity(toJson());
         retryAfterSeconds.ifPresent(seconds -> response.header(HttpHeaders.RETRY_AFTER.toString(), seconds));

@@ -5,6 +5,7 @@ import static java.time.temporal.ChronoUnit.MICROS;
 import io.incumbent.election.history.LeadershipQueries;
 import io.incumbent.election.history.LeadershipQueries.Position;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.quarkus.runtime.configuration.DurationConverter;
 import jakarta.ws.rs.core.Response;
@@ -97,7 +98,7 @@ public record QueryParams(Map<String, List<String>> parameters) {
         var expected = "a positive integer with a unit (ms, s, m, h or d), such as 30s";
         return parameter("stale-after", expected, value -> tryMatch(DURATION, value))
                 .map(text -> DurationConverter.parseDuration(text.group()))
-                .map(duration -> duration.compareTo(MAX_STALE_AFTER) < 0 ? duration : MAX_STALE_AFTER);
+                .map(duration -> Durations.min(duration, MAX_STALE_AFTER));
     }
 
     public Optional<DeliveryStatus> status() {

@@ -1,8 +1,11 @@
 package io.incumbent.api.intake;
 
+import io.incumbent.webhook.intake.parse.SourceResolver;
 import io.incumbent.webhook.intake.source.Source;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.ext.web.RoutingContext;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -33,18 +36,15 @@ final class BasicAuthChallenges {
         return registry.counter("incumbent.signals.basic.auth", "source", source, "credentials", credentials);
     }
 
-    /**
-     * Counts a request, and returns whether its response is only a challenge rather than a rejection.
-     *
-     * @param hasAuthorization whether the request has an Authorization header
-     * @param unauthenticated whether the response is 401. A source can also accept a token in another location.
-     */
-    boolean record(String source, boolean hasAuthorization, boolean unauthenticated) {
-        var counters = countersBySource.get(source);
+    /** Counts a request, and returns whether its response is only a challenge rather than a rejection. */
+    boolean recordResponse(RoutingContext context) {
+        var counters = countersBySource.get(SourceResolver.firstName(IntakeRoute.sourceNames(context)));
         if (counters == null) {
             return false;
         }
-        boolean challenge = unauthenticated && !hasAuthorization;
+        // A request without the header can still succeed, because a source can also accept a token in another location.
+        boolean challenge = context.response().getStatusCode() == 401
+                && !context.request().headers().contains(HttpHeaders.AUTHORIZATION);
         (challenge ? counters.missing() : counters.present()).increment();
         return challenge;
     }

@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code POST /signals} and {@code POST /signals/{source}}, which are documented in META-INF/openapi.yaml. These
@@ -151,8 +150,13 @@ class IntakeRoute {
     private void store(RoutingContext context, IntakeRequest request, ResolvedSource source) {
         var eventLoop = context.vertx().getOrCreateContext();
         var _ = intake.submit(request, source)
-                .whenComplete((result, failure) ->
-                        eventLoop.runOnContext(_ -> respond(context, request, source, result, failure)));
+                .whenComplete((result, failure) -> eventLoop.runOnContext(_ -> {
+                    if (result == null) {
+                        context.fail(failure);
+                    } else {
+                        respond(context, request, source, result);
+                    }
+                }));
     }
 
     /** Returns the source names given in the path and in the query string. */
@@ -183,16 +187,7 @@ class IntakeRoute {
         return query == null ? List.of() : List.of("?" + query);
     }
 
-    private void respond(
-            RoutingContext context,
-            IntakeRequest request,
-            ResolvedSource source,
-            @Nullable IntakeResult result,
-            @Nullable Throwable failure) {
-        if (result == null) {
-            context.fail(failure);
-            return;
-        }
+    private void respond(RoutingContext context, IntakeRequest request, ResolvedSource source, IntakeResult result) {
         RejectionRecorder.recordReason(context, result);
         var problem = responses.toProblem(result);
         var customReply = source.settings().flatMap(Source::successResponse);

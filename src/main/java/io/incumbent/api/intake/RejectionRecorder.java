@@ -3,11 +3,9 @@ package io.incumbent.api.intake;
 import io.incumbent.api.http.Problem;
 import io.incumbent.webhook.intake.IntakeRequest;
 import io.incumbent.webhook.intake.IntakeResult;
-import io.incumbent.webhook.intake.parse.SourceResolver;
 import io.incumbent.webhook.intake.rejection.RejectedSignals;
 import io.incumbent.webhook.intake.rejection.RejectedSignals.Rejection;
 import io.incumbent.webhook.intake.rejection.RejectedSignals.Sender;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +15,6 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
 
     private static final String REJECTION_CONTEXT_KEY = "incumbent.rejection";
     private static final String HEAD_CONTEXT_KEY = "incumbent.head";
-    private static final String FORWARDED_FOR = "X-Forwarded-For";
 
     /**
      * Registers a callback that records the request if it is rejected. Must run before any handler that can reject it.
@@ -47,24 +44,17 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
 
     private void beforeResponse(RoutingContext context) {
         int status = context.response().getStatusCode();
-        boolean isChallenge = recordChallenge(context, status);
+        boolean isChallenge = challenges.recordResponse(context);
         if (isChallenge || status >= 500 || context.response().closed()) {
             return; // The sender will retry.
         }
         @Nullable Rejection rejection = context.get(REJECTION_CONTEXT_KEY);
-        if (rejection == null && status >= 400) {
+        if (rejection == null && status >= 400) { // A handler outside the intake has rejected the request.
             rejection = Rejection.of(status, Problem.of(status).detail());
         }
         if (rejection != null) {
             rejectedSignals.record(rejection, sender(context));
         }
-    }
-
-    private boolean recordChallenge(RoutingContext context, int status) {
-        return challenges.record(
-                SourceResolver.firstName(IntakeRoute.sourceNames(context)),
-                context.request().headers().contains(HttpHeaders.AUTHORIZATION),
-                status == 401);
     }
 
     private static Sender sender(RoutingContext context) {
@@ -73,7 +63,7 @@ record RejectionRecorder(RejectedSignals rejectedSignals, BasicAuthChallenges ch
         return new Sender(
                 IntakeRoute.sourceNames(context),
                 String.valueOf(request.remoteAddress().hostAddress()),
-                Optional.ofNullable(request.getHeader(FORWARDED_FOR)),
+                Optional.ofNullable(request.getHeader("X-Forwarded-For")),
                 head != null && head.authenticated().get());
     }
 }

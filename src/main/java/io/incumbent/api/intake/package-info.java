@@ -1,4 +1,2 @@
-/**
- * Receives webhooks over HTTP and passes them to the intake. Start with {@link io.incumbent.api.intake.IntakeRoute}.
- */
+/** Receives webhooks over HTTP and passes them to the intake. Start with {@code IntakeRoute}. */
 package io.incumbent.api.intake;

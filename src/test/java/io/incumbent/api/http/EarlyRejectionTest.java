@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.StreamResetException;
 import java.time.Duration;
@@ -16,9 +17,8 @@ class EarlyRejectionTest {
 
     @Test
     void closesConnectionWhenRejectingExpectContinue() throws Exception {
-        try (var server = new RouteServer((serverVertx, router) -> router.post("/")
-                .handler(context ->
-                        EarlyRejection.send(serverVertx, context.request(), Problem.of(404), Duration.ofMillis(1))))) {
+        try (var server = new RouteServer((serverVertx, router) ->
+                router.post("/").handler(context -> rejectWithShortLinger(serverVertx, context.request())))) {
             var response = RawRequest.send(
                     server.uri(), "POST / HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 5\r\n\r\n");
 
@@ -30,9 +30,7 @@ class EarlyRejectionTest {
     void resetsOnlyHttp2StreamWhenBodyNeverArrives() throws Exception {
         var vertx = Vertx.vertx();
         try (var server = new RouteServer((serverVertx, router) -> {
-            router.post("/")
-                    .handler(context ->
-                            EarlyRejection.send(serverVertx, context.request(), Problem.of(404), Duration.ofMillis(1)));
+            router.post("/").handler(context -> rejectWithShortLinger(serverVertx, context.request()));
             router.get("/").handler(context -> context.end());
         })) {
             var client = vertx.createHttpClient(new HttpClientOptions()
@@ -58,5 +56,10 @@ class EarlyRejectionTest {
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
         }
+    }
+
+    private static void rejectWithShortLinger(Vertx vertx, HttpServerRequest request) {
+        EarlyRejection.discardBody(vertx, request, Duration.ofMillis(1));
+        Problem.of(404).send(request.response());
     }
 }
