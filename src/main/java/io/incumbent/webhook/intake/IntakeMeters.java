@@ -1,7 +1,5 @@
 package io.incumbent.webhook.intake;
 
-import static java.util.stream.Collectors.toMap;
-
 import io.incumbent.platform.database.driver.PostgresFailure;
 import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
@@ -13,6 +11,7 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import jakarta.inject.Singleton;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,7 +48,7 @@ public class IntakeMeters {
      * The counters by outcome. They are registered at startup, because Prometheus would otherwise miss the first
      * increment.
      */
-    private final Map<String, Counter> outcomeCounters;
+    private final Map<String, Counter> outcomeCounters = new HashMap<>();
 
     private final OutageLog outages = new OutageLog(
             Log.of(IntakeMeters.class),
@@ -65,10 +64,9 @@ public class IntakeMeters {
         batchSizes = registry.summary("incumbent.signals.group");
         bodySizes = registry.summary("incumbent.signals.body");
         authenticationFailures = registry.counter("incumbent.authentications.refused", "api", "signals");
-        outcomeCounters = OUTCOMES.stream()
-                .collect(toMap(
-                        outcome -> outcome,
-                        outcome -> registry.counter("incumbent.signals.taken", "outcome", outcome)));
+        for (var outcome : OUTCOMES) {
+            outcomeCounters.put(outcome, registry.counter("incumbent.signals.taken", "outcome", outcome));
+        }
     }
 
     public <T> void registerGauge(String name, T owner, ToDoubleFunction<T> value) {

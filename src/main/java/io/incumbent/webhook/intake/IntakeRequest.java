@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A webhook request as it was received, before any validation.
  *
- * @param body the complete request body
  * @param successSent completed by the HTTP layer once it has written a success response to an open connection
  */
 public record IntakeRequest(Head head, SignalBody body, CompletableFuture<@Nullable Void> successSent) {
@@ -29,7 +28,6 @@ public record IntakeRequest(Head head, SignalBody body, CompletableFuture<@Nulla
      * @param sourceNames every source name given in the path or the query string, which may be none
      * @param headers returns all values of a header by its case-insensitive name, or an empty list if it is absent
      * @param query returns all values of a query parameter, as described in {@link RequestValues}
-     * @param contentType the Content-Type header, or empty if it is absent
      * @param allHeaders supplies all headers as they were received
      * @param authenticated set once a token, secret or signature has been verified, so never for an open source
      */

@@ -9,6 +9,7 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.RetentionJob;
 import io.incumbent.platform.loop.StopCheck;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.signal.SignalIds;
 import jakarta.inject.Singleton;
@@ -67,9 +68,7 @@ final class Retention implements RetentionJob {
 
     @Override
     public Duration shortestRetention() {
-        return config.deadRetention()
-                .filter(dead -> dead.compareTo(config.retention()) < 0)
-                .orElse(config.retention());
+        return Durations.min(config.retention(), config.deadRetention().orElse(config.retention()));
     }
 
     @Override
@@ -80,26 +79,27 @@ final class Retention implements RetentionJob {
     /** Deletes all expired signals and returns their number. */
     int sweep(StopCheck stopCheck) throws InterruptedException {
         // The database clock decides which rows have expired. The local clock only limits the range to scan.
-        var before = SignalIds.lowerBound(Clock.systemUTC().instant().minus(shortestRetention()));
-        var after = Optional.of(SignalIds.lowerBound(Instant.EPOCH));
+        var beforeId = SignalIds.lowerBound(Clock.systemUTC().instant().minus(shortestRetention()));
+        var afterId = Optional.of(SignalIds.lowerBound(Instant.EPOCH));
         int batchSize = MAX_BATCH_SIZE;
         int completed = 0;
         int dead = 0;
-        while (after.isPresent() && leadership.term().isPresent()) {
+        while (afterId.isPresent() && leadership.term().isPresent()) {
             long startedAt = System.nanoTime();
-            var result = deleteBatch(after.get(), before, batchSize);
+            var result = tryDeleteBatch(afterId.get(), beforeId, batchSize);
             if (result.isPresent()) {
                 completed += result.get().completed();
                 dead += result.get().dead();
-                after = result.get().next();
-            } else if (batchSize == 1) {
+                afterId = result.get().next();
+                batchSize = Math.min(MAX_BATCH_SIZE, batchSize * 2);
+            } else if (batchSize > 1) {
+                batchSize = Math.max(1, batchSize / 4); // The batch may have failed because it took too long.
+            } else {
                 break; // The next sweep retries.
             }
-            // A batch may have failed because it took too long, so shrink it quickly and let it grow again.
-            batchSize = result.isPresent() ? Math.min(MAX_BATCH_SIZE, batchSize * 2) : Math.max(1, batchSize / 4);
             long batchNanos = System.nanoTime() - startedAt;
             var pause = Duration.ofNanos(Math.max(MIN_PAUSE.toNanos(), batchNanos));
-            if (after.isPresent() && stopCheck.awaitStop(pause)) {
+            if (afterId.isPresent() && stopCheck.awaitStop(pause)) {
                 break;
             }
         }
@@ -112,9 +112,9 @@ final class Retention implements RetentionJob {
     }
 
     /** Deletes one batch. Returns empty if the transaction failed, for example by exceeding the fence timeout. */
-    private Optional<Batch> deleteBatch(UUID after, UUID before, int batchSize) {
+    private Optional<Batch> tryDeleteBatch(UUID afterId, UUID beforeId, int batchSize) {
         try {
-            var result = leadership.runFenced((connection, _) -> deleteBatch(connection, after, before, batchSize));
+            var result = leadership.runFenced((connection, _) -> deleteBatch(connection, afterId, beforeId, batchSize));
             return Optional.of(result.committed().orElse(EMPTY_FINAL_BATCH));
         } catch (FenceException | PoolExhaustedException e) {
             LOG.debug(
@@ -126,14 +126,14 @@ final class Retention implements RetentionJob {
     }
 
     /**
-     * Scans up to {@code batchSize} signals with IDs between {@code after} and {@code before}, exclusive, and deletes
-     * those that have outlived the retention period for their status.
+     * Scans up to {@code batchSize} signals between the two IDs, exclusive, and deletes those that have outlived the
+     * retention period for their status.
      */
-    private Batch deleteBatch(Connection connection, UUID after, UUID before, int batchSize) throws SQLException {
+    private Batch deleteBatch(Connection connection, UUID afterId, UUID beforeId, int batchSize) throws SQLException {
         return DELETE_BATCH
                 .with("group_name", identity.group())
-                .with("after", after)
-                .with("before", before)
+                .with("after", afterId)
+                .with("before", beforeId)
                 .with("limit", batchSize)
                 .with("retention_ms", config.retention())
                 .with("dead_retention_ms", config.deadRetention())

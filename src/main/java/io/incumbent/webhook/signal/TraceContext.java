@@ -13,9 +13,7 @@ import java.util.regex.Pattern;
  */
 public record TraceContext(String traceparent, Optional<String> tracestate) {
 
-    /** The name of the traceparent header. Header names are case-insensitive in a request. */
     public static final String TRACEPARENT = "traceparent";
-
     public static final String TRACESTATE = "tracestate";
 
     /**

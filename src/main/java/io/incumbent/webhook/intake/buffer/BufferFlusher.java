@@ -10,6 +10,7 @@ import io.incumbent.webhook.intake.IntakeMeters;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.buffer.BufferedIntake.Responder;
+import io.incumbent.webhook.intake.buffer.OutageBuffer.Entry;
 import io.incumbent.webhook.intake.rejection.RejectedSignals;
 import io.incumbent.webhook.intake.rejection.RejectedSignals.Dropped;
 import io.incumbent.webhook.intake.rejection.RejectedSignals.Reason;
@@ -77,13 +78,14 @@ public class BufferFlusher {
     }
 
     /** Adds an entry to the buffer without blocking. */
-    void add(BufferEntry<Request> entry) {
+    void add(Entry<Request> entry) {
         var responder = entry.request().responder();
         if (!buffer.offer(entry)) {
             drop(entry, buffer.isClosed() ? SHUTDOWN : FULL, new IntakeResult.Overloaded());
             return;
         }
-        // After an error response, the entry counts against the buffer's capacity instead of the admission limit.
+        // An entry that is still buffered when its sender gets a response, which is then an error, moves from the
+        // admission limit to the buffer's capacity. For an entry that has left the buffer, retain has no effect.
         var _ = responder.response().thenAccept(response -> {
             buffer.retain(entry);
             responder.complete(response);
@@ -121,14 +123,14 @@ public class BufferFlusher {
         }
     }
 
-    private void write(List<BufferEntry<Request>> batch) {
+    private void write(List<Entry<Request>> batch) {
         var attempts = batch.stream()
                 .map(entry -> new PendingSignal(entry.request().row(), new Attempt(entry)))
                 .toList();
-        writer.write(attempts);
+        writer.write(attempts); // Removes each entry from the buffer unless its attempt fails.
 
         var source = batch.getFirst().source();
-        if (attempts.stream().allMatch(attempt -> attempt.completion().isDone())) {
+        if (batch.stream().noneMatch(buffer::contains)) {
             buffer.recordSuccess(source);
         } else {
             recovery.recordFailedWrite();
@@ -137,10 +139,10 @@ public class BufferFlusher {
         }
     }
 
-    private void finish(BufferEntry<Request> entry, IntakeResult result) {
+    private void finish(Entry<Request> entry, IntakeResult result) {
         var responder = entry.request().responder();
         responder.complete(result);
-        // If the sender has received this result, the HTTP layer records any rejection.
+        // The sender may have received an error earlier. If it got this result, the HTTP layer records any rejection.
         boolean sent = responder.response().join().equals(result);
         // An earlier attempt with an unknown outcome may have stored the signal, which is then no loss.
         boolean duplicateOfItself = result instanceof IntakeResult.Duplicate(var id, var _) && id.equals(entry.id());
@@ -149,12 +151,12 @@ public class BufferFlusher {
         }
     }
 
-    private void drop(BufferEntry<Request> entry, Rejection rejection, IntakeResult response) {
+    private void drop(Entry<Request> entry, Rejection rejection, IntakeResult response) {
         recordDropped(entry, rejection);
         entry.request().responder().complete(response);
     }
 
-    private void recordDropped(BufferEntry<Request> entry, Rejection rejection) {
+    private void recordDropped(Entry<Request> entry, Rejection rejection) {
         var dropped =
                 new Dropped(entry.id(), entry.source(), entry.key(), entry.age().get());
         rejections.recordDropped(rejection, dropped, entry.request().authenticated());
@@ -162,9 +164,9 @@ public class BufferFlusher {
 
     /** One attempt to store an entry. If it fails, the entry stays in the buffer. */
     private final class Attempt implements PendingSignal.Completion {
-        private final BufferEntry<Request> entry;
+        private final Entry<Request> entry;
 
-        Attempt(BufferEntry<Request> entry) {
+        Attempt(Entry<Request> entry) {
             this.entry = entry;
         }
 

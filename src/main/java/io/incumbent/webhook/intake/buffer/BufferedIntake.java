@@ -3,6 +3,7 @@ package io.incumbent.webhook.intake.buffer;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeResult;
 import io.incumbent.webhook.intake.SignalsConfig;
+import io.incumbent.webhook.intake.buffer.OutageBuffer.Entry;
 import io.incumbent.webhook.intake.parse.ResolvedSource;
 import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.intake.row.SignalRow;
@@ -54,13 +55,12 @@ public class BufferedIntake {
     /** Submits an authenticated signal without blocking. */
     public void add(UUID id, NewSignal signal, long arrivalNanos, Responder responder, boolean authenticated) {
         Supplier<Duration> age = () -> Duration.ofNanos(ticker.nanos() - arrivalNanos);
-        var row = new SignalRow(id, signal, new SignalRow.Arrival(arrivalNanos, true));
+        var row = new SignalRow(id, signal, new SignalRow.Arrival(arrivalNanos, /* buffered= */ true));
         var digest = signal.key().isDerivedFromBody()
                 ? Optional.<String>empty()
                 : Optional.of(HexFormat.of().formatHex(signal.bodyDigest()));
         var request = new BufferFlusher.Request(row, responder, authenticated);
-        flusher.add(
-                new BufferEntry<>(id, signal.source(), signal.key().text(), digest, heapBytes(signal), age, request));
+        flusher.add(new Entry<>(id, signal.source(), signal.key().text(), digest, heapBytes(signal), age, request));
     }
 
     private static int heapBytes(NewSignal signal) {

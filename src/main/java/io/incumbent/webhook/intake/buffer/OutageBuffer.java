@@ -10,9 +10,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A bounded queue of signals in order of arrival, for a single consumer. An entry stays in the queue while it is being
@@ -26,9 +28,28 @@ final class OutageBuffer<T> {
     /** There is no exponential backoff, because buffered signals are urgent and only one write runs at a time. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
+    /**
+     * A signal in the outage buffer.
+     *
+     * @param key the idempotency key
+     * @param digest the digest of the body. Entries with the same source, key and digest are copies of one signal. It
+     *     is empty if the key is derived from the body, because the time of arrival then matters too.
+     * @param bytes an upper estimate of the heap that the entry uses
+     * @param age measures the time since the webhook arrived
+     * @param request the data that is needed to store the signal and respond to its sender
+     */
+    record Entry<T>(
+            UUID id,
+            String source,
+            String key,
+            Optional<String> digest,
+            int bytes,
+            Supplier<Duration> age,
+            T request) {}
+
     private final long capacityBytes;
     private final Ticker ticker;
-    private final Map<UUID, BufferEntry<T>> entries = new LinkedHashMap<>();
+    private final Map<UUID, Entry<T>> entries = new LinkedHashMap<>();
     /** The ID of each retained entry, by {@link #identityOf}. */
     private final Map<String, UUID> retained = new HashMap<>();
 
@@ -44,7 +65,7 @@ final class OutageBuffer<T> {
     }
 
     /** Appends an entry, or returns false if the buffer is full or closed. An empty buffer accepts any size. */
-    synchronized boolean offer(BufferEntry<T> entry) {
+    synchronized boolean offer(Entry<T> entry) {
         boolean full = !retained.isEmpty() && retainedBytes + entry.bytes() > capacityBytes;
         // A copy of a retained entry needs no capacity, because it is never retained itself.
         if (closed || (full && !retained.containsKey(identityOf(entry)))) {
@@ -56,7 +77,7 @@ final class OutageBuffer<T> {
     }
 
     /** Marks an entry as retained, unless it has been removed. A copy of a retained entry is removed instead. */
-    synchronized void retain(BufferEntry<T> entry) {
+    synchronized void retain(Entry<T> entry) {
         if (!contains(entry)) {
             return;
         }
@@ -68,18 +89,18 @@ final class OutageBuffer<T> {
         }
     }
 
-    private String identityOf(BufferEntry<T> entry) {
+    private String identityOf(Entry<T> entry) {
         return entry.digest()
                 .map(digest -> entry.source() + " " + digest + " " + entry.key())
                 .orElseGet(entry.id()::toString);
     }
 
-    synchronized boolean contains(BufferEntry<T> entry) {
+    synchronized boolean contains(Entry<T> entry) {
         return entries.containsKey(entry.id());
     }
 
     /** Removes an entry, and returns false if it has already been removed. */
-    synchronized boolean remove(BufferEntry<T> entry) {
+    synchronized boolean remove(Entry<T> entry) {
         if (retained.remove(identityOf(entry), entry.id())) {
             retainedBytes -= entry.bytes();
         }
@@ -88,11 +109,11 @@ final class OutageBuffer<T> {
     }
 
     /** Removes and returns the entries that have reached the given age. */
-    synchronized List<BufferEntry<T>> removeExpired(Duration maxAge) {
+    synchronized List<Entry<T>> removeExpired(Duration maxAge) {
         return removeIf(entry -> entry.age().get().compareTo(maxAge) >= 0);
     }
 
-    private List<BufferEntry<T>> removeIf(Predicate<BufferEntry<T>> condition) {
+    private List<Entry<T>> removeIf(Predicate<Entry<T>> condition) {
         var matching = entries.values().stream().filter(condition).toList();
         matching.forEach(this::remove);
         return matching;
@@ -102,7 +123,7 @@ final class OutageBuffer<T> {
      * Returns the oldest entries of one source without removing them. If all sources are waiting to retry, this method
      * blocks for up to the retry interval and returns no entries. A source that keeps failing does not stop the others.
      */
-    synchronized List<BufferEntry<T>> nextBatch(int maxSize) throws InterruptedException {
+    synchronized List<Entry<T>> nextBatch(int maxSize) throws InterruptedException {
         long now = ticker.nanos();
         for (var entry : entries.values()) {
             var retryTime = retryTimes.get(entry.source());
@@ -117,8 +138,8 @@ final class OutageBuffer<T> {
         return List.of();
     }
 
-    private List<BufferEntry<T>> oldestOf(String source, int maxSize) {
-        var batch = new ArrayList<BufferEntry<T>>();
+    private List<Entry<T>> oldestOf(String source, int maxSize) {
+        var batch = new ArrayList<Entry<T>>();
         var keys = new HashSet<String>();
         long bytes = 0;
         for (var entry : entries.values()) {
@@ -140,7 +161,7 @@ final class OutageBuffer<T> {
     }
 
     /** Delays the next write for a source, and returns its entries that are not retained yet. */
-    synchronized List<BufferEntry<T>> recordFailure(String source) {
+    synchronized List<Entry<T>> recordFailure(String source) {
         retryTimes.put(source, Deadline.after(RETRY_INTERVAL, ticker.nanos()));
         return entries.values().stream()
                 .filter(entry -> entry.source().equals(source) && !entry.id().equals(retained.get(identityOf(entry))))
@@ -148,7 +169,7 @@ final class OutageBuffer<T> {
     }
 
     /** Waits until the buffer is empty or the timeout has elapsed, closes it, and returns the remaining entries. */
-    synchronized List<BufferEntry<T>> close(Duration timeout) throws InterruptedException {
+    synchronized List<Entry<T>> close(Duration timeout) throws InterruptedException {
         var deadline = Deadline.after(timeout, ticker.nanos());
         while (!entries.isEmpty() && !deadline.hasPassed(ticker.nanos())) {
             TimeUnit.NANOSECONDS.timedWait(

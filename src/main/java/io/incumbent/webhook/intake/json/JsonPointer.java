@@ -26,12 +26,7 @@ public record JsonPointer(String text, List<String> tokens) {
 
     private static final Pattern ARRAY_INDEX = Pattern.compile("0|[1-9][0-9]{0,8}");
 
-    /**
-     * Parses a JSON pointer.
-     *
-     * @param key the configuration key to report in an error
-     * @throws ConfigurationException if {@code text} is not a valid JSON pointer
-     */
+    /** @throws ConfigurationException if the text is invalid. The error reports the given configuration key. */
     public static JsonPointer of(String key, String text) {
         if (!SYNTAX.matcher(text).matches()) {
             throw new ConfigurationException(
@@ -67,10 +62,11 @@ public record JsonPointer(String text, List<String> tokens) {
         return collect(root, 0, found) ? found : List.of();
     }
 
-    /** Searches depth first, so that only the results are in memory at the same time. */
+    /** Searches depth first, so that only the results are in memory. Returns false to discard all results. */
     private boolean collect(JsonValue value, int depth, List<JsonValue> found) {
         if (depth == tokens.size()) {
-            return found.add(value) && found.size() <= MAX_ELEMENTS;
+            found.add(value);
+            return found.size() <= MAX_ELEMENTS;
         }
         var token = tokens.get(depth);
         var selected = value instanceof JsonValue.JsonArray(var elements) && token.equals(EVERY_ELEMENT)

@@ -15,40 +15,39 @@ public final class JsonPruner {
         void visit(int index, int depth, boolean structural);
     }
 
+    /** The containers at the reader's deepest level must be empty, or they could contain another level. */
+    private static final int MAX_KEPT_DEPTH = StrictJsonReader.MAX_DEPTH - 1;
+
     private JsonPruner() {}
 
     /** Empties the containers that are nested deeper than {@link StrictJsonReader} parses. */
     public static void limitDepth(CharBuffer text) {
-        emptyBelow(text, StrictJsonReader.MAX_DEPTH - 1);
+        emptyBelow(text, MAX_KEPT_DEPTH);
     }
 
     /** Keeps as many levels as the limits allow, and empties the containers below them. */
-    static void prune(CharBuffer text, int maxDepth, long maxTokens) {
-        emptyBelow(text, deepestAffordableLevel(text, maxDepth, maxTokens));
-    }
-
-    private static void emptyBelow(CharBuffer text, int keptDepth) {
-        scan(text, (index, depth, _) -> {
-            if (depth > keptDepth && text.get(index) != '\n') {
-                text.put(index, ' ');
-            }
-        });
-    }
-
-    private static int deepestAffordableLevel(CharBuffer text, int maxDepth, long maxTokens) {
+    static void prune(CharBuffer text, long maxTokens) {
         // The number of structural characters approximates the number of tokens.
-        var tokensByDepth = new long[maxDepth + 1];
+        var tokensByDepth = new long[MAX_KEPT_DEPTH + 1];
         scan(text, (_, depth, structural) -> {
-            if (structural && depth >= 0 && depth <= maxDepth) {
+            if (structural && depth >= 0 && depth <= MAX_KEPT_DEPTH) {
                 tokensByDepth[depth]++;
             }
         });
         long tokens = tokensByDepth[0];
-        int depth = 0;
-        while (depth < maxDepth && tokens + tokensByDepth[depth + 1] <= maxTokens) {
-            tokens += tokensByDepth[++depth];
+        int keptDepth = 0;
+        while (keptDepth < MAX_KEPT_DEPTH && tokens + tokensByDepth[keptDepth + 1] <= maxTokens) {
+            tokens += tokensByDepth[++keptDepth];
         }
-        return depth;
+        emptyBelow(text, keptDepth);
+    }
+
+    private static void emptyBelow(CharBuffer text, int keptDepth) {
+        scan(text, (index, depth, _) -> {
+            if (depth > keptDepth && text.get(index) != '\n') { // Line breaks keep the line numbers in errors.
+                text.put(index, ' ');
+            }
+        });
     }
 
     private static void scan(CharBuffer text, Visitor visitor) {

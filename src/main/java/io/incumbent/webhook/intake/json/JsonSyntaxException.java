@@ -13,7 +13,6 @@ public final class JsonSyntaxException extends Exception {
         this(detail, detail);
     }
 
-    /** Creates an exception with a message that may quote the body, and a second message that does not. */
     JsonSyntaxException(String detail, String redactedDetail) {
         super(detail, null, false, false);
         this.redactedDetail = redactedDetail;

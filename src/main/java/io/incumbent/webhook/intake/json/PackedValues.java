@@ -2,9 +2,11 @@ package io.incumbent.webhook.intake.json;
 
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.CharBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 import java.util.function.IntFunction;
@@ -13,6 +15,17 @@ import java.util.function.IntFunction;
  * Stores the values of one parsed body compactly. As objects, short values take more than 20 times the size of their
  * JSON text, so a body within the size limit could exhaust the heap. Here, a value is a {@code long}, called a handle,
  * and becomes a {@link JsonValue} only while it is being read.
+ *
+ * <p>Strings, names and numbers are stored in the array that the parser is reading, because a second array would double
+ * the memory for the text. This is safe because writing never overtakes reading. The parser has consumed a token before
+ * it is written, and a decoded token is never longer than its JSON text. For example, before and after two strings:
+ *
+ * <pre>
+ * ["ab", "cd", "ef"]
+ * abcd", "cd", "ef"]
+ *     ^      ^
+ *     write  read
+ * </pre>
  */
 final class PackedValues {
 
@@ -39,24 +52,27 @@ final class PackedValues {
     /** A copy is faster to read than a view, but a long one would double the memory for the body. */
     private static final int MAX_COPIED_LENGTH = 8192;
 
-    private final InPlaceText text;
+    private final char[] text;
+    private final Writer textAppender = new TextAppender();
+    private int textLength;
 
     /** The handles in each array or object. In an object, names and values alternate. */
     private final List<long[]> containers = new ArrayList<>();
 
-    PackedValues(InPlaceText text) {
-        this.text = text;
+    /** Overwrites the parser's input, which cannot be parsed again afterward. */
+    PackedValues(char[] parserInput) {
+        this.text = parserInput;
     }
 
     static long literal(Kind kind) {
         return handle(kind, 0, 0);
     }
 
-    /** Adds the string, name or number at which the parser is positioned. */
+    /** Adds the current string, name or number. Adding a token twice could overwrite unread input. */
     long addText(Kind kind, JsonParser parser) throws IOException {
-        int start = text.length();
-        text.appendToken(parser);
-        return handle(kind, start, text.length() - start);
+        int start = textLength;
+        parser.getText(textAppender);
+        return handle(kind, start, textLength - start);
     }
 
     long addArray(long[] items) {
@@ -76,13 +92,14 @@ final class PackedValues {
     }
 
     int compareNames(Member first, Member second) {
-        return text.compare(
-                position(first.name()), length(first.name()), position(second.name()), length(second.name()));
+        long a = first.name();
+        long b = second.name();
+        return Arrays.compare(text, position(a), position(a) + length(a), text, position(b), position(b) + length(b));
     }
 
     /** Returns a view of a string or a number. */
     CharBuffer characters(long handle) {
-        return text.view(position(handle), length(handle));
+        return CharBuffer.wrap(text, position(handle), length(handle));
     }
 
     JsonValue value(long handle) {
@@ -109,7 +126,7 @@ final class PackedValues {
     }
 
     private String string(long handle) {
-        return text.copy(position(handle), length(handle));
+        return new String(text, position(handle), length(handle));
     }
 
     private long child(long container, int index) {
@@ -126,6 +143,28 @@ final class PackedValues {
 
     private static int length(long handle) {
         return (int) handle & MASK;
+    }
+
+    /** Receives a long string in segments. Any other way of getting it from the parser would copy it first. */
+    private final class TextAppender extends Writer {
+
+        @Override
+        public void write(char[] characters, int offset, int length) {
+            System.arraycopy(characters, offset, text, textLength, length);
+            textLength += length;
+        }
+
+        @Override
+        public void write(String string, int offset, int length) {
+            string.getChars(offset, offset + length, text, textLength);
+            textLength += length;
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
     }
 
     /** A list that creates its elements on demand and does not keep them. */

@@ -87,9 +87,13 @@ public final class StrictJsonReader {
                 .recyclerPool(JsonRecyclerPools.nonRecyclingPool());
     }
 
-    /** Like {@link #readDocument}, but returns only the value. */
-    public JsonValue read(byte[] body) throws JsonSyntaxException {
-        return readDocument(body).value();
+    /** Returns the value of a body, or empty if it is not valid JSON. */
+    public Optional<JsonValue> tryRead(byte[] body) {
+        try {
+            return Optional.of(readDocument(body).value());
+        } catch (JsonSyntaxException _) {
+            return Optional.empty();
+        }
     }
 
     /**
@@ -100,23 +104,25 @@ public final class StrictJsonReader {
     public JsonDocument readDocument(byte[] body) throws JsonSyntaxException {
         var text = decode(body);
         boolean hasByteOrderMark = text.get(0) == ' ' && body[0] != ' '; // Decoding replaces it with a space.
+        var bestPortability = hasByteOrderMark ? Portability.UNSUPPORTED : Portability.PORTABLE;
         try {
-            return parse(
-                    text, maxTokens.getAsLong(), hasByteOrderMark ? Portability.UNSUPPORTED : Portability.PORTABLE);
+            return parse(text, maxTokens.getAsLong(), bestPortability);
         } catch (LimitExceededException _) {
             decodeInto(text.clear(), body); // Parsing has overwritten the text.
-            JsonPruner.prune(text, MAX_DEPTH - 1, maxTokens.getAsLong());
+            JsonPruner.prune(text, maxTokens.getAsLong());
             return parse(text, Long.MAX_VALUE, Portability.UNSUPPORTED);
         }
     }
 
     private JsonDocument parse(CharBuffer text, long tokenLimit, Portability portability) throws JsonSyntaxException {
         try (var parser = factory.createParser(text.array(), text.arrayOffset(), text.remaining())) {
-            var values = new PackedValues(InPlaceText.overwriting(text.array()));
+            var values = new PackedValues(text.array());
             var builder = new TreeBuilder(parser, values, tokenLimit, portability);
             var value = builder.readValue(builder.nextToken(), 0);
             if (parser.nextToken() != null) {
-                throw syntaxError(parser, "found a second value, but the body must be a single JSON value");
+                throw syntaxError(
+                        parser.currentTokenLocation(),
+                        "found a second value, but the body must be a single JSON value");
             }
             return new JsonDocument(values.value(value), builder.portability);
         } catch (JsonProcessingException e) {
@@ -125,15 +131,6 @@ public final class StrictJsonReader {
             throw new JsonSyntaxException(
                     "The body is not valid JSON: " + simplifyMessage(String.valueOf(e.getMessage())) + ".",
                     "The body is not valid JSON.");
-        }
-    }
-
-    /** Parses a body, or returns empty if {@link #read} would reject it. */
-    public Optional<JsonValue> tryRead(byte[] body) {
-        try {
-            return Optional.of(read(body));
-        } catch (JsonSyntaxException _) {
-            return Optional.empty();
         }
     }
 
@@ -237,7 +234,7 @@ public final class StrictJsonReader {
                 case VALUE_FALSE -> PackedValues.literal(Kind.FALSE);
                 case VALUE_NULL -> PackedValues.literal(Kind.NULL);
                 case FIELD_NAME, END_OBJECT, END_ARRAY, NOT_AVAILABLE, VALUE_EMBEDDED_OBJECT ->
-                    throw syntaxError(parser, "unexpected JSON token " + token);
+                    throw syntaxError(parser.currentTokenLocation(), "unexpected JSON token " + token);
             };
         }
 
@@ -278,10 +275,6 @@ public final class StrictJsonReader {
                 portability = Portability.AMBIGUOUS;
             }
         }
-    }
-
-    private static JsonSyntaxException syntaxError(JsonParser parser, String problem) {
-        return syntaxError(parser.currentTokenLocation(), problem);
     }
 
     private static JsonSyntaxException syntaxError(@Nullable JsonLocation location, String problem) {

@@ -93,6 +93,7 @@ final class BodyParser {
     private SignalBody verifyAndRedact(IntakeRequest request, BodySecret secret) throws JsonSyntaxException {
         var body = request.body();
         var redacted = secret.verifyAndRedact(body);
+        // A malformed body with the right secret counts as authenticated, so that its rejection is reported as a loss.
         request.head().authenticated().set(redacted.isPresent() || secret.appearsIn(body));
         if (redacted.isPresent()) {
             return redacted.get();

@@ -22,7 +22,7 @@ public record ResolvedSource(
 
     /** Returns whether the sender retries a rejected request, which is assumed unless it is configured otherwise. */
     public boolean retries() {
-        return settings.isEmpty() || settings.get().retries();
+        return settings.isEmpty() || settings.get().retryBehavior().retries();
     }
 
     /** Returns whether an instance other than the leader may store the source's signals. */

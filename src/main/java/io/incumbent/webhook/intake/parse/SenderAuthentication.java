@@ -32,11 +32,7 @@ import java.util.function.Supplier;
  */
 sealed interface SenderAuthentication {
 
-    /**
-     * Performs the checks that do not need the body.
-     *
-     * @throws InvalidRequestException if these checks show that the sender is not authenticated
-     */
+    /** Performs the checks that do not need the body. Like {@link #check}, it throws if they fail. */
     void checkHead(IntakeRequest.Head head);
 
     /**

@@ -69,9 +69,7 @@ record SignalKeys(
     private static Optional<SignalKey> eventKey(Source source, RequestValues values) {
         return source.eventId()
                 .flatMap(eventId -> eventId.find(values))
-                .map(id -> source.retryBehavior().bodyMayDiffer()
-                        ? SignalKey.ofEventIdWithVaryingBody(id)
-                        : SignalKey.ofEventId(id));
+                .map(id -> SignalKey.ofEventId(id, source.retryBehavior().bodyMayDiffer()));
     }
 
     private Optional<SignalKey> explicitKey(IntakeRequest request, Optional<JsonValue> body, Optional<Source> source) {
@@ -103,7 +101,6 @@ record SignalKeys(
                 .withResends(behavior.flatMap(RetryBehavior::resends));
     }
 
-    /** Returns the ordering key in the body, if there is one. */
     Optional<String> orderingKey(JsonValue body) {
         return findInBody(orderingPointer, body);
     }
@@ -126,7 +123,7 @@ record SignalKeys(
                     + quoteAll(values) + ". A signal can have only one idempotency key.");
         }
         var value = values.getFirst().strip();
-        if (!isPrintable(value, '~')) {
+        if (!isPrintable(value, /* maxChar= */ '~')) {
             throw InvalidRequestException.malformed("The " + name + " header is " + LogText.quoted(value)
                     + ", but it must contain only printable ASCII characters, because"
                     + " receivers decode other characters inconsistently.");

@@ -17,8 +17,8 @@ import java.util.Optional;
 
 /**
  * Turns a webhook request into a signal by authenticating the sender, parsing the body and extracting the keys.
- * {@link SenderAuthentication} lists the cases in which parsing has to precede authentication. This class keeps no
- * state between requests and is thread-safe.
+ * {@link SenderAuthentication} lists the cases in which parsing has to precede authentication. The methods throw
+ * {@link InvalidRequestException} at the first error. This class keeps no state between requests and is thread-safe.
  */
 @Startup // Rejects an invalid configuration at startup rather than on the first request.
 @Singleton
@@ -33,24 +33,16 @@ public class SignalParser {
         this.keys = SignalKeys.of(config);
     }
 
-    /**
-     * Performs the checks that do not need the body.
-     *
-     * @throws InvalidRequestException at the first error
-     */
+    /** Performs the checks that do not need the body. */
     public void checkHead(IntakeRequest.Head head, ResolvedSource source) {
         // Some handshakes need no authentication, and only the body shows whether the request is one of them.
         if (source.possibleHandshakes(head).stream().allMatch(Handshake::isAuthenticated)) {
             source.authentication().checkHead(head);
         }
-        sources.nameToStore(head.sourceNames(), source);
+        var _ = sources.nameToStore(head.sourceNames(), source); // Throws if the name is invalid.
     }
 
-    /**
-     * Authenticates and parses a request.
-     *
-     * @throws InvalidRequestException at the first error
-     */
+    /** Authenticates and parses a request. */
     public NewSignal parse(IntakeRequest request, ResolvedSource source) {
         var head = request.head();
         var settings = source.settings();
@@ -95,19 +87,14 @@ public class SignalParser {
                 .findFirst();
         if (handshake.isPresent() && handshake.get().isAuthenticated()) {
             source.authentication().check(request, () -> values);
-            var secret = source.settings().flatMap(Source::secretInBody);
-            if (secret.isPresent()) {
-                BodyParser.verifySecret(request.body(), secret.get());
-            }
+            source.settings()
+                    .flatMap(Source::secretInBody)
+                    .ifPresent(secret -> BodyParser.verifySecret(request.body(), secret));
         }
         return handshake.map(matched -> new IntakeResult.Challenged(matched.replyTo(values)));
     }
 
-    /**
-     * Creates a signal that originates in this process. It is validated in the same way as a webhook.
-     *
-     * @throws InvalidRequestException at the first error
-     */
+    /** Creates a signal that originates in this process. It is validated in the same way as a webhook. */
     public NewSignal createInternalSignal(String source, String key, SignalBody body) {
         SourceResolver.validateName(source);
         var document = bodies.parseJson(body);
@@ -117,10 +104,10 @@ public class SignalParser {
                 document.digest(body.bytes()),
                 keys.orderingKey(document.value()),
                 Optional.of("application/json"),
-                Optional.empty(),
-                Optional.empty(),
+                /* trace= */ Optional.empty(),
+                /* headers= */ Optional.empty(),
                 document.isEmbeddable(),
-                false,
+                /* standbyMayStore= */ false,
                 body);
     }
 }

@@ -46,7 +46,6 @@ public class SourceResolver {
         });
     }
 
-    /** Returns the settings of the configured sources, by name. */
     public Map<String, Source> settingsByName() {
         return settingsByName;
     }
@@ -84,7 +83,8 @@ public class SourceResolver {
         }
         var name = names.getFirst();
         validateName(name);
-        if (source.settings().isEmpty() && !configured.isEmpty() && !name.equals(DEFAULT_SOURCE)) {
+        boolean mustBeConfigured = !configured.isEmpty() && !name.equals(DEFAULT_SOURCE);
+        if (mustBeConfigured && source.settings().isEmpty()) {
             throw InvalidRequestException.malformed("The source " + LogText.quoted(name)
                     + " is not configured. Check the name, or add the source to incumbent.sources.");
         }

@@ -84,6 +84,7 @@ final class AdmissionLimit {
             release(this);
         }
 
+        /** Sends the response unless one has been sent. Unlike {@link #complete}, this keeps the request admitted. */
         private synchronized void respond(IntakeResult result) {
             if (!response.isDone()) {
                 meters.recordOutcome(result);

@@ -149,7 +149,7 @@ public class IntakePipeline implements Intake {
         int bytes = request.body().bytes().length;
         meters.recordBodySize(bytes);
         var ticket = admission.admit(bytes, flusher.retainedBytes(), buffered.covers(source));
-        if (ticket.isDone()) {
+        if (ticket.isDone()) { // The request was not admitted.
             ticket.complete(new IntakeResult.Overloaded());
         } else if (source.isExpensiveToVerify()) {
             queueVerification(request, source, ticket, bytes <= MAX_INLINE_PARSE_BYTES ? verifyQueue : parseQueue);
@@ -173,7 +173,7 @@ public class IntakePipeline implements Intake {
         });
     }
 
-    /** Skips a request that timed out in a queue, unless its sender may never retry. */
+    /** Skips a request that timed out in a queue, unless any instance may store it: its sender may never retry. */
     private void processUnlessTimedOut(IntakeRequest request, ResolvedSource source, Ticket ticket) {
         if (ticket.isDone() && !source.standbyMayStore()) {
             ticket.complete(new IntakeResult.Unavailable());
@@ -213,7 +213,8 @@ public class IntakePipeline implements Intake {
                     request.head().authenticated().get());
         } else if (signal.standbyMayStore() || storesAllSignals()) {
             var row = mayBeResend
-                    ? new SignalRow(ids.next(), signal, new SignalRow.Arrival(arrivalNanos(ticket), false))
+                    ? new SignalRow(
+                            ids.next(), signal, new SignalRow.Arrival(arrivalNanos(ticket), /* buffered= */ false))
                     : new SignalRow(ids.next(), signal);
             writeQueue.add(new PendingSignal(row, ticket));
         } else {

@@ -164,9 +164,17 @@ public class RejectedSignals {
     public void record(Rejection rejection, Sender sender) {
         var reason = rejection.reason();
         count(reason, sender.source(), sender.authenticated());
+        var message = LogMessage.of("signal not taken")
+                .with("reason", reason.label())
+                .withQuoted("source", sanitize(sender.source()))
+                .with("address", sender.address());
+        if (sender.forwardedFor().isPresent()) {
+            message = message.withQuoted(
+                    "forwardedFor", sanitize(sender.forwardedFor().get()));
+        }
+        message = message.withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
         // A standby with the reject policy is expected to reject every webhook, so log that at INFO level.
-        var level = reason == Reason.REJECTED ? Level.INFO : Level.WARN;
-        log.log(level, reason.label(), describe(rejection, sender), null);
+        log.log(reason == Reason.REJECTED ? Level.INFO : Level.WARN, reason.label(), message, null);
     }
 
     /** Records a webhook that the outage buffer has dropped. Its key is logged, so that it can be requested again. */
@@ -185,18 +193,6 @@ public class RejectedSignals {
         } else {
             LOG.warn(message);
         }
-    }
-
-    private static LogMessage describe(Rejection rejection, Sender sender) {
-        var message = LogMessage.of("signal not taken")
-                .with("reason", rejection.reason().label())
-                .withQuoted("source", sanitize(sender.source()))
-                .with("address", sender.address());
-        if (sender.forwardedFor().isPresent()) {
-            message = message.withQuoted(
-                    "forwardedFor", sanitize(sender.forwardedFor().get()));
-        }
-        return message.withQuoted("detail", replaceQuotes(LogText.detail(rejection.detail())));
     }
 
     private static String sanitize(String value) {

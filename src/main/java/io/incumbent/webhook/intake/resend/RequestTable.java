@@ -60,9 +60,7 @@ public class RequestTable {
         LOCK_BODIES
                 .with("group_name", group)
                 .with("digests", SignalColumns.bodyDigests(rows))
-                .then(RECORD.with("group_name", group)
-                        .with("sources", SignalColumns.sources(rows))
-                        .with("keys", SignalColumns.keys(rows))
+                .then(SignalColumns.bindKeys(RECORD, group, rows)
                         .with("digests", SignalColumns.bodyDigests(rows))
                         .with("arrival_times", SignalColumns.arrivalTimes(rows)))
                 .execute(connection);
@@ -76,10 +74,7 @@ public class RequestTable {
     Map<Body, List<RecordedRequest>> findRelated(Connection connection, List<SignalRow> rows, Duration span, int limit)
             throws SQLException {
 
-        return SELECT_RELATED
-                .with("group_name", group)
-                .with("sources", SignalColumns.sources(rows))
-                .with("keys", SignalColumns.keys(rows))
+        return SignalColumns.bindKeys(SELECT_RELATED, group, rows)
                 .with("span_ms", span)
                 .with("limit", limit)
                 .query(connection, RequestTable::read)
@@ -101,10 +96,7 @@ public class RequestTable {
 
     /** Records that each of the requests becomes a signal with the ID of its row. */
     void assignSignals(Connection connection, List<SignalRow> rows) throws SQLException {
-        ASSIGN_SIGNALS
-                .with("group_name", group)
-                .with("sources", SignalColumns.sources(rows))
-                .with("keys", SignalColumns.keys(rows))
+        SignalColumns.bindKeys(ASSIGN_SIGNALS, group, rows)
                 .with("signals", SignalColumns.ids(rows))
                 .execute(connection);
     }

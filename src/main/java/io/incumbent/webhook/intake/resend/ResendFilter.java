@@ -72,11 +72,10 @@ public class ResendFilter {
                 decide(identical, related, new ResendMatcher(schedule).match(requests), result);
             }
         }
-        table.assignSignals(
-                connection,
-                rows.stream()
-                        .filter(row -> !result.duplicates().containsKey(row.id()))
-                        .toList());
+        var newSignals = rows.stream()
+                .filter(row -> !result.duplicates().containsKey(row.id()))
+                .toList();
+        table.assignSignals(connection, newSignals);
         return result;
     }
 

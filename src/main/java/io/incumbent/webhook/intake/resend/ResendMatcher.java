@@ -40,7 +40,10 @@ final class ResendMatcher {
     /** A linked list of each request's event, latest first. Groupings share their common part. */
     private record Assignment(int event, @Nullable Assignment previous) {}
 
-    /** @param deviation the sum of the squared differences between each gap and the provider's interval */
+    /**
+     * @param deviation the sum of the squared differences between each gap and the provider's interval
+     * @param open sorted by the time of their last request, oldest first
+     */
     private record Grouping(
             int events,
             long deviation,
@@ -83,19 +86,20 @@ final class ResendMatcher {
     private Optional<Grouping> search(List<Request> requests, boolean allowMissing) {
         int size = Math.max(1, requests.size());
         int width = Math.clamp(SEARCH_BUDGET / size / size, 1, MAX_BEAM_WIDTH);
+        boolean greedy = width == 1;
         var beam = List.of(new Grouping(0, 0, List.of(), null));
         for (var request : requests) {
             var candidates = new ArrayList<Grouping>();
             for (var grouping : beam) {
                 if (allowMissing || !isResendMissing(grouping, request.arrivalMillis())) {
-                    candidates.addAll(extend(grouping, request, width == 1 ? 1 : MAX_CHOICES));
+                    candidates.addAll(extend(grouping, request, greedy ? 1 : MAX_CHOICES));
                 }
             }
             // Groupings that expect the same resends continue in the same way, so only the best of them is needed.
             var seen = new HashSet<List<OpenEvent>>();
             beam = candidates.stream()
                     .sorted(BEST_FIRST)
-                    .filter(candidate -> width == 1 || seen.add(candidate.open()))
+                    .filter(candidate -> greedy || seen.add(candidate.open()))
                     .limit(width)
                     .toList();
         }

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param bodyDigest the 32-byte SHA-256 digest of the canonical body, which must not be modified
  * @param orderingKey the ordering key, or empty if the signal can be processed concurrently with any other
- * @param contentType the Content-Type header as received, or empty if it was absent
+ * @param contentType the Content-Type header as received
  * @param trace the trace context, or empty if it was absent or malformed
  * @param headers the other headers to store, or empty if the source is not configured
  * @param json whether the body is JSON that can be embedded in an API response

@@ -1,6 +1,7 @@
 package io.incumbent.webhook.intake.row;
 
 import io.incumbent.platform.database.sql.Sql;
+import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.incumbent.webhook.signal.TraceContext;
 import java.time.Instant;
@@ -15,55 +16,45 @@ public final class SignalColumns {
 
     private SignalColumns() {}
 
+    /** Binds {@code group_name}, {@code sources} and {@code keys}, which together identify a signal or request. */
+    public static SqlStatement bindKeys(SqlStatement statement, String group, List<SignalRow> rows) {
+        return statement
+                .with("group_name", group)
+                .with("sources", textColumn(rows, NewSignal::source))
+                .with("keys", textColumn(rows, signal -> signal.key().text()));
+    }
+
+    /** Binds the columns that only an insert needs. */
+    public static SqlStatement bindContent(SqlStatement insert, List<SignalRow> rows) {
+        var bodies = Sql.column(rows, byte[][]::new, row -> row.signal().body().bytes());
+        // A text column cannot store NUL.
+        var contentTypes = textColumn(rows, signal -> signal.contentType()
+                .filter(type -> type.indexOf(0) < 0)
+                .orElse(null));
+        var traceparents = textColumn(
+                rows, signal -> signal.trace().map(TraceContext::traceparent).orElse(null));
+        var tracestates = textColumn(
+                rows, signal -> signal.trace().flatMap(TraceContext::tracestate).orElse(null));
+        var headers = textColumn(
+                rows, signal -> signal.headers().map(StoredHeaders::text).orElse(null));
+        // True is encoded as null, so that an empty array is sent in the common case that every body is JSON.
+        var jsonFlags = Sql.column(rows, Boolean[]::new, row -> row.signal().json() ? null : false);
+        var orderingKeys = textColumn(rows, signal -> signal.orderingKey().orElse(null));
+        return insert.with("bodies", bodies)
+                .with("content_types", contentTypes)
+                .with("traceparents", traceparents)
+                .with("tracestates", tracestates)
+                .with("headers", headers)
+                .with("json_flags", jsonFlags)
+                .with("ordering_keys", orderingKeys);
+    }
+
     public static Object ids(List<SignalRow> rows) {
         return Sql.column(rows, UUID[]::new, SignalRow::id);
     }
 
-    public static Object sources(List<SignalRow> rows) {
-        return textColumn(rows, NewSignal::source);
-    }
-
-    public static Object keys(List<SignalRow> rows) {
-        return textColumn(rows, signal -> signal.key().text());
-    }
-
     public static Object bodyDigests(List<SignalRow> rows) {
         return Sql.column(rows, byte[][]::new, row -> row.signal().bodyDigest());
-    }
-
-    public static Object bodies(List<SignalRow> rows) {
-        return Sql.column(rows, byte[][]::new, row -> row.signal().body().bytes());
-    }
-
-    public static Object contentTypes(List<SignalRow> rows) {
-        // A text column cannot store NUL.
-        return textColumn(rows, signal -> signal.contentType()
-                .filter(type -> type.indexOf(0) < 0)
-                .orElse(null));
-    }
-
-    public static Object traceparents(List<SignalRow> rows) {
-        return textColumn(
-                rows, signal -> signal.trace().map(TraceContext::traceparent).orElse(null));
-    }
-
-    public static Object tracestates(List<SignalRow> rows) {
-        return textColumn(
-                rows, signal -> signal.trace().flatMap(TraceContext::tracestate).orElse(null));
-    }
-
-    public static Object headers(List<SignalRow> rows) {
-        return textColumn(
-                rows, signal -> signal.headers().map(StoredHeaders::text).orElse(null));
-    }
-
-    /** Encodes {@code true} as null, so that an empty array is sent in the common case that every body is JSON. */
-    public static Object jsonFlags(List<SignalRow> rows) {
-        return Sql.column(rows, Boolean[]::new, row -> row.signal().json() ? null : false);
-    }
-
-    public static Object orderingKeys(List<SignalRow> rows) {
-        return textColumn(rows, signal -> signal.orderingKey().orElse(null));
     }
 
     public static Object arrivalTimes(List<SignalRow> rows) {

@@ -42,17 +42,15 @@ public record SignalKey(
         return new SignalKey(text, OnBodyMismatch.CONFLICT, Optional.empty());
     }
 
-    /** Returns the key for a provider's event ID. A request is a duplicate only if its body is also the same. */
-    public static SignalKey ofEventId(String id) {
-        return new SignalKey(KeyText.of(id), OnBodyMismatch.STORE, Optional.empty());
-    }
-
     /**
-     * Returns the key for the event ID of a provider that documents both that the ID is unique and that the body can
-     * change between retries. A request is a duplicate regardless of its body.
+     * Returns the key for a provider's event ID.
+     *
+     * @param bodyMayDiffer whether the provider documents both that the ID is unique and that the body can change
+     *     between retries. If not, a request is a duplicate only if its body is also the same.
      */
-    public static SignalKey ofEventIdWithVaryingBody(String id) {
-        return new SignalKey(KeyText.of(id), OnBodyMismatch.DROP, Optional.empty());
+    public static SignalKey ofEventId(String id, boolean bodyMayDiffer) {
+        var onBodyMismatch = bodyMayDiffer ? OnBodyMismatch.DROP : OnBodyMismatch.STORE;
+        return new SignalKey(KeyText.of(id), onBodyMismatch, Optional.empty());
     }
 
     /** Returns a key that matches identical bodies within the window. */

@@ -20,11 +20,7 @@ record Schedule(String name, String expression, Missed missed, Concurrency concu
     /** The maximum number of missed occurrences to fire. Older ones are skipped. */
     static final int MAX_MISSED = 1000;
 
-    /**
-     * Creates a schedule from its configuration.
-     *
-     * @throws ConfigurationException if the cron expression or the time zone is invalid
-     */
+    /** @throws ConfigurationException if the cron expression or the time zone is invalid */
     static Schedule of(String name, SchedulesConfig.Entry config) {
         var zone = parseZone(name, config.zone());
         try {
@@ -69,7 +65,6 @@ record Schedule(String name, String expression, Missed missed, Concurrency concu
         };
     }
 
-    /** Returns the time until the next occurrence. */
     Duration timeUntilNext(Instant now) {
         return times.next(now).map(next -> Duration.between(now, next)).orElseThrow();
     }

@@ -74,9 +74,8 @@ class ScheduleTable {
                 .with("group_name", identity.group())
                 .with("source", source)
                 .with("name", schedule.name())
-                .query(connection, row -> new UnfinishedRun(row.getObject("id", UUID.class), row.getString("status")))
-                .stream()
-                .findFirst();
+                .queryFirst(
+                        connection, row -> new UnfinishedRun(row.getObject("id", UUID.class), row.getString("status")));
     }
 
     private SqlStatement withSchedule(SqlStatement statement, Schedule schedule) {

@@ -12,6 +12,7 @@ import io.incumbent.platform.logging.Log;
 import io.incumbent.platform.logging.LogMessage;
 import io.incumbent.platform.loop.BatchQueue;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.intake.IntakeMeters;
 import io.incumbent.webhook.intake.SignalsConfig;
@@ -33,7 +34,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,15 +62,15 @@ class ScheduledSignals {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** A schedule and the template for its signals. Each occurrence appends its time to the template's key. */
-    private record ScheduleEntry(Schedule schedule, NewSignal signal, Counter skippedRuns) {}
+    /** A schedule and the template for its signals, which differ only in their keys. */
+    private record ScheduleEntry(Schedule schedule, NewSignal signal, Counter skippedRuns) {
 
-    /**
-     * The result of firing a schedule.
-     *
-     * @param state the state of the schedule at the start of the transaction
-     * @param nextCheckDelay how long to wait before the schedule is checked again
-     */
+        String keyAt(Instant time) {
+            return new OccurrenceKey(schedule.name(), time).text();
+        }
+    }
+
+    /** @param state the state of the schedule at the start of the transaction */
     private record FireResult(ScheduleTable.State state, Selection selection, Duration nextCheckDelay) {}
 
     /**
@@ -78,12 +78,7 @@ class ScheduledSignals {
      *
      * @param unfinished the run that causes the skips, or empty if they give way to a more recent occurrence
      */
-    private record Selection(List<Instant> skipped, List<Instant> fired, Optional<UnfinishedRun> unfinished) {
-
-        int size() {
-            return skipped.size() + fired.size();
-        }
-    }
+    private record Selection(List<Instant> skipped, List<Instant> fired, Optional<UnfinishedRun> unfinished) {}
 
     private final List<ScheduleEntry> entries;
     private final Leadership leadership;
@@ -154,11 +149,7 @@ class ScheduledSignals {
         if (entries.isEmpty()) {
             return Deadline.MAX_DELAY;
         }
-        return nextChecks.keySet().stream()
-                .map(this::timeUntilCheck)
-                .min(Comparator.naturalOrder())
-                .filter(remaining -> remaining.compareTo(LEADERSHIP_POLL_INTERVAL) < 0)
-                .orElse(LEADERSHIP_POLL_INTERVAL);
+        return nextChecks.keySet().stream().map(this::timeUntilCheck).reduce(LEADERSHIP_POLL_INTERVAL, Durations::min);
     }
 
     /** Fires the schedules that are due, if this instance is the leader. */
@@ -187,7 +178,8 @@ class ScheduledSignals {
     /** Fires the occurrences of a schedule that are due, and returns how long to wait before checking it again. */
     private Duration fire(ScheduleEntry scheduled) {
         try {
-            var result = leadership.runFenced((connection, current) -> fire(connection, current, scheduled));
+            var result =
+                    leadership.runFenced((connection, current) -> fireInTransaction(connection, current, scheduled));
             meters.recordStoreSuccess();
             if (!(result instanceof FencedResult.Committed(var outcome, var term))) {
                 return LEADERSHIP_POLL_INTERVAL;
@@ -202,7 +194,8 @@ class ScheduledSignals {
         }
     }
 
-    private FireResult fire(Connection connection, Term term, ScheduleEntry scheduled) throws SQLException {
+    private FireResult fireInTransaction(Connection connection, Term term, ScheduleEntry scheduled)
+            throws SQLException {
         var schedule = scheduled.schedule();
         var state = table.read(connection, schedule);
         if (state.firedUntil().isEmpty()) {
@@ -214,32 +207,33 @@ class ScheduledSignals {
         var selection = select(connection, scheduled, dueTimes);
         if (!selection.fired().isEmpty()) {
             var rows = selection.fired().stream()
-                    .map(time -> createRow(scheduled, time))
+                    .map(time -> SignalKey.explicit(scheduled.keyAt(time)))
+                    .map(key -> new SignalRow(ids.next(), scheduled.signal().withKey(key)))
                     .toList();
             insert.store(connection, rows, Optional.of(term));
         }
-        if (selection.size() > 0) {
-            table.write(connection, schedule, dueTimes.get(selection.size() - 1));
+        int handled = selection.skipped().size() + selection.fired().size();
+        if (handled > 0) {
+            table.write(connection, schedule, dueTimes.get(handled - 1));
         }
 
-        var untilNext = schedule.timeUntilNext(state.now());
-        if (selection.size() < dueTimes.size()) {
-            return new FireResult(state, selection, Duration.ZERO); // Continue with the backlog immediately.
-        }
-        return new FireResult(state, selection, untilNext.compareTo(MAX_WAIT) < 0 ? untilNext : MAX_WAIT);
+        var untilNext = Durations.min(schedule.timeUntilNext(state.now()), MAX_WAIT);
+        boolean hasBacklog = handled < dueTimes.size();
+        return new FireResult(state, selection, hasBacklog ? Duration.ZERO : untilNext);
     }
 
     private Selection select(Connection connection, ScheduleEntry scheduled, List<Instant> dueTimes)
             throws SQLException {
         if (dueTimes.isEmpty() || scheduled.schedule().concurrency() == Concurrency.ALLOW) {
             var batch = dueTimes.subList(0, Math.min(dueTimes.size(), batchSize(scheduled)));
-            return new Selection(List.of(), batch, Optional.empty());
+            return new Selection(/* skipped= */ List.of(), batch, Optional.empty());
         }
         var unfinished = table.findUnfinishedRun(
                 connection, scheduled.schedule(), scheduled.signal().source());
-        return unfinished.isPresent()
-                ? new Selection(dueTimes, List.of(), unfinished)
-                : new Selection(dueTimes.subList(0, dueTimes.size() - 1), List.of(dueTimes.getLast()), unfinished);
+        // Only the most recent occurrence fires, and none does while an earlier run is unfinished.
+        int firstFired = unfinished.isPresent() ? dueTimes.size() : dueTimes.size() - 1;
+        return new Selection(
+                dueTimes.subList(0, firstFired), dueTimes.subList(firstFired, dueTimes.size()), unfinished);
     }
 
     private static void reportChange(Schedule schedule, ScheduleTable.State state) {
@@ -256,7 +250,7 @@ class ScheduledSignals {
     private void reportFired(ScheduleEntry scheduled, List<Instant> fired, Term term) {
         for (var time : fired) {
             LOG.debug(LogMessage.of("schedule fired")
-                    .with("key", occurrenceKey(scheduled, time))
+                    .with("key", scheduled.keyAt(time))
                     .with("term", term));
         }
         if (!fired.isEmpty()) {
@@ -267,7 +261,7 @@ class ScheduledSignals {
     private static void reportSkipped(ScheduleEntry scheduled, Selection selection) {
         scheduled.skippedRuns().increment(selection.skipped().size());
         for (var time : selection.skipped()) {
-            var message = LogMessage.of("scheduled run skipped").with("key", occurrenceKey(scheduled, time));
+            var message = LogMessage.of("scheduled run skipped").with("key", scheduled.keyAt(time));
             LOG.warn(selection
                     .unfinished()
                     .map(run -> message.with("signal", run.signal())
@@ -279,14 +273,5 @@ class ScheduledSignals {
 
     private int batchSize(ScheduleEntry scheduled) {
         return Math.clamp(BatchQueue.MAX_BATCH_BYTES / scheduled.signal().body().bytes().length, 1, maxBatchSize);
-    }
-
-    private SignalRow createRow(ScheduleEntry scheduled, Instant time) {
-        return new SignalRow(
-                ids.next(), scheduled.signal().withKey(SignalKey.explicit(occurrenceKey(scheduled, time))));
-    }
-
-    private static String occurrenceKey(ScheduleEntry scheduled, Instant time) {
-        return new OccurrenceKey(scheduled.schedule().name(), time).text();
     }
 }

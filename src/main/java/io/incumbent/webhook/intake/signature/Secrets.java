@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.incumbent.platform.auth.StandardWebhooks;
 import io.incumbent.webhook.intake.signature.SignatureFormat.Encoding;
+import io.incumbent.webhook.intake.signature.VerificationKey.AsymmetricKey;
+import io.incumbent.webhook.intake.signature.VerificationKey.HmacKey;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import java.util.List;
 import java.util.regex.Pattern;

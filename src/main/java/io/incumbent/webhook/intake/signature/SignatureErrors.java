@@ -11,15 +11,9 @@ import java.util.List;
 /** Error details for webhooks that fail authentication. They never include a secret or the expected signature. */
 public final class SignatureErrors {
 
-    private static final String BODY_PLACEHOLDER = "{body}";
-
     private SignatureErrors() {}
 
-    /**
-     * Returns the error for a missing or incorrect secret.
-     *
-     * @param locations the headers, query parameters or JSON pointers where the secret is accepted
-     */
+    /** Returns the error for a secret that is missing or incorrect in all locations where it is accepted. */
     public static String invalidSecret(List<Location> locations) {
         var description = locations.stream().map(Location::describe).collect(joining(" or "));
         return "Missing or invalid secret for this source. Send it in " + description + ".";
@@ -69,13 +63,10 @@ public final class SignatureErrors {
     }
 
     private static String describeSignedContent(String template) {
-        if (template.equals(BODY_PLACEHOLDER)) {
+        if (template.equals("{body}")) {
             return "the raw request body";
         }
-        return "'" + template + "'"
-                + (template.contains(BODY_PLACEHOLDER)
-                        ? ", where " + BODY_PLACEHOLDER + " is the raw request body"
-                        : "");
+        return "'" + template + "'" + (template.contains("{body}") ? ", where {body} is the raw request body" : "");
     }
 
     private static String describeScheme(SignatureFormat format) {

@@ -37,7 +37,6 @@ public record SignatureFormat(
         ECDSA
     }
 
-    /** The text encoding of a signature. */
     public enum Encoding {
         HEX,
         BASE64;
@@ -48,11 +47,7 @@ public record SignatureFormat(
                     : Base64.getEncoder().encodeToString(bytes);
         }
 
-        /**
-         * Decodes the text.
-         *
-         * @throws IllegalArgumentException if the text is not valid in this encoding
-         */
+        /** @throws IllegalArgumentException if the text is not valid in this encoding */
         byte[] decode(String text) {
             return this == HEX
                     ? HexFormat.of().parseHex(text)

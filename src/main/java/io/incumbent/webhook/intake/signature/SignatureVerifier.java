@@ -84,7 +84,6 @@ public final class SignatureVerifier {
         return format;
     }
 
-    /** Returns whether verification needs the parsed body rather than only its raw bytes. */
     public boolean needsParsedBody() {
         return needsParsedBody;
     }
@@ -97,7 +96,6 @@ public final class SignatureVerifier {
     /**
      * Verifies that a request was signed with one of the secrets.
      *
-     * @param body the raw request body
      * @param tolerance the maximum difference between the signature's timestamp and {@code now}, in either direction
      * @return the reason for rejecting the request, or empty if it is valid
      */

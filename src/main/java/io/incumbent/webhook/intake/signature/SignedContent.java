@@ -97,6 +97,11 @@ public record SignedContent(String template, List<Part> parts) {
         return contains(new Part.Body()) || contains(new Part.Form());
     }
 
+    /** Returns whether the template refers to the webhook URL. */
+    public boolean coversUrl() {
+        return template.contains("{url}") || template.contains("{url-any-port}");
+    }
+
     /** Returns the locations that the template names directly. */
     public List<Location> locations() {
         return parts.stream()

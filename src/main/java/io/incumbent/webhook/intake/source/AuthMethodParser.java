@@ -35,10 +35,10 @@ record AuthMethodParser(SourceSettings settings, Provider provider) {
     private AuthMethod parseToken() {
         var pointer = settings.text("secret-pointer");
         if (pointer.isPresent()) {
-            settings.rejectUnread(
+            settings.rejectIfConfigured(
+                    "signature-header",
                     "the secret is read from the body field " + pointer.get() + ". Remove the setting, or use"
-                            + " scheme=token without secret-pointer.",
-                    "signature-header");
+                            + " scheme=token without secret-pointer.");
             return new AuthMethod.InBody(
                     new BodySecret(JsonPointer.of(settings.key("secret-pointer"), pointer.get()), verbatimSecrets()));
         }
@@ -55,10 +55,7 @@ record AuthMethodParser(SourceSettings settings, Provider provider) {
     }
 
     private List<Location> signatureLocations() {
-        var text = settings.text("signature-header")
-                .orElseThrow(() -> settings.invalid(
-                        "signature-header",
-                        "is not set. Set it to the name of the header that contains the signature or token."));
+        var text = settings.required("signature-header", "the name of the header that contains the signature or token");
         return Location.parseAlternatives(settings.key("signature-header"), text);
     }
 
@@ -81,9 +78,16 @@ record AuthMethodParser(SourceSettings settings, Provider provider) {
         format.timestamp().ifPresent(timestamp -> checkTimestampIsSigned(timestamp, format.content()));
         var tolerance = format.timestamp().flatMap(_ -> tolerance());
 
-        settings.rejectUnread("the signature has no timestamp. Set timestamp-header, or remove it.", "tolerance");
-        settings.rejectUnread("the signature does not cover the URL. Remove the setting.", "public-url");
-        settings.rejectUnread("the signature covers the body. Remove the setting.", "allow-unsigned-payload");
+        if (format.timestamp().isEmpty()) {
+            settings.rejectIfConfigured(
+                    "tolerance", "the signature has no timestamp. Set timestamp-header, or remove it.");
+        }
+        if (!format.content().coversUrl()) {
+            settings.rejectIfConfigured("public-url", "the signature does not cover the URL. Remove the setting.");
+        }
+        if (format.content().coversBody()) {
+            settings.rejectIfConfigured("allow-unsigned-payload", "the signature covers the body. Remove the setting.");
+        }
         return new AuthMethod.Signature(createVerifier(format), tolerance);
     }
 
@@ -109,9 +113,7 @@ record AuthMethodParser(SourceSettings settings, Provider provider) {
     }
 
     private String publicUrl() {
-        var url = settings.text("public-url")
-                .orElseThrow(() -> settings.invalid(
-                        "public-url", "is not set. Set it to the value that you configured at the webhook provider."));
+        var url = settings.required("public-url", "the value that you configured at the webhook provider");
         ConfigRules.requireSingleUrl(settings.key("public-url"), url);
         if (url.contains("?")) {
             throw settings.invalid(

@@ -6,6 +6,7 @@ import io.incumbent.webhook.intake.request.Location;
 import io.incumbent.webhook.intake.request.RequestValues;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A request that is not an event, and the reply that the provider expects. Usually it is a challenge that verifies the
@@ -20,28 +21,24 @@ public final class Handshake {
         POST
     }
 
-    /** A condition that distinguishes the handshake from other requests. */
-    sealed interface Condition {
+    /**
+     * A condition that distinguishes the handshake from other requests.
+     *
+     * @param expected the required value, which can be a secret token, or empty if any value matches
+     */
+    record Condition(Location location, Optional<String> expected) {
 
-        Location location();
-
-        record Present(Location location) implements Condition {}
-
-        /** The expected value can be a secret token. */
-        record Equals(Location location, String expected) implements Condition {
-            @Override
-            public String toString() {
-                return "Equals[" + location + "]";
-            }
+        boolean matches(RequestValues request) {
+            var actual = request.firstNonBlank(location);
+            return expected.isEmpty()
+                    ? actual.isPresent()
+                    : MessageDigest.isEqual(
+                            actual.orElse("").getBytes(UTF_8), expected.get().getBytes(UTF_8));
         }
 
-        default boolean matches(RequestValues request) {
-            var actual = request.firstNonBlank(location());
-            return switch (this) {
-                case Present _ -> actual.isPresent();
-                case Equals(var _, var expected) ->
-                    MessageDigest.isEqual(actual.orElse("").getBytes(UTF_8), expected.getBytes(UTF_8));
-            };
+        @Override
+        public String toString() {
+            return "Condition[" + location + "]";
         }
     }
 
@@ -77,6 +74,6 @@ public final class Handshake {
     }
 
     public Reply replyTo(RequestValues request) {
-        return reply.render(request);
+        return reply.render(location -> request.firstNonBlank(location).orElse(""));
     }
 }

@@ -8,6 +8,7 @@ import io.incumbent.webhook.intake.signature.SignedContent;
 import io.incumbent.webhook.intake.source.Handshake.Condition;
 import io.incumbent.webhook.intake.source.Handshake.Method;
 import io.incumbent.webhook.intake.source.ReplyTemplate.Part;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,15 +24,14 @@ record HandshakeParser(SourceSettings settings, String prefix, Optional<AuthMeth
 
     /** Returns the handshake, or empty if the source has none. */
     Optional<Handshake> parse() {
-        var handshake = settings.constant(prefix + "method", Method::valueOf).map(this::parse);
-        settings.rejectUnread(
-                settings.key(prefix + "method") + " is not set. Set it to the HTTP method of the handshake.",
-                prefix + "conditions",
-                prefix + "authenticated",
-                prefix + "status",
-                prefix + "headers",
-                prefix + "body");
-        return handshake;
+        var method = settings.constant(prefix + "method", Method::valueOf);
+        if (method.isEmpty()) {
+            var reason = settings.key(prefix + "method") + " is not set. Set it to the HTTP method of the handshake.";
+            for (var name : List.of("conditions", "authenticated", "status", "headers", "body")) {
+                settings.rejectIfConfigured(prefix + name, reason);
+            }
+        }
+        return method.map(this::parse);
     }
 
     private Handshake parse(Method method) {
@@ -60,7 +60,7 @@ record HandshakeParser(SourceSettings settings, String prefix, Optional<AuthMeth
     private Condition parseCondition(Method method, String text) {
         int equalsSign = text.indexOf('=');
         if (equalsSign < 0) {
-            return new Condition.Present(parseLocation(prefix + "conditions", text, method));
+            return new Condition(parseLocation(prefix + "conditions", text, method), Optional.empty());
         }
         var location = parseLocation(prefix + "conditions", text.substring(0, equalsSign), method);
         var value = text.substring(equalsSign + 1);
@@ -72,14 +72,11 @@ record HandshakeParser(SourceSettings settings, String prefix, Optional<AuthMeth
                     "contains '" + text + "', but the equals sign must be followed by either a value or " + VERIFY_TOKEN
                             + ".");
         }
-        return new Condition.Equals(location, expected);
+        return new Condition(location, Optional.of(expected));
     }
 
     private String verifyToken() {
-        return settings.text("verify-token")
-                .orElseThrow(() -> settings.invalid(
-                        "verify-token",
-                        "is not set. Set it to the value that you configured at the webhook provider."));
+        return settings.required("verify-token", "the value that you configured at the webhook provider");
     }
 
     private Location parseLocation(String name, String text, Method method) {

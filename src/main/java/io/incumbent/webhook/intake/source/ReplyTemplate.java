@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.incumbent.platform.auth.Hmac;
 import io.incumbent.webhook.intake.json.JsonValue;
 import io.incumbent.webhook.intake.request.Location;
-import io.incumbent.webhook.intake.request.RequestValues;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -53,16 +52,12 @@ record ReplyTemplate(int status, Map<String, List<Part>> headers, List<Part> bod
         }
     }
 
-    Reply render(RequestValues request) {
-        return render(location -> request.firstNonBlank(location).orElse(""));
-    }
-
     /** Renders the response with an empty string for each value. */
     Reply renderWithoutRequest() {
         return render(_ -> "");
     }
 
-    private Reply render(Function<Location, String> values) {
+    Reply render(Function<Location, String> values) {
         var renderedHeaders = new HashMap<String, String>();
         headers.forEach((name, parts) -> renderedHeaders.put(
                 name,

@@ -35,11 +35,7 @@ public record Source(
     /** Names that cannot be used for a source, because they are other endpoints below {@code /signals}. */
     public static final Set<String> RESERVED_NAMES = Set.of("claims", "retry");
 
-    /**
-     * Returns all configured sources, indexed by name.
-     *
-     * @throws ConfigurationException if a source is invalid
-     */
+    /** @throws ConfigurationException if a source is invalid */
     public static Map<String, Source> all(SourcesConfig config) {
         if (config.all().isEmpty()) {
             return Map.of();
@@ -55,11 +51,6 @@ public record Source(
             sources.put(name, new SourceParser(name, entry, providers).parse());
         });
         return Map.copyOf(sources);
-    }
-
-    /** Returns whether the provider retries rejected requests. */
-    public boolean retries() {
-        return retryBehavior.retries();
     }
 
     /** Returns the secret that the body must contain, if the source is authenticated that way. */

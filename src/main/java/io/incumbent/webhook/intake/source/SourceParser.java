@@ -46,8 +46,13 @@ final class SourceParser {
                 Stream.of("handshake-", "extra-handshake-")
                         .flatMap(prefix -> new HandshakeParser(settings, prefix, authentication).parse().stream())
                         .toList());
-        settings.rejectUnread("no handshake condition contains {verify-token}. Remove the setting.", "verify-token");
-        settings.rejectAllUnread(whyAuthenticationSettingsAreUnused());
+        // Only a handshake condition reads verify-token. Any other setting that is left belongs to another scheme.
+        var unread = settings.unread();
+        if (unread.contains("verify-token")) {
+            settings.rejectIfConfigured(
+                    "verify-token", "no handshake condition contains {verify-token}. Remove the setting.");
+        }
+        unread.forEach(name -> settings.rejectIfConfigured(name, whyAuthenticationSettingsAreUnused()));
         rejectUnusedTargetSettings();
         return source;
     }
@@ -85,11 +90,14 @@ final class SourceParser {
     }
 
     private RetryBehavior parseRetryBehavior(boolean hasEventId) {
+        if (!hasEventId) {
+            settings.rejectIfConfigured(
+                    "retries-may-differ", "the source has no event ID. Set id, or remove the setting.");
+        }
         // What a provider guarantees about its own ID does not apply to an ID that the user has chosen.
         boolean flagApplies = settings.isConfigured("retries-may-differ") || !settings.isConfigured("id");
         boolean bodyMayDiffer =
                 hasEventId && flagApplies && settings.flag("retries-may-differ").orElse(false);
-        settings.rejectUnread("the source has no event ID. Set id, or remove the setting.", "retries-may-differ");
 
         var window = settings.duration("body-window");
         if (window.isPresent() && (window.get().isNegative() || window.get().compareTo(MAX_BODY_WINDOW) > 0)) {
@@ -115,6 +123,7 @@ final class SourceParser {
                 && verifier.format().content().contains(new SignedContent.Part.Form())) {
             throw settings.invalid("body", "must be 'any', because the signature covers form fields.");
         }
+        // A secret in the body overrides a provider's default of "any".
         return any && !(method instanceof AuthMethod.InBody);
     }
 

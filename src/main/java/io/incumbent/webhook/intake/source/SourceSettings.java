@@ -85,6 +85,11 @@ final class SourceSettings {
                 .filter(value -> !value.isEmpty());
     }
 
+    /** Returns a setting that must be set. The description completes the sentence "Set it to ...". */
+    String required(String name, String description) {
+        return text(name).orElseThrow(() -> invalid(name, "is not set. Set it to " + description + "."));
+    }
+
     /** Returns the configured list, or the provider's list if none is configured. */
     List<String> list(String name) {
         read.add(name);
@@ -116,21 +121,15 @@ final class SourceSettings {
         return new ConfigurationException(key(name) + " " + problem);
     }
 
-    /**
-     * Rejects each given setting that is configured but has not been read.
-     *
-     * @param reason why they have no effect, and what to do about it
-     */
-    void rejectUnread(String reason, String... names) {
-        for (var name : names) {
-            if (isConfigured(name) && !read.contains(name)) {
-                throw invalid(name, "has no effect, because " + reason);
-            }
+    /** Rejects a setting that would have no effect. The reason explains why, and what to do about it. */
+    void rejectIfConfigured(String name, String reason) {
+        if (isConfigured(name)) {
+            throw invalid(name, "has no effect, because " + reason);
         }
     }
 
-    /** Rejects every setting that is configured but has not been read. */
-    void rejectAllUnread(String reason) {
-        rejectUnread(reason, configured.keySet().toArray(String[]::new));
+    /** Returns the configured settings that no parser has read so far, in alphabetical order. */
+    List<String> unread() {
+        return configured.keySet().stream().filter(name -> !read.contains(name)).toList();
     }
 }

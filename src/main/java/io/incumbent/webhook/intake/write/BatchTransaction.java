@@ -71,7 +71,7 @@ class BatchTransaction {
 
         if (delay.isPositive()) {
             if (SignalRow.areLarge(batch)) {
-                BodyTransfer.finish(connection);
+                BodyTransfer.finish(connection); // Reordering locks queue rows, so end the longer time limit first.
             }
             order.delayAndReorder(connection, rows, delay, earliestArrival(rows, arrivals));
         }

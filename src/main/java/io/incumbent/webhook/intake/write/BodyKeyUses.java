@@ -3,13 +3,13 @@ package io.incumbent.webhook.intake.write;
 import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.intake.SignalsConfig;
 import io.incumbent.webhook.intake.row.SignalColumns;
 import io.incumbent.webhook.intake.row.SignalRow;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -71,24 +71,16 @@ class BodyKeyUses {
             boolean expired = result.getBoolean(3);
             return Map.entry(rows.get(position - 1).id(), new Use(lastUse, expired ? lastUse + 1 : lastUse));
         };
-        var windows = Sql.column(
-                rows,
-                Integer[]::new,
-                row -> windowSeconds(row.signal().key().window().orElseThrow()));
-        var uses = SELECT_LAST_USES
-                .with("group_name", identity.group())
-                .with("sources", SignalColumns.sources(rows))
-                .with("keys", SignalColumns.keys(rows))
+        var uses = SignalColumns.bindKeys(SELECT_LAST_USES, identity.group(), rows)
                 .with("arrival_times", SignalColumns.arrivalTimes(rows))
-                .with("window_seconds", windows)
+                .with("window_seconds", Sql.column(rows, Integer[]::new, this::windowSeconds))
                 .query(connection, readUse);
         return uses.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /** Returns the window in seconds, limited to the retention period and at least one second. */
-    private int windowSeconds(Duration window) {
-        var retention = config.retention();
-        var limited = window.compareTo(retention) < 0 ? window : retention;
-        return (int) Math.max(1, limited.toSeconds());
+    private int windowSeconds(SignalRow row) {
+        var window = row.signal().key().window().orElseThrow();
+        return (int) Math.max(1, Durations.min(window, config.retention()).toSeconds());
     }
 }

@@ -68,7 +68,7 @@ class DatabaseClock {
                 row -> new Sample(
                         Sql.optionalInstant(row, "now").orElseThrow(),
                         Sql.optionalInstant(row, "started").orElseThrow()));
-        // The server read its clock at some time between the request and the response.
+        // The server read its clock between the request and the response, which bounds the origin on both sides.
         var earliest = sample.now().minusNanos(ticker.nanos());
         var latest = sample.now().minusNanos(sentNanos);
         return new Reading(

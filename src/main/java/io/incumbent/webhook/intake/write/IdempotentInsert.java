@@ -108,9 +108,7 @@ public class IdempotentInsert {
         insertVariants(connection, batch, term, outcomes, signal -> signal.key().qualifiedBy(signal.bodyDigest()));
         // The qualified key can be taken too, if the sender has used the same text as an event ID.
         insertVariants(connection, batch, term, outcomes, _ -> SignalKey.unique());
-        return batch.stream()
-                .flatMap(row -> Optional.ofNullable(outcomes.get(row.id())).stream())
-                .toList();
+        return batch.stream().map(row -> requireNonNull(outcomes.get(row.id()))).toList();
     }
 
     /** Stores each row whose event ID is taken by a different body under a new key, and updates its outcome. */
@@ -177,20 +175,11 @@ public class IdempotentInsert {
                 rows.stream().anyMatch(row -> row.signal().orderingKey().isPresent());
         // If the batch has no body keys, the uses are sent as empty arrays and default to 0.
         List<SignalRow> rowsWithUses = uses.isEmpty() ? List.of() : rows;
-        var insert = (ordered ? INSERT_ORDERED : INSERT_UNORDERED)
-                .with("group_name", identity.group())
+        var keyed = SignalColumns.bindKeys(ordered ? INSERT_ORDERED : INSERT_UNORDERED, identity.group(), rows);
+        var insert = SignalColumns.bindContent(keyed, rows)
                 .with("instance", identity.instance())
                 .with("ids", SignalColumns.ids(rows))
-                .with("sources", SignalColumns.sources(rows))
-                .with("keys", SignalColumns.keys(rows))
                 .with("digests", SignalColumns.bodyDigests(rows))
-                .with("bodies", SignalColumns.bodies(rows))
-                .with("content_types", SignalColumns.contentTypes(rows))
-                .with("traceparents", SignalColumns.traceparents(rows))
-                .with("tracestates", SignalColumns.tracestates(rows))
-                .with("headers", SignalColumns.headers(rows))
-                .with("json_flags", SignalColumns.jsonFlags(rows))
-                .with("ordering_keys", SignalColumns.orderingKeys(rows))
                 .with("arrival_times", SignalColumns.arrivalTimes(rows))
                 .with("last_uses", Sql.column(rowsWithUses, Integer[]::new, row -> useOf(row, uses)
                         .last()))
@@ -225,10 +214,7 @@ public class IdempotentInsert {
             boolean sameBody = Arrays.equals(storedDigest, row.signal().bodyDigest());
             return Map.entry(row.id(), sameBody ? new Stored.SameBody(storedId) : new Stored.DifferentBody(storedId));
         };
-        var outcomes = SELECT_EXISTING
-                .with("group_name", identity.group())
-                .with("sources", SignalColumns.sources(rows))
-                .with("keys", SignalColumns.keys(rows))
+        var outcomes = SignalColumns.bindKeys(SELECT_EXISTING, identity.group(), rows)
                 .with("key_uses", Sql.column(rows, Integer[]::new, row -> useOf(row, uses)
                         .number()))
                 .query(connection, compareBodies);

@@ -131,7 +131,7 @@ public class SignalWriter {
             meters.recordTransaction(batch.size(), ticker.nanos() - startNanos);
         }
         if (!(result instanceof FencedResult.Committed(var inserted, var term))) {
-            return batch;
+            return batch; // Leadership was lost, which storeWithDeduplication handles.
         }
 
         var remaining = new ArrayList<PendingSignal>();

@@ -11,6 +11,7 @@ import io.incumbent.webhook.intake.SignalsConfig.KeyConflict;
 import io.incumbent.webhook.intake.row.NewSignal;
 import io.incumbent.webhook.intake.row.SignalKey;
 import io.incumbent.webhook.intake.row.SignalKey.OnBodyMismatch;
+import io.incumbent.webhook.intake.write.BodyMismatches.Outcome;
 import io.incumbent.webhook.intake.write.IdempotentInsert.Stored;
 import io.incumbent.webhook.signal.TraceContext;
 import jakarta.inject.Singleton;
@@ -36,7 +37,7 @@ class StoredResults {
         return switch (stored) {
             case Stored.Inserted(var id) -> new IntakeResult.Accepted(id, term);
             case Stored.InsertedVariant(var id, var earlierId) -> {
-                mismatches.record(BodyMismatches.Outcome.STORED, signal, earlierId);
+                mismatches.record(Outcome.STORED, signal, earlierId);
                 yield new IntakeResult.Accepted(id, term);
             }
             case Stored.Resent(var id) -> {
@@ -47,14 +48,12 @@ class StoredResults {
                 yield new IntakeResult.Duplicate(id, MatchedBy.KEY);
             }
             case Stored.SameBody(var id) -> new IntakeResult.Duplicate(id, matchedBy(signal.key()));
-            case Stored.DifferentBody(var id)
-            when isConflict(signal.key()) -> {
-                mismatches.record(BodyMismatches.Outcome.REJECTED, signal, id);
-                yield new IntakeResult.Conflict(id);
-            }
             case Stored.DifferentBody(var id) -> {
-                mismatches.record(BodyMismatches.Outcome.DROPPED, signal, id);
-                yield new IntakeResult.Duplicate(id, matchedBy(signal.key()));
+                boolean conflict = isConflict(signal.key());
+                mismatches.record(conflict ? Outcome.REJECTED : Outcome.DROPPED, signal, id);
+                yield conflict
+                        ? new IntakeResult.Conflict(id)
+                        : new IntakeResult.Duplicate(id, matchedBy(signal.key()));
             }
         };
     }

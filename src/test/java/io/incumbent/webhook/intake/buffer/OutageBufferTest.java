@@ -2,6 +2,7 @@ package io.incumbent.webhook.intake.buffer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.incumbent.webhook.intake.buffer.OutageBuffer.Entry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,12 +49,12 @@ class OutageBufferTest {
         assertThat(buffer.retainedBytes()).isZero();
     }
 
-    private static BufferEntry<String> keyedEntry(String digest) {
-        return new BufferEntry<>(UUID.randomUUID(), "source", "key", Optional.of(digest), 60, () -> Duration.ZERO, "");
+    private static Entry<String> keyedEntry(String digest) {
+        return new Entry<>(UUID.randomUUID(), "source", "key", Optional.of(digest), 60, () -> Duration.ZERO, "");
     }
 
-    private static BufferEntry<String> entry(int bytes) {
+    private static Entry<String> entry(int bytes) {
         var id = UUID.randomUUID();
-        return new BufferEntry<>(id, "source", id.toString(), Optional.empty(), bytes, () -> Duration.ZERO, "");
+        return new Entry<>(id, "source", id.toString(), Optional.empty(), bytes, () -> Duration.ZERO, "");
     }
 }

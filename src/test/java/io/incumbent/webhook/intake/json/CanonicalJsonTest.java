@@ -137,7 +137,7 @@ class CanonicalJsonTest {
     private String canonical(String body) {
         try {
             var form = new StringBuilder();
-            reader.read(body.getBytes(UTF_8)).writeTo(form::append);
+            reader.readDocument(body.getBytes(UTF_8)).value().writeTo(form::append);
             return form.toString();
         } catch (JsonSyntaxException e) {
             throw new AssertionError(e.detail(), e);

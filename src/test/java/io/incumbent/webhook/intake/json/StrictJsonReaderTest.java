@@ -145,7 +145,8 @@ class StrictJsonReaderTest {
 
     private String errorDetail(byte[] body) {
         try {
-            throw new AssertionError("expected a syntax error, but parsed: " + reader.read(body));
+            throw new AssertionError("expected a syntax error, but parsed: "
+                    + reader.readDocument(body).value());
         } catch (JsonSyntaxException e) {
             assertThat(e.detail()).hasSizeLessThan(400).matches("\\P{Cntrl}+");
             return e.detail();
@@ -173,10 +174,14 @@ class StrictJsonReaderTest {
     void dropsDeepestLevelsOfBodyWithTooManyValues() throws JsonSyntaxException {
         var limitedReader = new StrictJsonReader(() -> 8);
 
-        assertThat(limitedReader.read("[1,2,3,4,5,6]".getBytes(UTF_8))).isEqualTo(read("[1,2,3,4,5,6]"));
+        assertThat(limitedReader.readDocument("[1,2,3,4,5,6]".getBytes(UTF_8)).value())
+                .isEqualTo(read("[1,2,3,4,5,6]"));
         assertThat(limitedReader.readDocument("{\"a\": [1,2,3,4,5,6], \"id\": 7}".getBytes(UTF_8)))
                 .isEqualTo(new JsonDocument(read("{\"a\": [], \"id\": 7}"), Portability.UNSUPPORTED));
-        assertThat(limitedReader.read("[1,2,3,4,5,6,7,8,9]".getBytes(UTF_8))).isEqualTo(read("[]"));
+        assertThat(limitedReader
+                        .readDocument("[1,2,3,4,5,6,7,8,9]".getBytes(UTF_8))
+                        .value())
+                .isEqualTo(read("[]"));
     }
 
     /** Digests are stored, so they must not depend on where the canonical form is split into chunks. */

@@ -38,7 +38,7 @@ class BodyMismatchTest {
 
     private static final Map<String, String> SETTINGS = Map.of("standby-policy", "store");
     private static final TestParser PARSER = SignalRequests.parser(SETTINGS);
-    private static final SignalKey EVENT_ID = SignalKey.ofEventId("evt_1");
+    private static final SignalKey EVENT_ID = SignalKey.ofEventId("evt_1", /* bodyMayDiffer= */ false);
 
     private static String url;
     private FencedTestLeadership leader;
@@ -97,7 +97,7 @@ class BodyMismatchTest {
     void storesEachBodyOnceWhenInstancesWriteConcurrently() throws Exception {
         var signals = new ArrayList<NewSignal>();
         for (int i = 0; i < 30; i++) {
-            signals.add(signal(SignalKey.ofEventId("evt_" + i % 5), String.valueOf(i)));
+            signals.add(signal(SignalKey.ofEventId("evt_" + i % 5, /* bodyMayDiffer= */ false), String.valueOf(i)));
         }
         var random = new Random(1);
 
@@ -122,7 +122,7 @@ class BodyMismatchTest {
     void storesBodyWhoseQualifiedKeyIsAlreadyAnEventId() {
         var qualified = EVENT_ID.qualifiedBy(signal(EVENT_ID, "3").bodyDigest());
         write(EVENT_ID, "1");
-        write(SignalKey.ofEventId(qualified.text()), "2");
+        write(SignalKey.ofEventId(qualified.text(), /* bodyMayDiffer= */ false), "2");
 
         assertThat(write(EVENT_ID, "3")).isInstanceOf(Accepted.class);
         assertThat(deliveredBodies()).containsExactly("1", "2", "3");
@@ -134,7 +134,7 @@ class BodyMismatchTest {
 
         for (var body : List.of("1", "2")) {
             assertThat(fixture.writeBatch(ids.stream()
-                            .map(id -> signal(SignalKey.ofEventId(id), body))
+                            .map(id -> signal(SignalKey.ofEventId(id, /* bodyMayDiffer= */ false), body))
                             .toList()))
                     .hasOnlyElementsOfType(Accepted.class);
         }
@@ -143,7 +143,7 @@ class BodyMismatchTest {
 
     @Test
     void dropsAndCountsDifferentBodyIfRetriesAreDocumentedToDiffer() {
-        var key = SignalKey.ofEventIdWithVaryingBody("evt_1");
+        var key = SignalKey.ofEventId("evt_1", /* bodyMayDiffer= */ true);
         var first = acceptedId(write(key, "{\"attempt\": 1}"));
 
         assertThat(write(key, "{\"attempt\": 2}")).isEqualTo(new Duplicate(first, MatchedBy.KEY));
