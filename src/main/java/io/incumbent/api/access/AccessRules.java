@@ -71,6 +71,7 @@ class AccessRules {
         boolean bearerEnabled = authentication.equals(Optional.of(Authentication.BEARER));
         this.identityProvider = identityProvider;
         this.instancesRequireToken = bearerEnabled;
+        // In production, the queue stays closed unless authentication is explicitly set to none.
         this.queueRequiresToken = bearerEnabled || (authentication.isEmpty() && production);
         this.rejections = rejections;
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Resolves a bearer token to an identity with a {@link Role}.
@@ -77,8 +78,10 @@ class BearerIdentityProvider implements IdentityProvider<BearerRequest> {
         addGrants(Role.OPERATOR, access.operatorsFile(), access.operators());
         addGrants(Role.WORKER, access.workersFile(), access.workers());
 
-        // If no other token source is configured, the token list is required. BearerTokens.of rejects an empty list.
-        boolean hasOtherSource = isConfigured() || access.viewersFile().isPresent();
+        // Bearer authentication needs a source of tokens. If there is no other, BearerTokens.of rejects the empty list.
+        boolean hasOtherSource = jwtVerifier.isPresent()
+                || Stream.of(access.operatorsFile(), access.workersFile(), access.viewersFile())
+                        .anyMatch(Optional::isPresent);
         if (bearerEnabled && (!workerTokens.isEmpty() || !hasOtherSource)) {
             var tokens = BearerTokens.of(TOKENS_KEY, workerTokens);
             grants.add(new Grant(Role.WORKER, credentials -> tokens.accepts(credentials.authorization())));

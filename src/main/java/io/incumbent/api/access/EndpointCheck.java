@@ -57,9 +57,7 @@ class EndpointCheck {
         management.router().route().order(MATCH_ORDER).handler(context -> match(context, endpoints));
     }
 
-    /**
-     * Returns the endpoint that the request matched. The result is empty only for unknown paths in development mode.
-     */
+    /** Returns the endpoint that the request matched. It is empty only for unknown paths in development mode. */
     static Optional<Endpoint> matchedEndpoint(RoutingContext context) {
         return Optional.ofNullable(context.get(ENDPOINT_KEY));
     }
@@ -108,9 +106,7 @@ class EndpointCheck {
         }
     }
 
-    /**
-     * Checks the parameters of a protected endpoint after authorization, so that 401 and 403 take precedence over 400.
-     */
+    /** Checks the parameters of a protected endpoint only now, so that 401 and 403 take precedence over 400. */
     private static void afterAuthorization(RoutingContext context) {
         var endpoint = matchedEndpoint(context);
         if (endpoint.isEmpty() || endpoint.get().bypassesAuthorization()) {

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  */
 public final class Endpoints {
 
+    private static final List<String> HISTORY_PARAMETERS =
+            List.of("instance", "reason", "from", "to", "cursor", "limit");
+
     /** The endpoints on the API port. */
     public static final Endpoints MAIN = new Endpoints(List.of(
             new Endpoint(GET, "/", PUBLIC),
@@ -29,7 +32,7 @@ public final class Endpoints {
             new Endpoint(GET, "/follower", PUBLIC),
             new Endpoint(GET, "/leadership", PUBLIC),
             new Endpoint(GET, "/leadership/events", PUBLIC),
-            new Endpoint(GET, "/leadership/history", PUBLIC, "instance", "reason", "from", "to", "cursor", "limit"),
+            new Endpoint(GET, "/leadership/history", PUBLIC, HISTORY_PARAMETERS),
             new Endpoint(GET, "/leadership/terms/{term}", PUBLIC),
             new Endpoint(POST, "/leadership/step-down", OPERATE),
             new Endpoint(POST, "/leadership/transfer", OPERATE),
@@ -71,16 +74,7 @@ public final class Endpoints {
             new Endpoint(GET, "/runbooks", PUBLIC),
             new Endpoint(GET, "/groups", VIEW_INSTANCES),
             new Endpoint(GET, "/groups/{group}/status", VIEW_INSTANCES),
-            new Endpoint(
-                    GET,
-                    "/groups/{group}/leadership/history",
-                    VIEW_INSTANCES,
-                    "instance",
-                    "reason",
-                    "from",
-                    "to",
-                    "cursor",
-                    "limit")));
+            new Endpoint(GET, "/groups/{group}/leadership/history", VIEW_INSTANCES, HISTORY_PARAMETERS)));
 
     /** An observer has no readiness probe, because being ready means being the leader. */
     static final Endpoints OBSERVER_MANAGEMENT = new Endpoints(

@@ -5,9 +5,7 @@ public enum Permission {
     /** The endpoint is open to everyone. */
     PUBLIC,
 
-    /**
-     * Send webhooks. The intake route enforces this permission according to {@code incumbent.signals.authentication}.
-     */
+    /** Send webhooks. The intake route enforces this according to {@code incumbent.signals.authentication}. */
     SEND_SIGNALS,
 
     /**

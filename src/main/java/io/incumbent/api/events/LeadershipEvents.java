@@ -31,9 +31,7 @@ class LeadershipEvents {
         notifier.subscribe(this::recordIfChanged);
     }
 
-    /**
-     * Registers a listener for changes. The listener runs on the thread that observed the change and must not block.
-     */
+    /** Registers a listener, which runs on the thread that observed a change and must not block. */
     void subscribe(Runnable listener) {
         listeners.add(listener);
     }

@@ -1,4 +1,2 @@
-/**
- * Streams leadership changes to clients as server-sent events. Start with {@link io.incumbent.api.events.EventsRoute}.
- */
+/** Streams leadership changes to clients as server-sent events. Start with {@code EventsRoute}. */
 package io.incumbent.api.events;

@@ -20,7 +20,7 @@ import java.util.function.Function;
  */
 @Singleton
 @Startup
-final class GroupMetrics {
+final class GroupMetrics extends Collector implements Collector.Describable {
 
     private record Metric(String name, String help, Function<Entry, Optional<? extends Number>> value) {}
 
@@ -50,13 +50,16 @@ final class GroupMetrics {
             new Metric(
                     "incumbent_job_last_exit_code", "Exit code of the last run that has ended", Entry::lastExitCode));
 
+    private final GroupListCache cache;
+
     @SuppressWarnings("deprecation") // This is the registry that Quarkus serves.
     GroupMetrics(
             RunMode runMode,
             Provider<io.micrometer.prometheus.PrometheusMeterRegistry> registry,
             GroupListCache cache) {
+        this.cache = cache;
         if (runMode == RunMode.OBSERVE) {
-            registry.get().getPrometheusRegistry().register(new GroupCollector(cache));
+            registry.get().getPrometheusRegistry().register(this);
         }
     }
 
@@ -64,27 +67,18 @@ final class GroupMetrics {
         return Optional.ofNullable(group.job());
     }
 
-    private static final class GroupCollector extends Collector implements Collector.Describable {
-
-        private final GroupListCache cache;
-
-        GroupCollector(GroupListCache cache) {
-            this.cache = cache;
-        }
-
-        /** Without a description, the registration would wait for PostgreSQL. */
-        @Override
-        public List<MetricFamilySamples> describe() {
-            return families(Optional.empty());
-        }
-
-        @Override
-        public List<MetricFamilySamples> collect() {
-            return families(cache.get());
-        }
+    /** Without a description, the registration would wait for PostgreSQL. */
+    @Override
+    public List<MetricFamilySamples> describe() {
+        return families(Optional.empty());
     }
 
-    static List<Collector.MetricFamilySamples> families(Optional<GroupList> list) {
+    @Override
+    public List<MetricFamilySamples> collect() {
+        return families(cache.get());
+    }
+
+    static List<MetricFamilySamples> families(Optional<GroupList> list) {
         var groups = list.map(GroupList::groups).orElse(List.of());
         var up = new GaugeMetricFamily(
                 "incumbent_observer_database_up",
@@ -94,8 +88,8 @@ final class GroupMetrics {
                 "incumbent_group_state", "Always 1. The label gives the state of the group", List.of("group", "state"));
         groups.forEach(
                 group -> states.addMetric(List.of(group.group(), group.state().code()), 1));
-        var families = new ArrayList<Collector.MetricFamilySamples>(
-                List.of(up, states, storeErrors(groups), rideThrough(groups)));
+        var families =
+                new ArrayList<MetricFamilySamples>(List.of(up, states, storeErrors(groups), rideThrough(groups)));
         for (var metric : PER_GROUP) {
             var family = new GaugeMetricFamily(metric.name(), metric.help(), List.of("group"));
             for (var group : groups) {

@@ -24,8 +24,7 @@ public interface OperatorService {
     sealed interface Outcome {
 
         /**
-         * The command has completed, possibly through an earlier request. {@code leader} is empty if there is no
-         * leader.
+         * The command has completed, possibly through an earlier request.
          *
          * @param notice explains an effect that the operator might expect, but that the command does not have
          */

@@ -97,6 +97,7 @@ final class PostgresOperatorService implements OperatorService {
         }
         long termToEnd = term.orElse(leader.term());
         if (termToEnd < leader.term()) {
+            // The term has already ended, so repeating the request does not end another one.
             return new Outcome.Done(latest, table.slowStop(termToEnd));
         }
         boolean successorIsLeader = command.instance().equals(Optional.of(leader.instance()));
@@ -141,10 +142,10 @@ final class PostgresOperatorService implements OperatorService {
         do {
             try {
                 leader = table.latestLeader().filter(Leader::held);
-                // Query this second. An overrun is recorded before the next term begins, so it cannot be missed.
+                // Query this after the leader. An overrun is recorded before the next term, so it is not missed.
                 slowStop = table.slowStop(former.term());
                 if (leader.isPresent() && leader.get().term() > former.term()) {
-                    return judgeSuccessor(command, former, leader.get(), slowStop);
+                    return outcomeOfElection(command, former, leader.get(), slowStop);
                 }
                 var rejection = table.rejection(id);
                 if (rejection.isPresent()) {
@@ -159,7 +160,8 @@ final class PostgresOperatorService implements OperatorService {
         return new Outcome.InProgress(leader, slowStop);
     }
 
-    private static Outcome judgeSuccessor(Command command, Leader former, Leader leader, Optional<SlowStop> slowStop) {
+    private static Outcome outcomeOfElection(
+            Command command, Leader former, Leader leader, Optional<SlowStop> slowStop) {
         var warning = slowStop.map(stop -> " " + stop.warning()).orElse("");
         if (leader.instance().equals(former.instance())) {
             return new Outcome.Rejected(
@@ -199,17 +201,16 @@ final class PostgresOperatorService implements OperatorService {
 
     @Override
     public Outcome cordonOrUncordon(Command command) throws SQLException {
-        var candidate = table.candidates(command.instance()).stream().findFirst();
-        if (candidate.isEmpty()) {
-            return new Outcome.Rejected(
-                    "no-such-instance",
-                    unknownInstanceMessage(command.instance().orElseThrow()));
+        var instance = command.instance();
+        var candidates = table.candidates(instance);
+        if (candidates.isEmpty()) {
+            return new Outcome.Rejected("no-such-instance", unknownInstanceMessage(instance.orElseThrow()));
         }
-        if (!candidate.get().supportsCommands()) {
+        if (!candidates.getFirst().supportsCommands()) {
             return new Outcome.Rejected(
                     "cannot-obey",
                     "Instance %s runs an older release that may ignore this command. Stop or upgrade the instance."
-                            .formatted(command.instance().orElseThrow()));
+                            .formatted(instance.orElseThrow()));
         }
         var before = table.latestLeader();
         table.setCordoned(command);

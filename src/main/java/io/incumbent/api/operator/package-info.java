@@ -1,5 +1,2 @@
-/**
- * The HTTP endpoints for operator commands: step-down, transfer, pause, resume, cordon, and uncordon. Start with
- * {@link io.incumbent.api.operator.OperatorResource}.
- */
+/** The HTTP endpoints for operator commands, such as step-down and cordon. Start with {@code OperatorResource}. */
 package io.incumbent.api.operator;

@@ -7,13 +7,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/**
- * Formats and parses the token that identifies a claim in a worker's reports. The token consists of the owner of the
- * claim and the attempt number.
- */
+/** The token that identifies a claim in a worker's reports. It consists of the claim's owner and attempt number. */
 final class ClaimToken {
-
-    static final String EXPECTED_VALUE_DESCRIPTION = "the token returned with the claim";
 
     private static final String OWNER_PREFIX = "pull-";
     private static final int RANDOM_BYTES = 15;

@@ -15,7 +15,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The request records of {@link QueueCommandResource} and {@link SignalResource}. */
+/** The request records of {@link QueueResource} and {@link SignalResource}. */
 final class QueueCommandRequests {
 
     private static final int MAX_REASON_LENGTH = 500;

@@ -32,10 +32,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 
-/**
- * Lists signals with their delivery status, and lets operators retry or delete them. Any instance can serve these
- * requests.
- */
+/** Lists signals with their delivery status, and lets operators retry or delete them, on any instance. */
 @Path("/signals")
 @Produces(MediaType.APPLICATION_JSON)
 @RunOnVirtualThread

@@ -53,10 +53,11 @@ final class WorkerRequests {
 
         /** Rejects a source that is not configured, because the worker would wait forever for its signals. */
         void requireKnownSources(Predicate<String> isKnown) {
-            if (sources.orElse(List.of()).size() > MAX_SOURCES_PER_CLAIM) {
+            var names = sources.orElse(List.of());
+            if (names.size() > MAX_SOURCES_PER_CLAIM) {
                 throw sourcesField.invalid("an array of at most " + MAX_SOURCES_PER_CLAIM + " source names");
             }
-            for (var source : sources.orElse(List.of())) {
+            for (var source : names) {
                 if (!isKnown.test(source)) {
                     throw sourcesField.invalid(
                             "an array of configured source names ('" + source + "' is not in incumbent.sources)");
@@ -126,7 +127,7 @@ final class WorkerRequests {
         var signal = SignalResource.parseId(id);
         return token.asString()
                 .flatMap(text -> ClaimToken.parse(signal, text))
-                .orElseThrow(() -> token.invalid(ClaimToken.EXPECTED_VALUE_DESCRIPTION));
+                .orElseThrow(() -> token.invalid("the token returned with the claim"));
     }
 
     private static String parseDetail(JsonField detail, String defaultDetail) {

@@ -27,7 +27,7 @@ public final class DeliveryFindings {
             findings.add(failing());
         }
         if (deliveries.rejected().stream().anyMatch(RejectedWebhooks::recent)) {
-            findings.add(rejected(deliveries.rejected().getFirst()));
+            findings.add(rejected(deliveries.rejected().getFirst())); // The newest entry is first.
         }
         return findings;
     }

@@ -34,21 +34,13 @@ class DocumentRoutes {
     /** Places the routes before the REST resources. */
     private static final int ROUTE_ORDER = -3;
 
-    private enum Document {
-        WEB_UI("/META-INF/page.html", "text/html"),
-        GROUPS_UI("/META-INF/groups.html", "text/html"),
-        RUNBOOKS("/META-INF/runbooks.html", "text/html"),
-        OPENAPI_YAML("/META-INF/openapi.yaml", "application/yaml"),
-        OPENAPI_JSON("/META-INF/openapi.yaml", "application/json");
+    private record Document(String resource, String mediaType) {}
 
-        private final String resource;
-        private final String mediaType;
-
-        Document(String resource, String mediaType) {
-            this.resource = resource;
-            this.mediaType = mediaType;
-        }
-    }
+    private static final Document WEB_UI = new Document("/META-INF/page.html", "text/html");
+    private static final Document GROUPS_UI = new Document("/META-INF/groups.html", "text/html");
+    private static final Document RUNBOOKS = new Document("/META-INF/runbooks.html", "text/html");
+    private static final Document OPENAPI_YAML = new Document("/META-INF/openapi.yaml", "application/yaml");
+    private static final Document OPENAPI_JSON = new Document("/META-INF/openapi.yaml", "application/json");
 
     private final Vertx vertx;
     private final Map<Document, Future<ByteBuf>> contents = new ConcurrentHashMap<>();
@@ -59,17 +51,14 @@ class DocumentRoutes {
 
     void install(@Observes Router router, RunMode runMode) {
         if (runMode == RunMode.OBSERVE) {
-            route(router, "/", context -> sendWebUi(context, Document.GROUPS_UI));
+            route(router, "/", context -> sendWebUi(context, GROUPS_UI));
         } else {
             route(router, "/", this::sendWebUiToBrowser);
         }
-        route(router, "/runbooks", context -> send(context, Document.RUNBOOKS));
-        route(
-                router,
-                "/q/openapi",
-                context -> send(context, wantsJson(context) ? Document.OPENAPI_JSON : Document.OPENAPI_YAML));
-        route(router, "/q/openapi.json", context -> send(context, Document.OPENAPI_JSON));
-        route(router, "/q/openapi.yaml", context -> send(context, Document.OPENAPI_YAML));
+        route(router, "/runbooks", context -> send(context, RUNBOOKS));
+        route(router, "/q/openapi", context -> send(context, wantsJson(context) ? OPENAPI_JSON : OPENAPI_YAML));
+        route(router, "/q/openapi.json", context -> send(context, OPENAPI_JSON));
+        route(router, "/q/openapi.yaml", context -> send(context, OPENAPI_YAML));
     }
 
     private static void route(Router router, String path, Handler<RoutingContext> handler) {
@@ -82,7 +71,7 @@ class DocumentRoutes {
 
     private void sendWebUiToBrowser(RoutingContext context) {
         if (accepts(context, "text/html")) {
-            sendWebUi(context, Document.WEB_UI);
+            sendWebUi(context, WEB_UI);
         } else {
             context.next();
         }
@@ -106,7 +95,7 @@ class DocumentRoutes {
     @SuppressWarnings("deprecation") // Vert.x 4 has no other way to send a buffer without copying it.
     private void send(RoutingContext context, Document document) {
         context.request().resume();
-        context.response().putHeader(HttpHeaders.CONTENT_TYPE, document.mediaType + ";charset=UTF-8");
+        context.response().putHeader(HttpHeaders.CONTENT_TYPE, document.mediaType() + ";charset=UTF-8");
         var eventLoop = vertx.getOrCreateContext();
         contents.computeIfAbsent(document, _ -> vertx.executeBlocking(() -> load(document)))
                 .onSuccess(content -> eventLoop.runOnContext(_ -> context.end(Buffer.buffer(content.duplicate()))))
@@ -114,8 +103,8 @@ class DocumentRoutes {
     }
 
     private static ByteBuf load(Document document) throws IOException {
-        var text = Resources.readString(document.resource);
-        if (document == Document.OPENAPI_JSON) {
+        var text = Resources.readString(document.resource());
+        if (document.equals(OPENAPI_JSON)) {
             text = new YAMLMapper().readTree(text).toPrettyString();
         }
         var bytes = text.getBytes(UTF_8);

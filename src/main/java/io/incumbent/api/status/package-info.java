@@ -1,5 +1,5 @@
 /**
  * Read-only HTTP endpoints for the leadership state and history, the instances, and the health of the database. Start
- * with {@link io.incumbent.api.status.StatusResource}.
+ * with {@code StatusResource}.
  */
 package io.incumbent.api.status;

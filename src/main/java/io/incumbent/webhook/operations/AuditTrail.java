@@ -1,6 +1,5 @@
 package io.incumbent.webhook.operations;
 
-import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.platform.logging.Log;
@@ -12,7 +11,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Records queue commands in {@code leadership_orders}, in the transaction that carries them out. */
-final class AuditTrail {
+record AuditTrail(String group) {
 
     private static final Log LOG = Log.of(AuditTrail.class);
 
@@ -29,12 +28,6 @@ final class AuditTrail {
     /** A recorded command. Only a replay has time ranges. */
     record Entry(
             long id, Instant startedAt, long signalCount, boolean finished, TimeRange received, TimeRange completed) {}
-
-    private final String group;
-
-    AuditTrail(InstanceIdentity identity) {
-        this.group = identity.group();
-    }
 
     /** Adds a command and returns its ID. If it has a filter, only {@link #recordProgress} finishes it. */
     long add(

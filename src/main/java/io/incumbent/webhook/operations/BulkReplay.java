@@ -1,6 +1,5 @@
 package io.incumbent.webhook.operations;
 
-import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.signal.LocalWakeup;
@@ -12,24 +11,12 @@ import java.util.Optional;
  * Requeues completed signals in batches. A replay skips the signals that have been requeued since it began. Repeating
  * an interrupted replay continues it with its original time range, so no signal is skipped or queued twice.
  */
-final class BulkReplay {
+record BulkReplay(ConnectionPool connections, String group, AuditTrail audit, LocalWakeup wakeup) {
 
     private static final String ACTION = "queue-replay";
 
     private static final SqlStatement RETRY_LISTED =
             SqlStatement.load("webhook/manual_retry.sql", "retry_listed").uncached();
-
-    private final ConnectionPool connections;
-    private final InstanceIdentity identity;
-    private final AuditTrail audit;
-    private final LocalWakeup wakeup;
-
-    BulkReplay(ConnectionPool connections, InstanceIdentity identity, LocalWakeup wakeup) {
-        this.connections = connections;
-        this.identity = identity;
-        this.audit = new AuditTrail(identity);
-        this.wakeup = wakeup;
-    }
 
     Optional<Batch> replay(
             SignalFilter filter, Optional<String> name, Optional<BatchCursor> cursor, QueueCommand command)
@@ -50,12 +37,8 @@ final class BulkReplay {
             throws SQLException {
         var repeated = audit.lockAndFindByKey(connection, ACTION, command);
         if (repeated.isPresent()) {
-            return requeue(
-                    connection,
-                    filter,
-                    new BatchCursor(repeated.get(), SignalScan.START),
-                    /* continued= */ false,
-                    command);
+            var start = new BatchCursor(repeated.get(), SignalScan.START);
+            return requeue(connection, filter, start, /* continued= */ false, command);
         }
         var interrupted = audit.findInterruptedReplay(connection, name, filter.source());
         long id = interrupted.isPresent()
@@ -86,10 +69,10 @@ final class BulkReplay {
                 ? entry.completed().endingBy(entry.startedAt())
                 : entry.completed();
         var original = filter.withRanges(entry.received(), completed);
-        var scan = new SignalScan(identity, original, Optional.of(entry.startedAt()));
+        var scan = new SignalScan(group, original, Optional.of(entry.startedAt()));
         var page = scan.withEarlierArrivals(connection, scan.pageAfter(connection, cursor.after()));
         int count = RETRY_LISTED
-                .with("group_name", identity.group())
+                .with("group_name", group)
                 .with("signals", page.ids())
                 .with("statuses", new String[] {filter.status().name()})
                 .with("requested_by", command.issuedBy())

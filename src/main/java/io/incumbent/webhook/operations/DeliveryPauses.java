@@ -1,6 +1,5 @@
 package io.incumbent.webhook.operations;
 
-import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.operations.QueueOperations.PauseState;
@@ -12,35 +11,23 @@ import java.util.List;
 import java.util.Optional;
 
 /** Pauses and resumes delivery. The claim statement enforces the pauses, for dispatchers and pull workers alike. */
-final class DeliveryPauses {
+record DeliveryPauses(ConnectionPool connections, String group, AuditTrail audit, LocalWakeup wakeup) {
 
     private static final String FILE = "webhook/queue_operations.sql";
     private static final SqlStatement INSERT_PAUSE = SqlStatement.load(FILE, "insert_pause");
     private static final SqlStatement DELETE_PAUSES = SqlStatement.load(FILE, "delete_pauses");
     private static final SqlStatement SELECT_OLDER_INSTANCES = SqlStatement.load(FILE, "select_older_instances");
 
-    private final ConnectionPool connections;
-    private final InstanceIdentity identity;
-    private final AuditTrail audit;
-    private final LocalWakeup wakeup;
-
-    DeliveryPauses(ConnectionPool connections, InstanceIdentity identity, LocalWakeup wakeup) {
-        this.connections = connections;
-        this.identity = identity;
-        this.audit = new AuditTrail(identity);
-        this.wakeup = wakeup;
-    }
-
     PauseState pause(Optional<String> source, QueueCommand command) throws SQLException {
         var insert = INSERT_PAUSE
-                .with("group_name", identity.group())
+                .with("group_name", group)
                 .with("source", source.orElse(""))
                 .with("reason", command.reason());
         return connections.withConnection(connection -> apply(connection, insert, "queue-pause", source, command));
     }
 
     Optional<PauseState> resume(Optional<String> source, QueueCommand command) throws SQLException {
-        var delete = DELETE_PAUSES.with("group_name", identity.group()).with("source", source);
+        var delete = DELETE_PAUSES.with("group_name", group).with("source", source);
         Optional<PauseState> state = connections.withConnection(connection -> {
             if (source.isPresent() && areAllSourcesPaused(connection)) {
                 return Optional.empty();
@@ -60,7 +47,7 @@ final class DeliveryPauses {
         }
         var state = new PauseState(
                 pauses(connection),
-                SELECT_OLDER_INSTANCES.with("group_name", identity.group()).query(connection, row -> row.getString(1)));
+                SELECT_OLDER_INSTANCES.with("group_name", group).query(connection, row -> row.getString(1)));
         connection.commit();
         return state;
     }
@@ -70,6 +57,6 @@ final class DeliveryPauses {
     }
 
     private List<DeliveryPause> pauses(Connection connection) throws SQLException {
-        return DeliveryPause.statement(identity.group()).query(connection, DeliveryPause::fromRow);
+        return DeliveryPause.statement(group).query(connection, DeliveryPause::fromRow);
     }
 }

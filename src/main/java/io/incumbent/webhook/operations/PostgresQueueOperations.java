@@ -17,9 +17,11 @@ class PostgresQueueOperations implements QueueOperations {
     private final SignalDeletion deletion;
 
     PostgresQueueOperations(ConnectionPool connections, InstanceIdentity identity, LocalWakeup wakeup) {
-        this.pauses = new DeliveryPauses(connections, identity, wakeup);
-        this.replay = new BulkReplay(connections, identity, wakeup);
-        this.deletion = new SignalDeletion(connections, identity, wakeup);
+        var group = identity.group();
+        var audit = new AuditTrail(group);
+        this.pauses = new DeliveryPauses(connections, group, audit, wakeup);
+        this.replay = new BulkReplay(connections, group, audit, wakeup);
+        this.deletion = new SignalDeletion(connections, group, audit, wakeup);
     }
 
     @Override

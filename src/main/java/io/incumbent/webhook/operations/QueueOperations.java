@@ -67,4 +67,14 @@ public interface QueueOperations {
         IN_PROGRESS,
         NOT_FOUND
     }
+
+    /** Thrown instead of deleting a batch that would take a bulk deletion beyond its confirmed count. */
+    final class TooManySignalsException extends RuntimeException {
+
+        TooManySignalsException(long confirmed, long deleted) {
+            super(
+                    "More signals match than the %d that were confirmed, so the deletion stopped after %d. Start it again."
+                            .formatted(confirmed, deleted));
+        }
+    }
 }

@@ -1,10 +1,10 @@
 package io.incumbent.webhook.operations;
 
-import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
 import io.incumbent.webhook.operations.QueueOperations.DeleteResult;
+import io.incumbent.webhook.operations.QueueOperations.TooManySignalsException;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.incumbent.webhook.signal.LocalWakeup;
 import java.sql.Connection;
@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Erases signals. Their rows keep the status {@code DELETED} and their keys until the retention period ends. */
-final class SignalDeletion {
+record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit, LocalWakeup wakeup) {
 
     private static final String ACTION = "queue-delete";
 
@@ -25,27 +25,17 @@ final class SignalDeletion {
     private static final String SELECT_STATUS = "SELECT status FROM deliveries WHERE signal = ? AND group_name = ?";
 
     private static final String SELECT_CLOCK = "SELECT clock_timestamp() AS at FOR KEY SHARE";
+
+    /** The statement erases a {@code PROCESSING} signal only if its claim has expired. */
     private static final List<String> DELETABLE = List.of("QUEUED", "PROCESSING", "COMPLETED", "FAILED", "DEAD");
 
     private record Erased(String source, Optional<String> orderingKey) {}
-
-    private final ConnectionPool connections;
-    private final InstanceIdentity identity;
-    private final AuditTrail audit;
-    private final LocalWakeup wakeup;
-
-    SignalDeletion(ConnectionPool connections, InstanceIdentity identity, LocalWakeup wakeup) {
-        this.connections = connections;
-        this.identity = identity;
-        this.audit = new AuditTrail(identity);
-        this.wakeup = wakeup;
-    }
 
     DeleteResult delete(UUID signal, QueueCommand command) throws SQLException {
         var result = connections.withConnection(connection -> {
             connection.setAutoCommit(false);
             if (erase(connection, new UUID[] {signal}, DELETABLE) == 0) {
-                return Sql.queryFirst(connection, SELECT_STATUS, row -> row.getString(1), signal, identity.group())
+                return Sql.queryFirst(connection, SELECT_STATUS, row -> row.getString(1), signal, group)
                         .map(status -> status.equals(DeliveryStatus.DELETED.name())
                                 ? DeleteResult.DELETED
                                 : DeleteResult.IN_PROGRESS)
@@ -108,20 +98,20 @@ final class SignalDeletion {
             var page = page(connection, filter.withRanges(filter.received(), changed), cursor);
             return new QueueOperations.Count(
                     page.matches().size(),
-                    page.next().map(id -> new BatchCursor(0, id)),
+                    page.next().map(id -> new BatchCursor(/* command= */ 0, id)),
                     changed.before().orElseThrow());
         });
     }
 
     private SignalScan.Page page(Connection connection, SignalFilter filter, Optional<BatchCursor> cursor)
             throws SQLException {
-        return new SignalScan(identity, filter, Optional.empty())
+        return new SignalScan(group, filter, Optional.empty())
                 .pageAfter(connection, cursor.map(BatchCursor::after).orElse(SignalScan.START));
     }
 
     /** Erases the signals that still have one of the statuses, and unblocks the signals that were waiting for them. */
     private int erase(Connection connection, UUID[] signals, List<String> statuses) throws SQLException {
-        var erased = ERASE.with("group_name", identity.group())
+        var erased = ERASE.with("group_name", group)
                 .with("signals", signals)
                 .with("statuses", statuses.toArray(String[]::new))
                 .query(connection, row -> new Erased(row.getString("source"), Sql.optionalString(row, "ordering_key")));
@@ -130,7 +120,7 @@ final class SignalDeletion {
                 .distinct()
                 .toList();
         UNBLOCK_NEXT
-                .with("group_name", identity.group())
+                .with("group_name", group)
                 .with("sources", keys.stream().map(Erased::source).toArray(String[]::new))
                 .with(
                         "ordering_keys",

@@ -1,6 +1,5 @@
 package io.incumbent.webhook.operations;
 
-import io.incumbent.platform.config.InstanceIdentity;
 import io.incumbent.platform.database.sql.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,7 +13,7 @@ import java.util.stream.Stream;
  * Finds the signals that match a filter, one page at a time. No index covers completed signals, because it would slow
  * every delivery, so the scan follows the primary key.
  */
-final class SignalScan {
+record SignalScan(String group, SignalFilter filter, Optional<Instant> notRetriedSince) {
 
     static final UUID START = new UUID(0, 0);
     static final UUID END = new UUID(-1, -1);
@@ -47,16 +46,6 @@ final class SignalScan {
         }
     }
 
-    private final String group;
-    private final SignalFilter filter;
-    private final Optional<Instant> notRetriedSince;
-
-    SignalScan(InstanceIdentity identity, SignalFilter filter, Optional<Instant> notRetriedSince) {
-        this.group = identity.group();
-        this.filter = filter;
-        this.notRetriedSince = notRetriedSince;
-    }
-
     Page pageAfter(Connection connection, UUID after) throws SQLException {
         var end = findEnd(connection, after, MAX_SCANNED_ROWS);
         var matches = select(connection, after, end, Optional.empty(), PAGE_SIZE);
@@ -80,6 +69,7 @@ final class SignalScan {
         return new Page(Stream.concat(page.matches().stream(), earlier.stream()).toList(), page.next());
     }
 
+    /** Returns the ID that is this many rows further on, or empty if the table ends before it. */
     private static Optional<UUID> findEnd(Connection connection, UUID after, int rows) throws SQLException {
         return SELECT_SCAN_END
                 .with("after", after)

@@ -1,5 +1,2 @@
-/**
- * The operator commands for the queue: pause, resume, bulk replay and delete. Start with
- * {@link io.incumbent.webhook.operations.QueueOperations}.
- */
+/** The operator commands for the queue: pause, resume, bulk replay and delete. Start with {@code QueueOperations}. */
 package io.incumbent.webhook.operations;

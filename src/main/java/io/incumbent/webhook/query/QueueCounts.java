@@ -34,8 +34,6 @@ public record QueueCounts(
 
     public static final int MAX_COUNT = 10_000;
 
-    private static final double MILLIS_PER_SECOND = 1000;
-
     private static final SqlStatement COUNT_QUEUE = SqlStatement.load("webhook/queries.sql", "count_queue");
 
     public static QueueCounts read(Connection connection, String group) throws SQLException {
@@ -55,6 +53,6 @@ public record QueueCounts(
                 row.getInt("expired_claims"),
                 row.getInt("held"),
                 row.getInt("dead"),
-                row.getLong("oldest_due_millis") / MILLIS_PER_SECOND);
+                row.getLong("oldest_due_millis") / 1e3);
     }
 }

@@ -1,5 +1,2 @@
-/**
- * Read-only, time-limited queries for signals and queue sizes. Start with
- * {@link io.incumbent.webhook.query.SignalQueries}.
- */
+/** Read-only, time-limited queries for signals and queue sizes. Start with {@code SignalQueries}. */
 package io.incumbent.webhook.query;

@@ -12,6 +12,7 @@ import io.incumbent.webhook.dispatch.queue.Outcome;
 import io.incumbent.webhook.dispatch.queue.QueueDatabase;
 import io.incumbent.webhook.dispatch.queue.SourceSelection;
 import io.incumbent.webhook.operations.QueueOperations.DeleteResult;
+import io.incumbent.webhook.operations.QueueOperations.TooManySignalsException;
 import io.incumbent.webhook.query.DeliveryPause;
 import io.incumbent.webhook.signal.DeliveryStatus;
 import io.incumbent.webhook.signal.LocalWakeup;

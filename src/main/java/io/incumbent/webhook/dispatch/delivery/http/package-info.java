@@ -3,6 +3,6 @@
  * every address of the host, selects a proxy, resends a request whose pooled connection was closed, and reloads TLS
  * files.
  *
- * <p>Start with {@link io.incumbent.webhook.dispatch.delivery.http.TargetClient}.
+ * <p>Start with {@code TargetClient}.
  */
 package io.incumbent.webhook.dispatch.delivery.http;
