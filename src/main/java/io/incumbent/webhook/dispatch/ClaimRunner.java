@@ -26,7 +26,7 @@ final class ClaimRunner {
     private final SourceSelection sources;
     private final SourceRotation rotation;
     private final Supplier<String> owner;
-    private final Duration lease;
+    private final Duration claimDuration;
     private final ClaimSchedule schedule;
     private final ClaimsInProgress inProgress;
     private final QueueMaintenance maintenance;
@@ -40,7 +40,7 @@ final class ClaimRunner {
             ClaimStore claims,
             SourceSelection sources,
             Supplier<String> owner,
-            Duration lease,
+            Duration claimDuration,
             ClaimSchedule schedule,
             ClaimsInProgress inProgress,
             QueueMaintenance maintenance,
@@ -52,7 +52,7 @@ final class ClaimRunner {
         this.sources = sources;
         this.rotation = new SourceRotation(sources, ticker.nanos());
         this.owner = owner;
-        this.lease = lease;
+        this.claimDuration = claimDuration;
         this.schedule = schedule;
         this.inProgress = inProgress;
         this.maintenance = maintenance;
@@ -87,7 +87,7 @@ final class ClaimRunner {
                     startOrScheduleMaintenance(underLoad);
                 }
                 case ClaimResult.Busy(var retry) -> {
-                    schedule.recordSuccess(plan, 0, 0);
+                    schedule.recordSuccess(plan, /* claimed= */ 0, /* claimedRetries= */ 0);
                     var _ = retry.thenRun(this::claimAgain);
                     startOrScheduleMaintenance(/* underLoad= */ false);
                 }
@@ -106,13 +106,16 @@ final class ClaimRunner {
     /** Claims from the sources that {@link SourceRotation} prefers, if any, and fills up the claim from all sources. */
     private ClaimResult claimAndDeliver(ClaimRequest request) throws SQLException {
         var delivered = new ArrayList<ClaimedSignal>();
-        var turn = rotation.nextTurn(ticker.nanos());
-        if (turn.isPresent() && claimOnce(request.withSources(turn.get())) instanceof ClaimResult.Claimed first) {
-            rotation.recordTurn(first.signals(), request.max());
-            if (first.signals().size() == request.max()) {
-                return first;
+        var preferred = rotation.nextTurn(ticker.nanos());
+        if (preferred.isPresent()) {
+            var turn = claimOnce(request.withSources(preferred.get()));
+            if (turn instanceof ClaimResult.Claimed(var signals, var _, var _)) {
+                rotation.recordTurn(signals, request.max());
+                if (signals.size() == request.max()) {
+                    return turn;
+                }
+                delivered.addAll(signals);
             }
-            delivered.addAll(first.signals());
         }
 
         var rest = request.minus(delivered);
@@ -127,9 +130,9 @@ final class ClaimRunner {
 
     /** Claims signals and starts their deliveries. */
     private ClaimResult claimOnce(ClaimRequest request) throws SQLException {
-        var result = claims.claim(owner.get(), request, lease);
+        var result = claims.claim(owner.get(), request, claimDuration);
         if (result instanceof ClaimResult.Claimed(var signals, var _, var requestedAt)) {
-            var deadline = Deadline.after(lease, requestedAt);
+            var deadline = Deadline.after(claimDuration, requestedAt);
             signals.forEach(signal -> inProgress.startDelivery(signal, deadline));
         }
         return result;

@@ -38,10 +38,15 @@ final class ClaimSchedule {
     private final int parallelClaims;
     private final Backoff backoff;
 
-    /** Counts the hints that signals may be due. A claim that is not full handles those that preceded it. */
+    /** Counts the hints that signals may be due. */
     private long wakeups;
 
+    /**
+     * The wakeups that need no further claim. A claim that returns fewer signals than it requested has taken all that
+     * were due, so it handles every wakeup from before its start.
+     */
     private long handledWakeups;
+
     private boolean lastClaimFull;
     private int activeClaims;
     private int reservedSlots;
@@ -114,26 +119,28 @@ final class ClaimSchedule {
      */
     synchronized Optional<PlannedClaim> next(Capacity capacity, long now) {
         int max = Math.min(batchSize, capacity.total() - reservedSlots);
-        int retries = availableRetrySlots(capacity);
+        int maxRetries = availableRetrySlots(capacity);
         boolean hasCapacity = max > 0 && lingerDeadline(max).hasPassed(now);
         boolean mayStart = activeClaims < (lastClaimFull ? parallelClaims : 1) && backoffDeadline.hasPassed(now);
-        if (!hasCapacity || !mayStart || !shouldClaim(retries, now)) {
+        if (!hasCapacity || !mayStart || !shouldClaim(maxRetries, now)) {
             return Optional.empty();
         }
 
         if (isPollOrWakeupDue(now)) {
-            wakeups++;
+            wakeups++; // The timers are reset, so keep claiming on their behalf until a claim is not full.
             nextWakeup = Optional.empty();
         }
         nextPoll = Deadline.after(pollInterval, now);
         lastClaimNanos = now;
 
-        int maxShare = Math.min(ClaimRequest.randomlyRoundedHalf(max), retries);
-        int share = Math.clamp(capacity.retryShare() - reservedRetries, 0, maxShare);
-        var request = capacity.probing() ? probeRequest(max, retries) : new ClaimRequest(max, retries, share, false);
+        int maxShare = Math.min(ClaimRequest.randomlyRoundedHalf(max), maxRetries);
+        int retryShare = Math.clamp(capacity.retryShare() - reservedRetries, 0, maxShare);
+        var request = capacity.probing()
+                ? probeRequest(max, maxRetries)
+                : new ClaimRequest(max, maxRetries, retryShare, /* newestFirst= */ false);
         activeClaims++;
         reservedSlots += request.max();
-        reservedRetries += request.retries();
+        reservedRetries += request.maxRetries();
         return Optional.of(new PlannedClaim(request, wakeups));
     }
 
@@ -154,33 +161,27 @@ final class ClaimSchedule {
      * target fails only for one kind of signal, a burst of those signals at one end of the queue could otherwise keep
      * the breaker open.
      */
-    private ClaimRequest probeRequest(int max, int retries) {
+    private ClaimRequest probeRequest(int max, int maxRetries) {
         int probes = (max + 1) / 2;
         newestFirst = !newestFirst;
-        return new ClaimRequest(probes, Math.min((retries + 1) / 2, probes), 0, newestFirst);
+        return new ClaimRequest(probes, Math.min((maxRetries + 1) / 2, probes), /* retryShare= */ 0, newestFirst);
     }
 
-    private boolean shouldClaim(int retries, long now) {
-        return wakeups > handledWakeups || (moreRetriesDue && retries > 0) || isPollOrWakeupDue(now);
+    private boolean shouldClaim(int retrySlots, long now) {
+        return wakeups > handledWakeups || (moreRetriesDue && retrySlots > 0) || isPollOrWakeupDue(now);
     }
 
     private boolean isPollOrWakeupDue(long now) {
-        return nextPoll.hasPassed(now)
-                || nextWakeup.filter(due -> due.hasPassed(now)).isPresent();
+        return nextPoll.hasPassed(now) || Deadline.isDue(nextWakeup, now);
     }
 
-    /**
-     * Records the result of a successful claim.
-     *
-     * @param claimed the number of signals claimed
-     * @param retries how many of them are retries. If more may be due, they are claimed as soon as there is capacity.
-     */
-    synchronized void recordSuccess(PlannedClaim plan, int claimed, int retries) {
+    /** Records a successful claim. If it reached its limit of retries, more are claimed once there is capacity. */
+    synchronized void recordSuccess(PlannedClaim plan, int claimed, int claimedRetries) {
         consecutiveFailures = 0;
         lastClaimFull = claimed == plan.request().max();
         if (!lastClaimFull) {
             handledWakeups = Math.max(handledWakeups, plan.wakeupCount());
-            moreRetriesDue = retries == plan.request().retries();
+            moreRetriesDue = claimedRetries == plan.request().maxRetries();
         }
         releaseReservation(plan);
     }
@@ -196,7 +197,7 @@ final class ClaimSchedule {
     }
 
     synchronized void recordFailure(PlannedClaim plan, long now) {
-        wakeups++;
+        wakeups++; // Claim again after the backoff.
         lastClaimFull = false;
         consecutiveFailures++;
         backoffDeadline = Deadline.after(backoff.delayAfter(consecutiveFailures), now);
@@ -206,7 +207,7 @@ final class ClaimSchedule {
     private void releaseReservation(PlannedClaim plan) {
         activeClaims--;
         reservedSlots -= plan.request().max();
-        reservedRetries -= plan.request().retries();
+        reservedRetries -= plan.request().maxRetries();
     }
 
     synchronized int activeClaims() {

@@ -27,13 +27,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Tracks the signals that this instance has claimed until their outcomes are recorded. Passes each signal to the
- * handler, extends its claim whenever a third of the lease has elapsed, and reports its outcome.
+ * handler, extends its claim whenever a third of its duration has elapsed, and reports its outcome.
  */
 final class ClaimsInProgress {
 
     private static final int MAX_BATCH_SIZE = 1_000;
 
-    private static final int EXTENSION_CHECKS_PER_LEASE = 12;
+    private static final int EXTENSION_CHECKS_PER_CLAIM = 12;
 
     private static final Duration INTERNAL_ERROR_DELAY = Duration.ofSeconds(5);
 
@@ -45,8 +45,8 @@ final class ClaimsInProgress {
     private final DispatchEligibility eligibility;
     private final Ticker ticker;
     private final Executor threads;
-    private final Duration lease;
-    private final Duration extensionThreshold;
+    private final Duration claimDuration;
+    private final Duration minRemainingTime;
     private final ClaimSchedule schedule;
     private final OutcomeReporter reporter;
     private final OrderedCompletions orderedCompletions;
@@ -66,7 +66,7 @@ final class ClaimsInProgress {
             ClaimStore claims,
             DeliveryHandler handler,
             DispatchEligibility eligibility,
-            Duration lease,
+            Duration claimDuration,
             ClaimSchedule schedule,
             OutageLogs outageLogs,
             Ticker ticker,
@@ -78,8 +78,8 @@ final class ClaimsInProgress {
         this.eligibility = eligibility;
         this.ticker = ticker;
         this.threads = threads;
-        this.lease = lease;
-        this.extensionThreshold = lease.multipliedBy(2).dividedBy(3);
+        this.claimDuration = claimDuration;
+        this.minRemainingTime = claimDuration.multipliedBy(2).dividedBy(3);
         this.schedule = schedule;
         this.reporter = new OutcomeReporter(
                 claims,
@@ -112,7 +112,7 @@ final class ClaimsInProgress {
     }
 
     private boolean isExpiring(DeliveryTask task, long now) {
-        return task.deadline().remaining(now).compareTo(extensionThreshold) < 0;
+        return task.deadline().remaining(now).compareTo(minRemainingTime) < 0;
     }
 
     /** Passes a claimed signal to the handler, or requeues it if the dispatcher is paused. Does not block. */
@@ -222,14 +222,14 @@ final class ClaimsInProgress {
     }
 
     /**
-     * Extends the claims that have used up a third of their lease. The database call runs on another thread, so this
+     * Extends the claims that have used up a third of their duration. The database call runs on another thread, so this
      * method does not block.
      *
      * @return the time until this method should be called again
      */
     Duration extendExpiring(long now) {
         if (nextExtensionCheck.hasPassed(now)) {
-            nextExtensionCheck = Deadline.after(lease.dividedBy(EXTENSION_CHECKS_PER_LEASE), now);
+            nextExtensionCheck = Deadline.after(claimDuration.dividedBy(EXTENSION_CHECKS_PER_CLAIM), now);
             var expiring = tasks.values().stream()
                     .filter(task -> !task.isClaimLost() && isExpiring(task, now))
                     .toList();
@@ -237,7 +237,7 @@ final class ClaimsInProgress {
                 threads.execute(() -> extend(expiring));
             }
         }
-        return tasks.isEmpty() ? lease : nextExtensionCheck.remaining(now);
+        return tasks.isEmpty() ? claimDuration : nextExtensionCheck.remaining(now);
     }
 
     private void extend(List<DeliveryTask> expiring) {
@@ -258,8 +258,8 @@ final class ClaimsInProgress {
      * claim expired before the database does.
      */
     private void extendBatch(List<DeliveryTask> batch) throws SQLException {
-        var expiry = Deadline.after(lease, ticker.nanos());
-        var extension = claims.extend(batch.stream().map(DeliveryTask::handle).toList(), lease);
+        var expiry = Deadline.after(claimDuration, ticker.nanos());
+        var extension = claims.extend(batch.stream().map(DeliveryTask::handle).toList(), claimDuration);
         for (var task : batch) {
             if (extension.extended().contains(task.handle())) {
                 task.extend(expiry);

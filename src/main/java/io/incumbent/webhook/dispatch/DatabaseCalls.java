@@ -18,7 +18,7 @@ final class DatabaseCalls {
 
     /**
      * Creates an executor that starts each call at once. It uses platform threads, because a virtual thread that waits
-     * for a response is woken by way of two other threads.
+     * for a response is woken through the poller and the scheduler, which adds latency to every call.
      */
     static Executor newExecutor() {
         var pool = Executors.newCachedThreadPool(

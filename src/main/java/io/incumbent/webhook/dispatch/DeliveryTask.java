@@ -22,26 +22,25 @@ final class DeliveryTask implements DeliveryHandler.SendPermission {
     private enum SendState {
         CLAIMED,
         SENDING,
-        CANCELLED,
         ENDED
     }
 
     private final ClaimedSignal signal;
     private final Ticker ticker;
-    private final BooleanSupplier canSendInTerm;
+    private final BooleanSupplier sendingAllowed;
     private final AtomicReference<SendState> sendState = new AtomicReference<>(SendState.CLAIMED);
     private volatile Deadline deadline;
     private volatile boolean isClaimLost;
 
     /**
      * @param deadline when the claim expires, measured from before the claim statement was sent
-     * @param canSendInTerm whether this instance is currently allowed to act under the claim's term
+     * @param sendingAllowed whether the dispatcher is not paused, and may still act under the claim's term
      */
-    DeliveryTask(ClaimedSignal signal, Deadline deadline, Ticker ticker, BooleanSupplier canSendInTerm) {
+    DeliveryTask(ClaimedSignal signal, Deadline deadline, Ticker ticker, BooleanSupplier sendingAllowed) {
         this.signal = signal;
         this.deadline = deadline;
         this.ticker = ticker;
-        this.canSendInTerm = canSendInTerm;
+        this.sendingAllowed = sendingAllowed;
     }
 
     ClaimedSignal signal() {
@@ -53,12 +52,12 @@ final class DeliveryTask implements DeliveryHandler.SendPermission {
     }
 
     /**
-     * Returns whether the signal may be sent. The deadline is checked last, in case the thread was paused during the
-     * other checks.
+     * Returns whether the signal may be sent, after which the task can no longer be canceled. The deadline is checked
+     * last, in case the thread was paused during the other checks.
      */
     @Override
     public boolean maySend() {
-        if (isClaimLost || !canSendInTerm.getAsBoolean()) {
+        if (isClaimLost || !sendingAllowed.getAsBoolean()) {
             return false;
         }
         boolean sending =
@@ -68,7 +67,7 @@ final class DeliveryTask implements DeliveryHandler.SendPermission {
 
     /** Prevents the signal from being sent. Returns false if sending has started or the task has already ended. */
     boolean cancelBeforeSend() {
-        return sendState.compareAndSet(SendState.CLAIMED, SendState.CANCELLED);
+        return sendState.compareAndSet(SendState.CLAIMED, SendState.ENDED);
     }
 
     /** Records that the handler has finished. Returns false if the task already has an outcome. */
@@ -84,15 +83,13 @@ final class DeliveryTask implements DeliveryHandler.SendPermission {
 
     /** Returns whether the task was canceled or the handler has finished. */
     boolean hasOutcome() {
-        var state = sendState.get();
-        return state == SendState.CANCELLED || state == SendState.ENDED;
+        return sendState.get() == SendState.ENDED;
     }
 
     boolean mayHaveBeenSent() {
         return sendState.get() == SendState.SENDING;
     }
 
-    /** Returns the time at which the claim expires. */
     Deadline deadline() {
         return deadline;
     }

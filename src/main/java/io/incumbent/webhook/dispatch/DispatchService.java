@@ -28,7 +28,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import jakarta.inject.Singleton;
-import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +36,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -135,8 +133,6 @@ public class DispatchService {
             DispatchConfig config, DeliveryConfig delivery, SourcesConfig sources, SchedulesConfig schedules) {
         var sourcesWithUrl = sources.namesWithTarget();
         var timeouts = DeliveryTimeouts.of(sources, schedules);
-        BiFunction<URI, Tags, Target> targetFactory =
-                (url, tags) -> Target.of(url, config.maxInFlight(), delivery, timeouts, tags);
 
         // Prometheus treats an empty label as absent, so the default target keeps the same time series when other
         // targets are added.
@@ -144,19 +140,20 @@ public class DispatchService {
 
         var targets = new HashMap<SourceSelection, Target>();
         config.url()
-                .ifPresent(url ->
-                        targets.put(SourceSelection.except(sourcesWithUrl), targetFactory.apply(url, defaultTags)));
+                .ifPresent(url -> targets.put(
+                        SourceSelection.except(sourcesWithUrl),
+                        Target.of(url, config.maxInFlight(), delivery, timeouts, defaultTags)));
         for (var name : sourcesWithUrl) {
-            targets.put(SourceSelection.of(List.of(name)), createSourceTarget(name, sources, targetFactory));
+            var source = Objects.requireNonNull(sources.all().get(name));
+            var tags = Tags.of(SOURCE_TAG, name);
+            var defaults = Target.of(source.url().orElseThrow(), config.maxInFlight(), delivery, timeouts, tags);
+            targets.put(SourceSelection.of(List.of(name)), withSourceSettings(defaults, name, source));
         }
         return targets;
     }
 
-    private static Target createSourceTarget(
-            String name, SourcesConfig sources, BiFunction<URI, Tags, Target> targetFactory) {
+    private static Target withSourceSettings(Target defaults, String name, SourcesConfig.Entry source) {
         var prefix = "incumbent.sources." + name + ".";
-        var source = Objects.requireNonNull(sources.all().get(name));
-        var defaults = targetFactory.apply(source.url().orElseThrow(), Tags.of(SOURCE_TAG, name));
         int maxInFlight = source.maxInFlight().orElse(defaults.maxInFlight());
         ConfigRules.requireBetween(prefix + "max-in-flight", maxInFlight, 1, MAX_COUNT_SETTING, 32);
         source.rate().ifPresent(rate -> ConfigRules.requireBetween(prefix + "rate", rate, 0.01, 1_000_000.0, 50.0));
@@ -191,10 +188,9 @@ public class DispatchService {
 
     /** Starts the dispatchers. Call this only once. */
     public void start() {
-        running = routes.isEmpty() ? Optional.empty() : Optional.of(startDispatchers());
-    }
-
-    private RunningComponents startDispatchers() {
+        if (routes.isEmpty()) {
+            return;
+        }
         var group = identity.group();
         var dispatchers = routes.stream().map(this::createDispatcher).toList();
         Runnable wakeDispatchers = () -> dispatchers.forEach(Dispatcher::wake);
@@ -209,7 +205,7 @@ public class DispatchService {
         dispatchers.forEach(Dispatcher::start);
         var subscription = listener.subscribe(
                 QueueSubscriber.CHANNEL, new QueueSubscriber(group, eligibility::canClaim, wakeDispatchers));
-        return new RunningComponents(dispatchers, subscription);
+        running = Optional.of(new RunningComponents(dispatchers, subscription));
     }
 
     private Dispatcher createDispatcher(Route route) {

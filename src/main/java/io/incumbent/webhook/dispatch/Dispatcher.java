@@ -4,6 +4,7 @@ import io.incumbent.platform.loop.Loop;
 import io.incumbent.platform.loop.Loop.Work;
 import io.incumbent.platform.loop.Loops;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler;
 import io.incumbent.webhook.dispatch.delivery.DeliveryHandler.Capacity;
@@ -29,10 +30,7 @@ import java.util.function.Supplier;
  */
 final class Dispatcher {
 
-    /**
-     * The maximum number of concurrent claims under load. Running several claims overlaps disk I/O with reading
-     * results.
-     */
+    /** The maximum number of concurrent claims under load. Several claims overlap disk I/O with reading results. */
     private static final int PARALLEL_CLAIMS = 4;
 
     /** How many batches of outcomes may be waiting to be recorded before the dispatcher stops claiming. */
@@ -48,7 +46,7 @@ final class Dispatcher {
     private final DispatchEligibility eligibility;
     private final DispatchConfig config;
     private final Ticker ticker;
-    private final Duration lease;
+    private final Duration claimDuration;
     private final ClaimSchedule schedule;
     private final ClaimsInProgress inProgress;
     private final ClaimRunner claimRunner;
@@ -80,16 +78,32 @@ final class Dispatcher {
         this.eligibility = eligibility;
         this.config = config;
         this.ticker = ticker;
-        this.lease = config.claimLease();
+        this.claimDuration = config.claimLease();
         this.loop = loops.create("dispatcher", Work.NO_IO);
-        this.schedule = createSchedule(config, ticker.nanos());
+        int fullClaimSize = Math.min(config.maxInFlight(), config.batch());
+        this.schedule = new ClaimSchedule(
+                config.pollInterval(),
+                config.batch(),
+                fullClaimSize,
+                PARALLEL_CLAIMS,
+                DatabaseCalls.BACKOFF,
+                ticker.nanos());
         this.inProgress = new ClaimsInProgress(
-                claims, handler, eligibility, lease, schedule, outageLogs, ticker, threads, loops, this::onEvent);
+                claims,
+                handler,
+                eligibility,
+                claimDuration,
+                schedule,
+                outageLogs,
+                ticker,
+                threads,
+                loops,
+                this::onEvent);
         this.claimRunner = new ClaimRunner(
                 claims,
                 sources,
                 owner,
-                lease,
+                claimDuration,
                 schedule,
                 inProgress,
                 maintenance,
@@ -98,12 +112,6 @@ final class Dispatcher {
                 threads,
                 this::onEvent);
         handler.addCapacityListener(this::onEvent);
-    }
-
-    private static ClaimSchedule createSchedule(DispatchConfig config, long now) {
-        int fullClaimSize = Math.min(config.maxInFlight(), config.batch());
-        return new ClaimSchedule(
-                config.pollInterval(), config.batch(), fullClaimSize, PARALLEL_CLAIMS, DatabaseCalls.BACKOFF, now);
     }
 
     void start() {
@@ -185,9 +193,14 @@ final class Dispatcher {
             }
             try {
                 long now = ticker.nanos();
-                // While claiming is not allowed, an iteration visits every delivery. That is too slow to do for each
-                // event, so it is left to the dispatcher's thread, which handles many events at once.
-                if (!mayClaim() || runIteration(now).compareTo(nextIteration.remaining(now)) < 0) {
+                if (!mayClaim()) {
+                    // The iteration would visit every delivery, which is too slow to do for each event. Leave it to the
+                    // dispatcher's thread, which handles many events at once.
+                    loop.wake();
+                    return;
+                }
+                var delay = runIteration(now);
+                if (delay.compareTo(nextIteration.remaining(now)) < 0) {
                     loop.wake();
                 }
             } catch (RuntimeException | Error _) {
@@ -202,7 +215,7 @@ final class Dispatcher {
         if (!mayClaim()) {
             inProgress.requeueUnsent();
             inProgress.orderedCompletions().reportWithoutClaim();
-            return min(LEADERSHIP_POLL_INTERVAL, untilExtension);
+            return Durations.min(LEADERSHIP_POLL_INTERVAL, untilExtension);
         }
 
         schedule.planClaims(this::freeCapacity, now).forEach(claimRunner::start);
@@ -210,7 +223,7 @@ final class Dispatcher {
             // If a claim is active, the completions can wait for the iteration that runs when it ends.
             inProgress.orderedCompletions().reportWithoutClaim();
         }
-        return min(timeUntilClaim(freeCapacity(), now), untilExtension);
+        return Durations.min(timeUntilClaim(freeCapacity(), now), untilExtension);
     }
 
     private boolean mayClaim() {
@@ -228,13 +241,9 @@ final class Dispatcher {
      */
     private Duration timeUntilClaim(Capacity capacity, long now) {
         var untilCapacity = handler.timeUntilCapacity();
-        var maxWait = untilCapacity.isPositive() ? untilCapacity : lease;
+        var maxWait = untilCapacity.isPositive() ? untilCapacity : claimDuration;
         return capacity.total() > 0 && schedule.activeClaims() == 0
-                ? min(schedule.timeUntilNextClaim(capacity, now), maxWait)
+                ? Durations.min(schedule.timeUntilNextClaim(capacity, now), maxWait)
                 : maxWait;
-    }
-
-    private static Duration min(Duration first, Duration second) {
-        return first.compareTo(second) < 0 ? first : second;
     }
 }

@@ -12,8 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Notifies the other instances that signals have been stored. Calls in quick succession are coalesced into one
- * notification.
+ * Notifies the other instances that signals have been stored. Calls in quick succession share one notification.
  *
  * <p>The notification is sent after the commit and never in the same transaction, because PostgreSQL serializes the
  * commits of transactions that use NOTIFY.
@@ -31,9 +30,9 @@ final class QueueNotifier {
         this.connections = connections;
         this.requests = new BatchQueue<>(
                 "notifications",
-                1,
-                Integer.MAX_VALUE,
-                _ -> 0,
+                /* workerCount= */ 1,
+                /* maxBatchSize= */ Integer.MAX_VALUE,
+                /* sizeInBytes= */ _ -> 0,
                 groups -> Set.copyOf(groups).forEach(this::send),
                 threads,
                 loops);

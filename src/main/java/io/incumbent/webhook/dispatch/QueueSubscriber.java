@@ -3,10 +3,7 @@ package io.incumbent.webhook.dispatch;
 import io.incumbent.platform.database.connection.ChannelListener;
 import java.util.function.BooleanSupplier;
 
-/**
- * Wakes the dispatchers when another instance has stored signals. It is active only while this instance is allowed to
- * claim.
- */
+/** Wakes the dispatchers when another instance has stored signals. It is active only while this instance may claim. */
 record QueueSubscriber(String group, BooleanSupplier canClaim, Runnable wakeDispatchers)
         implements ChannelListener.Subscriber {
 

@@ -37,7 +37,8 @@ final class SourceRotation {
     /** Returns the sources that get the first offer of the next claim, or empty if it is an ordinary claim. */
     synchronized Optional<SourceSelection> nextTurn(long now) {
         boolean hasOneSource = !sources.inverted() && sources.names().size() == 1;
-        if (served.isEmpty() || hasOneSource || !nextTurn.hasPassed(now)) {
+        boolean roundInProgress = !served.isEmpty();
+        if (!roundInProgress || hasOneSource || !nextTurn.hasPassed(now)) {
             return Optional.empty();
         }
         nextTurn = Deadline.after(MIN_TURN_INTERVAL, now);
@@ -51,10 +52,9 @@ final class SourceRotation {
 
     /** Records the result of a claim for all sources. */
     synchronized void recordClaim(List<ClaimedSignal> signals, int requested) {
-        markServed(
-                signals,
-                signals.size() == requested
-                        && signals.stream().anyMatch(signal -> signal.retryAge().compareTo(BACKLOG_AGE) >= 0));
+        boolean backlog = signals.size() == requested
+                && signals.stream().anyMatch(signal -> signal.retryAge().compareTo(BACKLOG_AGE) >= 0);
+        markServed(signals, backlog);
     }
 
     private void markServed(List<ClaimedSignal> signals, boolean roundContinues) {

@@ -9,6 +9,7 @@ import io.incumbent.webhook.dispatch.queue.ClaimStore;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.ManualRetry;
 import io.incumbent.webhook.dispatch.queue.Outcome;
+import io.incumbent.webhook.dispatch.queue.SourceSelection;
 import io.incumbent.webhook.query.DeliveryHealth;
 import io.incumbent.webhook.query.QueueCounts;
 import io.incumbent.webhook.query.SignalQueries;
@@ -106,6 +107,16 @@ public class TestQueue implements ClaimStore, ManualRetry, SignalQueries {
 
     List<String> calls() {
         return calls;
+    }
+
+    @Override
+    public ClaimResult claim(String owner, int max, SourceSelection sources, Duration lease) throws SQLException {
+        return claim(owner, ClaimRequest.of(max).withSources(sources), lease);
+    }
+
+    @Override
+    public ClaimStore withMemoryPartition(int parts) {
+        return this;
     }
 
     @Override

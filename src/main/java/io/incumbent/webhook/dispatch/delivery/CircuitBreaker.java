@@ -21,10 +21,17 @@ final class CircuitBreaker {
         /** No deliveries are allowed until the deadline. The breaker has opened {@code openCount} times in a row. */
         record Open(Deadline until, int openCount) implements State {}
 
-        /**
-         * The half-open state. {@code inconclusive} counts the probes that gave no indication of the target's health.
-         */
-        record Probing(int openCount, int started, int failed, int inconclusive) implements State {}
+        /** The half-open state, which begins with the start of the first probe. */
+        final class Probing implements State {
+            private final int openCount;
+            private int started = 1;
+            private int failed;
+            private int inconclusive;
+
+            Probing(int openCount) {
+                this.openCount = openCount;
+            }
+        }
     }
 
     private final int failureThreshold;
@@ -60,7 +67,7 @@ final class CircuitBreaker {
         return switch (state) {
             case State.Closed _ -> requested;
             case State.Open(var until, var _) -> until.hasPassed(now) ? Math.min(requested, failureThreshold) : 0;
-            case State.Probing probing -> Math.min(requested, failureThreshold - probing.started());
+            case State.Probing probing -> Math.min(requested, failureThreshold - probing.started);
         };
     }
 
@@ -69,11 +76,10 @@ final class CircuitBreaker {
         switch (state) {
             case State.Closed _ -> {}
             case State.Open(var _, var openCount) -> {
-                state = new State.Probing(openCount, 1, 0, 0);
+                state = new State.Probing(openCount);
                 generation++;
             }
-            case State.Probing(var openCount, var started, var failed, var inconclusive) ->
-                state = new State.Probing(openCount, started + 1, failed, inconclusive);
+            case State.Probing probing -> probing.started++;
         }
     }
 
@@ -102,8 +108,10 @@ final class CircuitBreaker {
                     return true;
                 }
             }
-            case State.Probing(var openCount, var started, var failed, var inconclusive) ->
-                recordProbe(new State.Probing(openCount, started, failed + 1, inconclusive), now);
+            case State.Probing probing -> {
+                probing.failed++;
+                reopenIfProbesEnded(probing, now);
+            }
             case State.Open _ -> {}
         }
         return false;
@@ -111,8 +119,9 @@ final class CircuitBreaker {
 
     /** Records a result that gives no indication of the target's health. */
     void recordInconclusive(long now) {
-        if (state instanceof State.Probing(var openCount, var started, var failed, var inconclusive)) {
-            recordProbe(new State.Probing(openCount, started, failed, inconclusive + 1), now);
+        if (state instanceof State.Probing probing) {
+            probing.inconclusive++;
+            reopenIfProbesEnded(probing, now);
         }
     }
 
@@ -121,21 +130,20 @@ final class CircuitBreaker {
      * probes follow after the initial delay. Without that delay, a proxy that rejects every request while the target is
      * down would cost each queued signal an attempt.
      */
-    private void recordProbe(State.Probing probing, long now) {
-        state = probing;
-        if (probing.failed() + probing.inconclusive() >= failureThreshold) {
-            if (probing.failed() == 0) {
-                open(probing.openCount(), initialDelay.toNanos(), now);
+    private void reopenIfProbesEnded(State.Probing probing, long now) {
+        if (probing.failed + probing.inconclusive >= failureThreshold) {
+            if (probing.failed == 0) {
+                open(probing.openCount, initialDelay.toNanos(), now);
             } else {
-                open(probing.openCount() + 1, delayBoundNanos(probing.openCount() + 1), now);
+                open(probing.openCount + 1, delayBoundNanos(probing.openCount + 1), now);
             }
         }
     }
 
     /** Records that a probe was not sent, so that another delivery can take its place. */
     void releasePermit() {
-        if (state instanceof State.Probing(var openCount, var started, var failed, var inconclusive)) {
-            state = new State.Probing(openCount, started - 1, failed, inconclusive);
+        if (state instanceof State.Probing probing) {
+            probing.started--;
         }
     }
 
@@ -143,7 +151,7 @@ final class CircuitBreaker {
     void open(long now) {
         switch (state) {
             case State.Closed _ -> open(1, delayBoundNanos(1), now);
-            case State.Probing probing -> open(probing.openCount(), delayBoundNanos(probing.openCount()), now);
+            case State.Probing probing -> open(probing.openCount, delayBoundNanos(probing.openCount), now);
             case State.Open _ -> {}
         }
     }

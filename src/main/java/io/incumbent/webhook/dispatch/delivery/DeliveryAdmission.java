@@ -57,7 +57,7 @@ final class DeliveryAdmission {
     private final Ticker ticker;
     private int inFlight;
     private int retriesInFlight;
-    private long openedAt;
+    private long breakerOpenedAt;
 
     /**
      * @param maxInFlight the maximum number of concurrent deliveries, at least 1. If it is 1, retries may use that
@@ -129,7 +129,10 @@ final class DeliveryAdmission {
         tenant.ifPresent(throttledTenant -> tenantHolds.hold(throttledTenant, retryAfter, now));
         if (tenant.isPresent() && tenantHolds.heldCount(now) < MIN_TENANTS_FOR_TARGET_THROTTLING) {
             limits.recordInconclusive(delivery.permit(), now);
-        } else if (limits.recordThrottled(delivery.permit(), retryAfter, now)) {
+            return;
+        }
+        boolean targetPaused = limits.recordThrottled(delivery.permit(), retryAfter, now);
+        if (targetPaused) {
             LOG.warn(LogMessage.of("delivery target is throttling requests; deliveries paused")
                     .with("target", targetName)
                     .with("pauseMs", limits.remainingHold(now).toMillis())
@@ -140,7 +143,7 @@ final class DeliveryAdmission {
     private void logBreakerChange(BreakerChange change, Outcome outcome, long now) {
         switch (change) {
             case OPENED -> {
-                openedAt = now;
+                breakerOpenedAt = now;
                 LOG.warn(LogMessage.of("delivery target is failing; circuit breaker opened and deliveries paused")
                         .with("target", targetName)
                         .with("pauseMs", limits.remainingOpenTime(now).toMillis())
@@ -154,7 +157,7 @@ final class DeliveryAdmission {
                             .with("last", outcome.detail()));
                 }
             }
-            case CLOSED -> logRecovery(Duration.ofNanos(now - openedAt));
+            case CLOSED -> logRecovery(Duration.ofNanos(now - breakerOpenedAt));
             case NONE -> {}
         }
     }

@@ -133,9 +133,7 @@ final class RateLimit {
         windowStart += seconds * NANOS_PER_SECOND;
     }
 
-    /**
-     * Raises or removes the adaptive limit after a window with little throttling. Windows without requests are ignored.
-     */
+    /** Raises or removes the adaptive limit after a window that had requests, but little throttling. */
     private void relaxAdaptiveLimit() {
         if (adaptiveLimit == UNLIMITED
                 || sentInWindow == 0

@@ -2,6 +2,7 @@ package io.incumbent.webhook.dispatch.delivery;
 
 import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.dispatch.delivery.DeliveryConfig.Expire;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.dispatch.queue.Expiry;
@@ -57,8 +58,7 @@ public class RetrySchedule implements Expiry {
                 config.initialBackoff().toMillis() * Math.pow(config.backoffMultiplier(), Math.max(0, attempt - 1));
         double bound = Math.min(exponential, (double) maxBackoff.toMillis());
         var jittered = Duration.ofMillis(random.nextLong((long) bound + 1));
-        var minDelay = retryAfter.compareTo(maxBackoff) < 0 ? retryAfter : maxBackoff;
-        return jittered.compareTo(minDelay) < 0 ? minDelay : jittered;
+        return Durations.max(jittered, Durations.min(retryAfter, maxBackoff));
     }
 
     /**
@@ -73,7 +73,8 @@ public class RetrySchedule implements Expiry {
         var remaining = config.maxAge().minus(retryAge);
         Optional<Duration> nextDelay =
                 switch (config.expire()) {
-                    case FAILED -> remaining.isPositive() ? Optional.of(min(delay, remaining)) : Optional.empty();
+                    case FAILED ->
+                        remaining.isPositive() ? Optional.of(Durations.min(delay, remaining)) : Optional.empty();
                     case ALWAYS -> delayBeforeExpiry(remaining, attemptDuration, delay);
                 };
         if (nextDelay.isPresent()) {
@@ -85,18 +86,17 @@ public class RetrySchedule implements Expiry {
                         + " (incumbent.delivery.max-age); last error: " + error));
     }
 
-    /** Ensures one attempt within the final margin. After that one, a signal is retried only if its backoff fits. */
+    /**
+     * Shortens the delay so that one attempt begins within {@link #FINAL_MARGIN} of the expiry. Later attempts keep
+     * their full backoff. Returns empty if the signal would expire before the next attempt.
+     */
     private Optional<Duration> delayBeforeExpiry(Duration remainingAtStart, Duration attemptDuration, Duration delay) {
-        var margin = min(FINAL_MARGIN, config.maxAge().dividedBy(2));
+        var margin = Durations.min(FINAL_MARGIN, config.maxAge().dividedBy(2));
         var remaining = remainingAtStart.minus(attemptDuration);
-        var untilMargin = remaining.minus(min(margin, remaining));
+        var untilMargin = remaining.minus(Durations.min(margin, remaining));
         boolean beganWithinMargin = remainingAtStart.compareTo(margin) <= 0;
-        var nextDelay = beganWithinMargin ? delay : min(delay, untilMargin);
+        var nextDelay = beganWithinMargin ? delay : Durations.min(delay, untilMargin);
         return nextDelay.compareTo(remaining) < 0 ? Optional.of(nextDelay) : Optional.empty();
-    }
-
-    private static Duration min(Duration first, Duration second) {
-        return first.compareTo(second) < 0 ? first : second;
     }
 
     @Override

@@ -1,13 +1,11 @@
 package io.incumbent.webhook.dispatch.delivery;
 
-import static java.util.Comparator.naturalOrder;
-
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Limits what may be sent to a target, based on circuit breakers, Retry-After holds, and rate limits. One set of limits
@@ -54,9 +52,8 @@ final class TargetLimits {
          * breaker is waiting for probe results.
          */
         Duration timeUntilPermits(long now) {
-            return Stream.of(hold.remaining(now), breaker.remainingOpenTime(now), rate.timeUntilAvailable(now))
-                    .max(naturalOrder())
-                    .orElseThrow();
+            var paused = Durations.max(hold.remaining(now), breaker.remainingOpenTime(now));
+            return Durations.max(paused, rate.timeUntilAvailable(now));
         }
     }
 
@@ -118,6 +115,7 @@ final class TargetLimits {
         return (fresh ? overallLimits : retryLimits).breaker();
     }
 
+    /** Returns whether the breaker has not changed state since the permit was issued. */
     private boolean isCurrent(Permit permit) {
         return permit.generation() == breaker(permit.fresh()).generation();
     }
@@ -159,8 +157,7 @@ final class TargetLimits {
     }
 
     private boolean succeededRecently(long now) {
-        successWindowEnd = successWindowEnd.filter(until -> !until.hasPassed(now));
-        return successWindowEnd.isPresent();
+        return Deadline.isPending(successWindowEnd, now);
     }
 
     /**
@@ -203,6 +200,7 @@ final class TargetLimits {
         return overallLimits.breaker().isClosed();
     }
 
+    /** Returns whether deliveries are probes. The breaker for retries also opens whenever the overall one does. */
     boolean isProbing() {
         return !retryLimits.breaker().isClosed();
     }
@@ -214,9 +212,8 @@ final class TargetLimits {
 
     /** Returns how long retries remain paused, ignoring any pause that applies to the whole target. */
     Duration remainingRetryPause(long now) {
-        var open = retryLimits.breaker().remainingOpenTime(now);
-        var held = retryLimits.hold().remaining(now);
-        return open.compareTo(held) < 0 ? held : open;
+        return Durations.max(
+                retryLimits.breaker().remainingOpenTime(now), retryLimits.hold().remaining(now));
     }
 
     Duration remainingHold(long now) {

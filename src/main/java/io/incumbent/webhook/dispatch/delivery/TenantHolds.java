@@ -1,6 +1,7 @@
 package io.incumbent.webhook.dispatch.delivery;
 
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
 import io.incumbent.webhook.intake.json.JsonPointer;
 import io.incumbent.webhook.intake.json.StrictJsonReader;
@@ -39,8 +40,7 @@ final class TenantHolds {
 
     void hold(Tenant tenant, Duration retryAfter, long now) {
         if (heldCount(now) < MAX_TENANTS || holds.containsKey(tenant)) {
-            var capped = retryAfter.compareTo(ThrottleHold.MAX_HOLD) < 0 ? retryAfter : ThrottleHold.MAX_HOLD;
-            holds.put(tenant, Deadline.after(capped, now));
+            holds.put(tenant, Deadline.after(Durations.min(retryAfter, ThrottleHold.MAX_HOLD), now));
         }
     }
 
@@ -55,7 +55,7 @@ final class TenantHolds {
                 .orElse(Duration.ZERO);
     }
 
-    /** Returns the number of tenants on hold. */
+    /** Forgets the holds that have ended, and returns the number of tenants that remain on hold. */
     int heldCount(long now) {
         holds.values().removeIf(until -> until.hasPassed(now));
         return holds.size();

@@ -1,6 +1,7 @@
 package io.incumbent.webhook.dispatch.delivery;
 
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 
 /**
@@ -39,7 +40,7 @@ final class ThrottleHold {
         if (!onHold && !startsHold) {
             return false;
         }
-        holdDeadline = Deadline.after(retryAfter.compareTo(MAX_HOLD) < 0 ? retryAfter : MAX_HOLD, now);
+        holdDeadline = Deadline.after(Durations.min(retryAfter, MAX_HOLD), now);
         consecutiveThrottles = 0;
         return !onHold;
     }

@@ -21,10 +21,7 @@ import java.util.concurrent.CompletableFuture;
 @Singleton
 class ClaimMemory {
 
-    /**
-     * The number of claims that may run at the same time. Each one reserves at most the corresponding fraction of the
-     * budget.
-     */
+    /** How many claims may run at the same time. Each reserves at most the corresponding fraction of the budget. */
     static final int CONCURRENT_CLAIMS = 4;
 
     /**
@@ -38,11 +35,13 @@ class ClaimMemory {
 
     private final int totalBytes;
     private int freeBytes;
+    private final SharedOverflow shared;
+    private CompletableFuture<Void> nextRelease = new CompletableFuture<>();
+
+    // The overflow slot is in use from its reservation, but its signal is known only once the claim has returned.
     private boolean overflowInUse;
     private int overflowBytes;
-    private final SharedOverflow shared;
     private Optional<ClaimedSignal> overflowSignal = Optional.empty();
-    private CompletableFuture<Void> nextRelease = new CompletableFuture<>();
 
     /**
      * Memory for one claim statement. It must be passed to {@link #commit} exactly once.
@@ -90,7 +89,7 @@ class ClaimMemory {
         }
         overflowInUse = true;
         overflowBytes = bytes;
-        return Optional.of(new Reservation(bytes, true));
+        return Optional.of(new Reservation(bytes, /* overflow= */ true));
     }
 
     private int reservableBytes() {
@@ -99,7 +98,7 @@ class ClaimMemory {
 
     private Reservation reserve(int bytes) {
         freeBytes -= bytes;
-        return new Reservation(bytes, false);
+        return new Reservation(bytes, /* overflow= */ false);
     }
 
     /** Ends a reservation. The bodies that were claimed with it keep their memory until they are released. */

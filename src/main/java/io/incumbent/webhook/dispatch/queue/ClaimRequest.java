@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * that it is a <em>retry</em>, whether it failed, its claim expired, or it was retried manually.
  *
  * @param max the maximum number of signals
- * @param retries the maximum number of retries, from 0 to {@code max}
- * @param retryShare the maximum number of retries while fresh signals are waiting, from 0 to {@code retries}
+ * @param maxRetries the maximum number of retries, from 0 to {@code max}
+ * @param retryShare the maximum number of retries while fresh signals are waiting, from 0 to {@code maxRetries}
  * @param newestFirst whether to take the signals that became due most recently, instead of the oldest
  * @param sources the sources whose signals are claimed
  * @param excluded the IDs of signals that must not be claimed, even if they are due
@@ -19,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public record ClaimRequest(
         int max,
-        int retries,
+        int maxRetries,
         int retryShare,
         boolean newestFirst,
         SourceSelection sources,
@@ -27,37 +27,37 @@ public record ClaimRequest(
         Completions completions) {
 
     public ClaimRequest {
-        if (retryShare < 0 || retryShare > retries || retries > max) {
+        if (retryShare < 0 || retryShare > maxRetries || maxRetries > max) {
             throw new IllegalArgumentException(
-                    "expected 0 <= share %d <= retries %d <= max %d".formatted(retryShare, retries, max));
+                    "expected 0 <= share %d <= retries %d <= max %d".formatted(retryShare, maxRetries, max));
         }
     }
 
     /** Creates a request for signals from all sources. */
-    public ClaimRequest(int max, int retries, int share, boolean newestFirst) {
-        this(max, retries, share, newestFirst, SourceSelection.ALL, Set.of(), Completions.NONE);
+    public ClaimRequest(int max, int maxRetries, int retryShare, boolean newestFirst) {
+        this(max, maxRetries, retryShare, newestFirst, SourceSelection.ALL, Set.of(), Completions.NONE);
     }
 
     /** Returns a copy of this request for the given sources. */
     public ClaimRequest withSources(SourceSelection selection) {
-        return new ClaimRequest(max, retries, retryShare, newestFirst, selection, excluded, completions);
+        return new ClaimRequest(max, maxRetries, retryShare, newestFirst, selection, excluded, completions);
     }
 
     /** Returns a copy of this request that does not claim the given signals. */
     public ClaimRequest excluding(Set<UUID> signals) {
-        return new ClaimRequest(max, retries, retryShare, newestFirst, sources, signals, completions);
+        return new ClaimRequest(max, maxRetries, retryShare, newestFirst, sources, signals, completions);
     }
 
     /** Returns a copy of this request that first records the given outcomes. */
     public ClaimRequest after(Completions outcomes) {
-        return new ClaimRequest(max, retries, retryShare, newestFirst, sources, excluded, outcomes);
+        return new ClaimRequest(max, maxRetries, retryShare, newestFirst, sources, excluded, outcomes);
     }
 
     /** Returns the part of this request that remains after the given signals were claimed for it. */
     public ClaimRequest minus(List<ClaimedSignal> claimed) {
         int claimedRetries = ClaimedSignal.countRetries(claimed);
         int remaining = max - claimed.size();
-        int remainingRetries = Math.clamp(retries - claimedRetries, 0, remaining);
+        int remainingRetries = Math.clamp(maxRetries - claimedRetries, 0, remaining);
         int remainingShare = Math.clamp(retryShare - claimedRetries, 0, remainingRetries);
         return new ClaimRequest(
                 remaining, remainingRetries, remainingShare, newestFirst, sources, excluded, completions);
@@ -65,7 +65,7 @@ public record ClaimRequest(
 
     /** Returns a request that is split evenly between retries and fresh signals. */
     public static ClaimRequest of(int max) {
-        return new ClaimRequest(max, max, randomlyRoundedHalf(max), false);
+        return new ClaimRequest(max, max, randomlyRoundedHalf(max), /* newestFirst= */ false);
     }
 
     /**

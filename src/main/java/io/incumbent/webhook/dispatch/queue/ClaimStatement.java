@@ -74,7 +74,7 @@ class ClaimStatement {
             ClaimRequest request,
             PausedSources paused,
             Optional<Mark> mark,
-            Duration lease,
+            Duration claimDuration,
             SizeLimit limit) {
         var exactSize = limit instanceof SizeLimit.SingleBody(int bytes) ? Optional.of(bytes) : Optional.empty();
         var statement = variant(request, mark, limit)
@@ -83,13 +83,13 @@ class ClaimStatement {
                 .with("retries_from", mark.map(Mark::retries))
                 .with("fresh_from", mark.map(Mark::fresh))
                 .with("max", request.max())
-                .with("max_retries", request.retries())
+                .with("max_retries", request.maxRetries())
                 .with("retry_share", request.retryShare())
                 .with("exact_size", exactSize)
                 .with("max_bytes", limit.bytes())
                 .with("inline_bytes", BodyTransfer.LARGE_BYTES)
                 .with("owner", owner)
-                .with("lease_ms", lease);
+                .with("lease_ms", claimDuration);
         return new FencedStatement<>(
                 term -> statement.with("term", term.map(Term::number)).withGenericPlan(),
                 term -> row -> readRow(row, owner, term));

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 public interface ClaimStore {
 
     /**
-     * Claims due signals for the duration of {@code lease}. The claim is limited by the request and by the memory
+     * Claims due signals for {@code claimDuration}. The claim is limited by the request and by the memory
      * budget for bodies. A signal whose body does not fit is skipped until there is memory for it. The caller must
      * return the memory with {@link #release}.
      *
@@ -28,15 +28,13 @@ public interface ClaimStore {
      * @throws SQLException if the database call failed. Any signals that it claimed become due again when the claim
      *     expires.
      */
-    ClaimResult claim(String owner, ClaimRequest request, Duration lease) throws SQLException;
+    ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException;
 
     /**
      * Claims up to {@code max} due signals for a pull worker, split as in {@link ClaimRequest#of(int)}. If all due
      * signals are waiting for memory, this method waits for a limited time.
      */
-    default ClaimResult claim(String owner, int max, SourceSelection sources, Duration lease) throws SQLException {
-        return claim(owner, ClaimRequest.of(max).withSources(sources), lease);
-    }
+    ClaimResult claim(String owner, int max, SourceSelection sources, Duration claimDuration) throws SQLException;
 
     /**
      * Returns a view of this store with a separate memory budget, so that its claims never wait for memory held by
@@ -44,9 +42,7 @@ public interface ClaimStore {
      *
      * @param parts the number by which the total budget is divided
      */
-    default ClaimStore withMemoryPartition(int parts) {
-        return this;
-    }
+    ClaimStore withMemoryPartition(int parts);
 
     /** Releases the memory reserved for the bodies of these signals. Other claims may be waiting for it. */
     void release(Collection<ClaimedSignal> signals);
@@ -61,17 +57,17 @@ public interface ClaimStore {
     Settlement settle(Map<ClaimHandle, Outcome> outcomes) throws SQLException;
 
     /**
-     * Extends a claim to {@code lease} from now.
+     * Extends a claim to {@code claimDuration} from now.
      *
      * @return whether the claim is still held
      */
-    boolean extend(ClaimHandle claim, Duration lease) throws SQLException;
+    boolean extend(ClaimHandle claim, Duration claimDuration) throws SQLException;
 
     /**
-     * Extends claims to {@code lease} from now. Skips claims that are locked, for example because their outcome is
+     * Extends claims to {@code claimDuration} from now. Skips claims that are locked, for example because their outcome is
      * being recorded.
      */
-    Extension extend(Collection<ClaimHandle> claims, Duration lease) throws SQLException;
+    Extension extend(Collection<ClaimHandle> claims, Duration claimDuration) throws SQLException;
 
     /**
      * The result of extending claims. A claim that is in neither set was locked, and keeps its previous deadline.
@@ -95,7 +91,7 @@ public interface ClaimStore {
          *
          * @param signals the claimed signals in order of arrival, or an empty list if none is due
          * @param more whether more signals may be due
-         * @param requestedAt the time from which the lease is measured, on this process's monotonic clock
+         * @param requestedAt the time from which the claim's duration is measured, on this process's monotonic clock
          */
         record Claimed(List<ClaimedSignal> signals, boolean more, long requestedAt) implements ClaimResult {}
 

@@ -83,7 +83,8 @@ class ClaimTransactions {
      *
      * @return the batch, or empty if the claim must be fenced and this instance is not the leader
      */
-    Optional<Claimed> claim(String owner, ClaimRequest request, Duration lease, SizeLimit limit) throws SQLException {
+    Optional<Claimed> claim(String owner, ClaimRequest request, Duration claimDuration, SizeLimit limit)
+            throws SQLException {
         var paused = lastSeenPauses;
         while (true) {
             var sources = paused.removeFrom(request.sources());
@@ -100,7 +101,7 @@ class ClaimTransactions {
                     request.withSources(sources),
                     paused,
                     marks.markFor(sources),
-                    lease,
+                    claimDuration,
                     limit);
             var result = runAfter(completions, statement).map(Claimed::merge);
             var changedPauses = result.flatMap(Claimed::changedPauses);
@@ -194,7 +195,7 @@ class ClaimTransactions {
 
         dueTimes.stream().min(Instant::compareTo).ifPresent(marks::lowerTo);
         meters.recordSettled(outcomes, settled);
-        return new Settlement(settled, settledOthers.isEmpty());
+        return new Settlement(settled, /* notLeader= */ settledOthers.isEmpty());
     }
 
     private Set<ClaimHandle> complete(Map<ClaimHandle, Outcome> outcomes, Consumer<Instant> onDue) throws SQLException {
@@ -230,15 +231,15 @@ class ClaimTransactions {
     }
 
     /** Extends one claim, waiting for its row lock if necessary. Returns whether the claim is still held. */
-    boolean extend(ClaimHandle claim, Duration lease) throws SQLException {
+    boolean extend(ClaimHandle claim, Duration claimDuration) throws SQLException {
         var handles = ClaimHandles.of(Set.of(claim));
         var extended = connections.withConnection(connection -> handles.query(
-                connection, handles.bindTo(EXTEND, identity.group()).with("lease_ms", lease)));
+                connection, handles.bindTo(EXTEND, identity.group()).with("lease_ms", claimDuration)));
         return !extended.isEmpty();
     }
 
     /** Extends the claims whose rows are not locked, and determines which of the others have been lost. */
-    Extension extendUnlocked(Collection<ClaimHandle> claims, Duration lease) throws SQLException {
+    Extension extendUnlocked(Collection<ClaimHandle> claims, Duration claimDuration) throws SQLException {
         if (claims.isEmpty()) {
             return new Extension(Set.of(), Set.of());
         }
@@ -246,7 +247,7 @@ class ClaimTransactions {
             var handles = ClaimHandles.of(claims);
             var extended = handles.query(
                     connection,
-                    handles.bindTo(EXTEND_UNLOCKED, identity.group()).with("lease_ms", lease));
+                    handles.bindTo(EXTEND_UNLOCKED, identity.group()).with("lease_ms", claimDuration));
             var others = handles.filter(handle -> !extended.contains(handle));
             var lost = new HashSet<>(others.list());
             lost.removeAll(others.query(connection, others.bindTo(SELECT_HELD_CLAIMS, identity.group())));

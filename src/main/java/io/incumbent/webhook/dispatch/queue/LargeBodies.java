@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Reads the bodies that one claim has left out because of their size. The claim has been committed, so neither the
- * fence nor any row is locked while they travel. On a slow link, that can take longer than the lease, so the claims are
+ * fence nor any row is locked while they travel. On a slow link, that can take longer than the claims last, so they are
  * extended in the meantime. If the read fails, they expire as they do after a lost response.
  */
 final class LargeBodies {
@@ -20,15 +20,15 @@ final class LargeBodies {
 
     private final ClaimTransactions transactions;
     private final Ticker ticker;
-    private final Duration lease;
-    private volatile long leaseStart;
+    private final Duration claimDuration;
+    private volatile long claimsValidFrom;
 
     /** @param requestedAt when the claim was sent */
-    LargeBodies(ClaimTransactions transactions, Ticker ticker, Duration lease, long requestedAt) {
+    LargeBodies(ClaimTransactions transactions, Ticker ticker, Duration claimDuration, long requestedAt) {
         this.transactions = transactions;
         this.ticker = ticker;
-        this.lease = lease;
-        this.leaseStart = requestedAt;
+        this.claimDuration = claimDuration;
+        this.claimsValidFrom = requestedAt;
     }
 
     /** Returns the signals with their bodies. A signal that has been deleted since its claim is left out. */
@@ -52,13 +52,13 @@ final class LargeBodies {
     }
 
     /** Returns when the latest statement that granted or extended all the claims was sent. */
-    long leaseStart() {
-        return leaseStart;
+    long claimsValidFrom() {
+        return claimsValidFrom;
     }
 
     private void extendUntil(CountDownLatch finished, List<ClaimHandle> claims) {
         try {
-            while (!finished.await(lease.toNanos() / 4, TimeUnit.NANOSECONDS)) {
+            while (!finished.await(claimDuration.toNanos() / 4, TimeUnit.NANOSECONDS)) {
                 extend(claims);
             }
         } catch (InterruptedException _) {
@@ -69,8 +69,8 @@ final class LargeBodies {
     private void extend(List<ClaimHandle> claims) {
         long sentAt = ticker.nanos();
         try {
-            if (transactions.extendUnlocked(claims, lease).extended().containsAll(claims)) {
-                leaseStart = sentAt;
+            if (transactions.extendUnlocked(claims, claimDuration).extended().containsAll(claims)) {
+                claimsValidFrom = sentAt;
             }
         } catch (SQLException | RuntimeException e) {
             LOG.debug("failed to extend the claims of signals that are being read", e);

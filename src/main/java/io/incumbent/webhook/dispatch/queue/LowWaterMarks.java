@@ -92,7 +92,10 @@ class LowWaterMarks {
         marks.replaceAll((_, tracked) -> tracked.cappedAt(due));
     }
 
-    /** Records a claim, and starts a background refresh if one is due. Does not block. */
+    /**
+     * Records a claim, and starts a background refresh if one is due. Does not block. Every refresh checks the age of
+     * the oldest snapshot. While marks are needed, it also advances the mark of these sources.
+     */
     synchronized void recordClaim(SourceSelection sources, int signals) {
         long now = ticker.nanos();
         var snapshotAge = snapshot.age();
@@ -110,13 +113,13 @@ class LowWaterMarks {
             return;
         }
         long lagMillis = lagMillis(snapshotAge);
-        var start = current.filter(tracked -> !tracked.nextFullScan().hasPassed(now));
-        ConnectionPool.Work<Optional<TrackedMark>> findMark =
-                connection -> marksNeeded ? Optional.of(scanForMark(connection, sources, start, lagMillis)) : current;
+        var scanFrom = current.filter(tracked -> !tracked.nextFullScan().hasPassed(now));
+        ConnectionPool.Work<Optional<TrackedMark>> findMark = connection ->
+                marksNeeded ? Optional.of(scanForMark(connection, sources, scanFrom, lagMillis)) : Optional.empty();
         nextSnapshotCheck = Deadline.after(SNAPSHOT_CHECK_INTERVAL, now);
         pendingMarkCap = Instant.MAX;
         Thread.startVirtualThread(() -> refresh(sources, findMark));
-        refreshing = true;
+        refreshing = true; // The refresh cannot reset this earlier, because it needs the lock.
     }
 
     /**
@@ -148,23 +151,23 @@ class LowWaterMarks {
         }
     }
 
-    /** Finds a new mark by scanning from {@code start}, or from the start of the index if it is empty. */
+    /** Finds a new mark by scanning from {@code scanFrom}, or from the start of the index if it is empty. */
     private TrackedMark scanForMark(
-            Connection connection, SourceSelection sources, Optional<TrackedMark> start, long lagMillis)
+            Connection connection, SourceSelection sources, Optional<TrackedMark> scanFrom, long lagMillis)
             throws SQLException {
         var query = SELECT_MARK
                 .with("group_name", group)
                 .with("lag_ms", lagMillis)
                 .with("sources", sources.names().toArray(String[]::new))
                 .with("inverted", sources.inverted())
-                .with("fresh_from", start.map(TrackedMark::mark).map(Mark::fresh))
-                .with("retries_from", start.map(TrackedMark::mark).map(Mark::retries));
+                .with("fresh_from", scanFrom.map(TrackedMark::mark).map(Mark::fresh))
+                .with("retries_from", scanFrom.map(TrackedMark::mark).map(Mark::retries));
 
         long startNanos = ticker.nanos();
         var mark = query.queryOne(connection, LowWaterMarks::readMark);
         long now = ticker.nanos();
 
-        var nextFullScan = start.map(TrackedMark::nextFullScan)
+        var nextFullScan = scanFrom.map(TrackedMark::nextFullScan)
                 .orElse(new Deadline(startNanos + FULL_SCAN_INTERVAL_FACTOR * (now - startNanos)));
         return new TrackedMark(mark, Deadline.after(ADVANCE_INTERVAL, now), nextFullScan);
     }

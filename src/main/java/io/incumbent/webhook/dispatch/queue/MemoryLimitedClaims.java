@@ -55,13 +55,13 @@ class MemoryLimitedClaims {
     }
 
     /** Repeats the claim until it returns an unexpired signal or no more signals can be claimed. */
-    ClaimResult claim(String owner, ClaimRequest request, Duration lease) throws SQLException {
+    ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
         if (!acquireClaimPermit()) {
             return new ClaimResult.Busy(CompletableFuture.completedStage(null));
         }
         try {
             while (true) {
-                var result = claimOnce(owner, request, lease);
+                var result = claimOnce(owner, request, claimDuration);
                 boolean mayClaimOthers = result instanceof ClaimResult.Claimed(var signals, var more, var _)
                         && signals.isEmpty()
                         && more;
@@ -88,9 +88,9 @@ class MemoryLimitedClaims {
      * there is no memory for it, the smaller signals behind it are claimed instead. Every claim starts at the head, so
      * the large body is claimed as soon as it fits.
      */
-    private ClaimResult claimOnce(String owner, ClaimRequest request, Duration lease) throws SQLException {
+    private ClaimResult claimOnce(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
         var nextRelease = memory.nextRelease();
-        var head = claimBatch(owner, request, lease, memory.reserveBatch(), SizeLimit.InOrder::new);
+        var head = claimBatch(owner, request, claimDuration, memory.reserveBatch(), SizeLimit.InOrder::new);
         if (head.blockingBodyBytes().isEmpty()) {
             return head.result();
         }
@@ -98,19 +98,19 @@ class MemoryLimitedClaims {
         int bodyBytes = head.blockingBodyBytes().getAsInt();
         var reservation = memory.reserveBody(bodyBytes);
         if (reservation.isPresent()) {
-            return withMore(claimBatch(owner, request, lease, reservation.get(), SizeLimit.SingleBody::new)
+            return markMoreDue(claimBatch(owner, request, claimDuration, reservation.get(), SizeLimit.SingleBody::new)
                     .result());
         }
 
         logWaitingForMemory(bodyBytes);
-        var rest = claimBatch(owner, request, lease, memory.reserveBatch(), SizeLimit.SkipLarger::new)
+        var rest = claimBatch(owner, request, claimDuration, memory.reserveBatch(), SizeLimit.SkipLarger::new)
                 .result();
         boolean nothingElseDue =
                 rest instanceof ClaimResult.Claimed(var signals, var more, var _) && signals.isEmpty() && !more;
-        return nothingElseDue ? new ClaimResult.Busy(nextRelease) : withMore(rest);
+        return nothingElseDue ? new ClaimResult.Busy(nextRelease) : markMoreDue(rest);
     }
 
-    private static ClaimResult withMore(ClaimResult result) {
+    private static ClaimResult markMoreDue(ClaimResult result) {
         return result instanceof ClaimResult.Claimed(var signals, var _, var requestedAt)
                 ? new ClaimResult.Claimed(signals, true, requestedAt)
                 : result;
@@ -125,24 +125,28 @@ class MemoryLimitedClaims {
 
     /** Runs one claim statement, and then frees the unused part of the reservation. */
     private Batch claimBatch(
-            String owner, ClaimRequest request, Duration lease, Reservation reservation, IntFunction<SizeLimit> limit)
+            String owner,
+            ClaimRequest request,
+            Duration claimDuration,
+            Reservation reservation,
+            IntFunction<SizeLimit> limit)
             throws SQLException {
-        List<ClaimedSignal> signals = List.of();
+        List<ClaimedSignal> signals = List.of(); // The signals that keep their memory. After a failure, there are none.
         try {
             long requestedAt = ticker.nanos();
-            var result = transactions.claim(owner, request, lease, limit.apply(reservation.bytes()));
+            var result = transactions.claim(owner, request, claimDuration, limit.apply(reservation.bytes()));
             if (result.isEmpty()) {
                 return new Batch(new ClaimResult.NotLeader(), OptionalInt.empty());
             }
 
             var claimed = result.get();
-            var complete = claimed.signals();
+            var withBodies = claimed.signals();
             if (claimed.bodiesOmitted()) {
-                var bodies = new LargeBodies(transactions, ticker, lease, requestedAt);
-                complete = bodies.read(complete);
-                requestedAt = bodies.leaseStart();
+                var bodies = new LargeBodies(transactions, ticker, claimDuration, requestedAt);
+                withBodies = bodies.read(withBodies);
+                requestedAt = bodies.claimsValidFrom();
             }
-            signals = deadLetterExpired(complete);
+            signals = deadLetterExpired(withBodies);
             boolean hasMore = claimed.nextBodyBytes().isPresent()
                     || claimed.foundOrphans()
                     || signals.size() < claimed.signals().size();

@@ -75,13 +75,18 @@ final class OutcomeStatement {
         var handles = ClaimHandles.of(outcomes.keySet());
         var ordered = handles.list().stream().map(outcomes::get).toList();
         var finishedKeys = new TreeSet<>(comparing(OrderingKey::source).thenComparing(OrderingKey::name));
-        var settled = new HashSet<>(handles.bindTo(SETTLE, group)
+        var update = handles.bindTo(SETTLE, group)
                 .with("term", term.map(Term::number))
                 .with("instance", identity.instance())
                 .with("outcomes", Sql.column(ordered, String[]::new, Outcome::code))
                 .with("delays_ms", Sql.column(ordered, Long[]::new, OutcomeStatement::delayMillis))
-                .with("details", Sql.column(ordered, String[]::new, Outcome::detail))
-                .query(connection, rowReader(handles, finishedKeys, onDue)));
+                .with("details", Sql.column(ordered, String[]::new, Outcome::detail));
+        var settled = new HashSet<>(update.query(connection, row -> {
+            var source = row.getString("source");
+            Sql.optionalString(row, "ended_key").ifPresent(key -> finishedKeys.add(new OrderingKey(source, key)));
+            Sql.optionalInstant(row, "due_at").ifPresent(onDue);
+            return handles.handleForRow(row);
+        }));
 
         if (!finishedKeys.isEmpty()) {
             unblockNext(connection, group, List.copyOf(finishedKeys), onDue);
@@ -103,17 +108,6 @@ final class OutcomeStatement {
                 .with("ordering_keys", Sql.column(keys, String[]::new, OrderingKey::name))
                 .query(connection, row -> Sql.optionalInstant(row, "due_at"))
                 .forEach(dueAt -> dueAt.ifPresent(onDue));
-    }
-
-    /** Returns a reader that maps a row to its handle, and also collects its finished ordering key and due time. */
-    private static Sql.RowMapper<ClaimHandle> rowReader(
-            ClaimHandles handles, Set<OrderingKey> finishedKeys, Consumer<Instant> onDue) {
-        return row -> {
-            var source = row.getString("source");
-            Sql.optionalString(row, "ended_key").ifPresent(key -> finishedKeys.add(new OrderingKey(source, key)));
-            Sql.optionalInstant(row, "due_at").ifPresent(onDue);
-            return handles.handleForRow(row);
-        };
     }
 
     private static Long delayMillis(Outcome outcome) {

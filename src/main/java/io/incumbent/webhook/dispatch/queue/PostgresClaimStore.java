@@ -51,25 +51,28 @@ class PostgresClaimStore implements ClaimStore {
      * dispatcher to run it.
      */
     @Override
-    public ClaimResult claim(String owner, int max, SourceSelection sources, Duration lease) throws SQLException {
-        var result = claimWaitingForMemory(owner, ClaimRequest.of(max).withSources(sources), lease);
+    public ClaimResult claim(String owner, int max, SourceSelection sources, Duration claimDuration)
+            throws SQLException {
+        var result = claimWaitingForMemory(owner, ClaimRequest.of(max).withSources(sources), claimDuration);
         boolean nothingClaimed = result instanceof ClaimResult.Claimed claimed
                 && claimed.signals().isEmpty();
-        if (nothingClaimed
-                && maintenance.tryReserveRun(false).isZero()
-                && maintenance.run().unblocked() > 0) {
-            return claimWaitingForMemory(owner, ClaimRequest.of(max).withSources(sources), lease);
+        boolean maintenanceReserved = nothingClaimed
+                && maintenance.tryReserveRun(/* underLoad= */ false).isZero();
+        int unblocked = maintenanceReserved ? maintenance.run().unblocked() : 0;
+        if (unblocked > 0) {
+            return claimWaitingForMemory(owner, ClaimRequest.of(max).withSources(sources), claimDuration);
         }
         return result;
     }
 
-    private ClaimResult claimWaitingForMemory(String owner, ClaimRequest request, Duration lease) throws SQLException {
+    private ClaimResult claimWaitingForMemory(String owner, ClaimRequest request, Duration claimDuration)
+            throws SQLException {
         var deadline = Deadline.after(MAX_WAIT, ticker.nanos());
-        var result = claim(owner, request, lease);
+        var result = claim(owner, request, claimDuration);
         while (result instanceof ClaimResult.Busy(var retry)
                 && !deadline.hasPassed(ticker.nanos())
                 && awaitRetry(retry)) {
-            result = claim(owner, request, lease);
+            result = claim(owner, request, claimDuration);
         }
         return result;
     }
@@ -88,8 +91,8 @@ class PostgresClaimStore implements ClaimStore {
     }
 
     @Override
-    public ClaimResult claim(String owner, ClaimRequest request, Duration lease) throws SQLException {
-        return limitedClaims.claim(owner, request, lease);
+    public ClaimResult claim(String owner, ClaimRequest request, Duration claimDuration) throws SQLException {
+        return limitedClaims.claim(owner, request, claimDuration);
     }
 
     @Override
@@ -103,12 +106,12 @@ class PostgresClaimStore implements ClaimStore {
     }
 
     @Override
-    public boolean extend(ClaimHandle claim, Duration lease) throws SQLException {
-        return transactions.extend(claim, lease);
+    public boolean extend(ClaimHandle claim, Duration claimDuration) throws SQLException {
+        return transactions.extend(claim, claimDuration);
     }
 
     @Override
-    public Extension extend(Collection<ClaimHandle> claims, Duration lease) throws SQLException {
-        return transactions.extendUnlocked(claims, lease);
+    public Extension extend(Collection<ClaimHandle> claims, Duration claimDuration) throws SQLException {
+        return transactions.extendUnlocked(claims, claimDuration);
     }
 }

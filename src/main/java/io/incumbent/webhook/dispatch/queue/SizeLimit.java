@@ -1,8 +1,6 @@
 package io.incumbent.webhook.dispatch.queue;
 
-/**
- * Limits the total size of the bodies that one claim reads, and determines what happens to a body that is too large.
- */
+/** Limits the total size of the bodies that one claim reads, and decides what happens to one that is too large. */
 sealed interface SizeLimit {
 
     /** Returns the maximum total size of the bodies. */

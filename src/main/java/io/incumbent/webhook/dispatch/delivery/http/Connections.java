@@ -4,7 +4,12 @@ import io.incumbent.platform.network.UnderscoreHostTls;
 import io.incumbent.platform.time.Deadline;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.platform.tls.TlsMaterial;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -48,7 +53,7 @@ final class Connections {
     private final Ticker ticker;
     private final HttpClient client;
     private final FailedAddresses failedAddresses;
-    private final Set<HttpConnection> newConnections = new HashSet<>();
+    private final Set<HttpConnection> neverUsedConnections = new HashSet<>();
     private int activeRequests;
     private boolean retired;
 
@@ -94,7 +99,7 @@ final class Connections {
     }
 
     private void initializeConnection(HttpConnection connection) {
-        newConnections.add(connection);
+        neverUsedConnections.add(connection);
         var channel = ((ConnectionBase) connection).channel();
         if (!channel.isOpen()) {
             return; // The target has already closed it, so setting an option would throw.
@@ -131,7 +136,7 @@ final class Connections {
                 .compose(
                         request -> {
                             failedAddresses.remove(address);
-                            boolean reused = !newConnections.remove(request.connection());
+                            boolean reused = !neverUsedConnections.remove(request.connection());
                             return Future.succeededFuture(new PendingRequest(this, request, reused));
                         },
                         failure -> {
@@ -173,6 +178,24 @@ final class Connections {
     private void closeIfUnused() {
         if (retired && activeRequests == 0) {
             client.close();
+        }
+    }
+
+    /** Discards 1xx responses, some of which Vert.x would mistake for the final response. */
+    private static final class InterimResponseFilter extends ChannelInboundHandlerAdapter {
+
+        private boolean inInterimResponse;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof HttpResponse response) {
+                inInterimResponse = response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
+            }
+            if (inInterimResponse) {
+                ReferenceCountUtil.release(message);
+            } else {
+                context.fireChannelRead(message);
+            }
         }
     }
 }

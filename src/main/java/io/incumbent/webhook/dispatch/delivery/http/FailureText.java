@@ -23,12 +23,11 @@ final class FailureText {
         var reason = message == null || message.isBlank() ? cause.getClass().getSimpleName() : LogText.excerpt(message);
         return switch (cause) {
             case ProxyConnectException _ -> tunnelFailure(String.valueOf(message));
-            case CertPathBuilderException _ -> "TLS: " + withAdvice(reason, failure);
-            case GeneralSecurityException _ ->
-                "TLS: " + cause.getClass().getSimpleName() + ": " + withAdvice(reason, failure);
             case NotSslRecordException _ ->
                 "TLS: the target does not use TLS on this port. Use http://, or specify the target's HTTPS port.";
-            case SSLException _ -> "TLS: " + withAdvice(reason, failure);
+            case SSLException _, CertPathBuilderException _ -> "TLS: " + withAdvice(reason, failure);
+            case GeneralSecurityException _ ->
+                "TLS: " + cause.getClass().getSimpleName() + ": " + withAdvice(reason, failure);
             default -> reason;
         };
     }

@@ -37,11 +37,8 @@ record ProxyBypass(String noProxy) {
         if (network.matches()) {
             int prefixLength = Integer.parseInt(network.group(2));
             var address = ServerAddress.parseIpAddress(host);
-            if (address.isEmpty()) {
-                return false;
-            }
             var base = ServerAddress.parseIpAddress(network.group(1));
-            return base.isPresent() && sharePrefix(address.get(), base.get(), prefixLength);
+            return address.isPresent() && base.isPresent() && sharePrefix(address.get(), base.get(), prefixLength);
         }
         var withPort = HOST_AND_PORT.matcher(entry);
         return withPort.matches()

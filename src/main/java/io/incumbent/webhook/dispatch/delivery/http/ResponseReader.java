@@ -8,9 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
 import java.util.Optional;
 
-/**
- * Reads an HTTP response. If the body exceeds the size limit, the rest is discarded and the status is still returned.
- */
+/** Reads an HTTP response. If the body exceeds the size limit, the rest is discarded and the status still counts. */
 final class ResponseReader {
 
     private static final int MAX_BODY_BYTES = 64 * 1024;

@@ -87,7 +87,7 @@ public final class TargetClient {
         var result = new CompletableFuture<SendResult>();
         eventLoop.runOnContext(_ -> {
             try {
-                send(request, connections.open())
+                sendWhenConnected(request, connections.open())
                         .map(route::attribute)
                         .onComplete(result::complete, result::completeExceptionally);
             } catch (RuntimeException | Error e) {
@@ -101,7 +101,7 @@ public final class TargetClient {
      * Sends a request, and resends it once on a new connection if a pooled connection turns out to be closed. A resend
      * does not count as a separate attempt.
      */
-    private Future<SendResult> send(Request request, Future<PendingRequest> connection) {
+    private Future<SendResult> sendWhenConnected(Request request, Future<PendingRequest> connection) {
         return connection.compose(pending -> sendOn(pending, request), onIoException(this::notConnected));
     }
 
@@ -128,12 +128,13 @@ public final class TargetClient {
     }
 
     private Future<SendResult> sendOn(PendingRequest pending, Request request) {
-        // Within compose, an exception fails the future, so the pool is always released.
+        // Within compose, an exception fails the future, so the pool is always released. An IOException means that the
+        // connection was closed before the response started.
         return Future.succeededFuture(pending.request())
-                .compose(open -> exchange(open, request))
+                .compose(httpRequest -> exchange(httpRequest, request))
                 .andThen(_ -> pending.close())
                 .recover(onIoException(closed -> pending.reused()
-                        ? send(request, openNewConnection()).map(TargetClient::afterResend)
+                        ? sendWhenConnected(request, openNewConnection()).map(TargetClient::afterResend)
                         : Future.succeededFuture(new NoResponse("no response: " + FailureText.of(closed)))));
     }
 
@@ -161,23 +162,23 @@ public final class TargetClient {
      *
      * @return a future that fails with an {@link IOException} if the connection was closed before the response started
      */
-    private Future<SendResult> exchange(HttpClientRequest open, Request request) {
-        open.exceptionHandler(_ -> {}); // Errors are handled through the response, which fails too.
-        request.headers().forEach(open::putHeader);
-        open.putHeader(HttpHeaders.HOST, route.target().authority());
+    private Future<SendResult> exchange(HttpClientRequest httpRequest, Request request) {
+        httpRequest.exceptionHandler(_ -> {}); // Errors are handled through the response, which fails too.
+        request.headers().forEach(httpRequest::putHeader);
+        httpRequest.putHeader(HttpHeaders.HOST, route.target().authority());
         if (!request.maySend().getAsBoolean()) {
-            open.reset();
+            httpRequest.reset();
             return Future.succeededFuture(new NotPermitted());
         }
 
-        var head = open.response();
+        var head = httpRequest.response();
         var response = head.compose(ResponseReader::readFully)
                 .timeout(request.timeout().toMillis(), TimeUnit.MILLISECONDS);
-        var written = open.end(request.body());
+        var written = httpRequest.end(request.body());
         return response.transform(result -> {
             // A target may respond without reading the whole request.
             if (result.failed() || !written.succeeded()) {
-                open.connection().close();
+                httpRequest.connection().close();
             }
             return result.succeeded()
                     ? Future.succeededFuture(result.result())
