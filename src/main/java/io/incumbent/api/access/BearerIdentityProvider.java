@@ -11,7 +11,6 @@ import io.quarkus.security.identity.SecurityIdentity;
 import io.quarkus.security.runtime.QuarkusPrincipal;
 import io.quarkus.security.runtime.QuarkusSecurityIdentity;
 import io.smallrye.mutiny.Uni;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,18 +52,14 @@ class BearerIdentityProvider implements IdentityProvider<BearerRequest> {
 
     private final Optional<JwtVerifier> jwtVerifier;
 
-    @Inject
-    BearerIdentityProvider(DispatchConfig dispatch, AccessConfig access, SigningKeys keys) {
-        this(dispatch.authentication(), dispatch.bearerTokens().orElse(List.of()), access, keys);
-    }
-
     /**
      * Loads and validates the configured tokens.
      *
      * @throws ConfigurationException if a token is missing or malformed, or would never be checked
      */
-    BearerIdentityProvider(
-            Optional<Authentication> authentication, List<String> workerTokens, AccessConfig access, SigningKeys keys) {
+    BearerIdentityProvider(DispatchConfig dispatch, AccessConfig access, SigningKeys keys) {
+        var authentication = dispatch.authentication();
+        var workerTokens = dispatch.bearerTokens().orElse(List.of());
         boolean bearerEnabled = authentication.equals(Optional.of(Authentication.BEARER));
         if (!bearerEnabled && !workerTokens.isEmpty()) {
             var actual = authentication.isPresent() ? "none" : "not set";

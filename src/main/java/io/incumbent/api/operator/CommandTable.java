@@ -5,7 +5,6 @@ import io.incumbent.api.operator.OperatorService.Leader;
 import io.incumbent.platform.database.connection.ConnectionPool;
 import io.incumbent.platform.database.sql.Sql;
 import io.incumbent.platform.database.sql.SqlStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -92,14 +91,13 @@ record CommandTable(ConnectionPool connections, String group) {
     /** Returns whether the work of a term is still stopping, or did not stop within the time limit. */
     Optional<SlowStop> slowStop(long term) throws SQLException {
         var query = SELECT_SLOW_STOP.with("group_name", group).with("term", term);
-        return connections.withConnection(connection -> query.queryOne(connection, CommandTable::readSlowStop));
-    }
-
-    private static Optional<SlowStop> readSlowStop(ResultSet row) throws SQLException {
-        if (row.getBoolean("overran")) {
-            return Optional.of(SlowStop.OVERRAN);
-        }
-        return row.getBoolean("stopping") ? Optional.of(SlowStop.STOPPING) : Optional.empty();
+        Sql.RowMapper<Optional<SlowStop>> mapper = row -> {
+            if (row.getBoolean("overran")) {
+                return Optional.of(SlowStop.OVERRAN);
+            }
+            return row.getBoolean("stopping") ? Optional.of(SlowStop.STOPPING) : Optional.empty();
+        };
+        return connections.withConnection(connection -> query.queryOne(connection, mapper));
     }
 
     void setPaused(Command command) throws SQLException {

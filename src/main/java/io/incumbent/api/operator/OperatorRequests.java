@@ -33,7 +33,7 @@ final class OperatorRequests {
                 @JsonProperty("forSeconds") JsonField forSeconds) {
             return new StepDownRequest(
                     reason.asSingleLine(MAX_REASON_LENGTH),
-                    parseTerm(term),
+                    term.asLong(1, Term.MAX_NUMBER),
                     forSeconds.asSeconds(0, MAX_COOLDOWN_SECONDS).orElse(Duration.ZERO));
         }
     }
@@ -54,7 +54,7 @@ final class OperatorRequests {
             return new TransferRequest(
                     to.asSingleLine(MAX_INSTANCE_ID_LENGTH).orElseThrow(() -> to.invalid("an instance ID")),
                     reason.asSingleLine(MAX_REASON_LENGTH),
-                    parseTerm(term));
+                    term.asLong(1, Term.MAX_NUMBER));
         }
     }
 
@@ -66,9 +66,5 @@ final class OperatorRequests {
         static CommandRequest of(@JsonProperty("reason") JsonField reason) {
             return new CommandRequest(reason.asSingleLine(MAX_REASON_LENGTH));
         }
-    }
-
-    private static Optional<Long> parseTerm(JsonField term) {
-        return term.asLong(1, Term.MAX_NUMBER);
     }
 }

@@ -33,10 +33,6 @@ public interface OperatorService {
             Done(Optional<Leader> leader, Optional<SlowStop> slowStop) {
                 this(leader, slowStop, Optional.empty());
             }
-
-            Done(Optional<Leader> leader) {
-                this(leader, Optional.empty());
-            }
         }
 
         /** The command is stored, but no successor has been seen yet. */

@@ -102,7 +102,7 @@ final class PostgresOperatorService implements OperatorService {
         }
         boolean successorIsLeader = command.instance().equals(Optional.of(leader.instance()));
         if (successorIsLeader) {
-            return new Outcome.Done(latest);
+            return new Outcome.Done(latest, /* slowStop= */ Optional.empty());
         }
         if (termToEnd > leader.term()) {
             var detail = "Term %d does not exist. The current term is %d.".formatted(termToEnd, leader.term());

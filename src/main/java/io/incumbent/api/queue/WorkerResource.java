@@ -135,8 +135,8 @@ class WorkerResource {
         }
         var claim = failure.claim();
         var elapsed = signals.timeSinceQueued(claim.signal()).orElse(Duration.ZERO);
-        return retrySchedule.retryOrDeadLetter(
-                elapsed, Duration.ZERO, retrySchedule.backoff(claim.attempt()), failure.detail());
+        var delay = retrySchedule.backoff(claim.attempt(), /* retryAfter= */ Duration.ZERO);
+        return retrySchedule.retryOrDeadLetter(elapsed, /* attemptDuration= */ Duration.ZERO, delay, failure.detail());
     }
 
     @POST

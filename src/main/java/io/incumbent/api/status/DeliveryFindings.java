@@ -24,18 +24,15 @@ public final class DeliveryFindings {
                     .withAction("Run 'incumbent queue resume' when the target is ready."));
         }
         if (deliveries.failing()) {
-            findings.add(failing());
+            var reason = "Every recent delivery has failed.";
+            findings.add(Finding.degraded(Problem.DELIVERIES_FAILING, "deliveries failing", reason)
+                    .withAction("Check the target. To see the errors, run 'incumbent signals --status failed' or"
+                            + " '--status dead'."));
         }
         if (deliveries.rejected().stream().anyMatch(RejectedWebhooks::recent)) {
             findings.add(rejected(deliveries.rejected().getFirst())); // The newest entry is first.
         }
         return findings;
-    }
-
-    private static Finding failing() {
-        return Finding.degraded(Problem.DELIVERIES_FAILING, "deliveries failing", "Every recent delivery has failed.")
-                .withAction("Check the target. To see the errors, run 'incumbent signals --status failed' or"
-                        + " '--status dead'.");
     }
 
     private static Finding rejected(RejectedWebhooks latest) {

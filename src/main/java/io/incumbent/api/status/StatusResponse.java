@@ -22,17 +22,16 @@ public record StatusResponse(@JsonUnwrapped GroupStatus election, Optional<Deliv
 
     /** Adds the deliveries. A failure to query them must not hide the status of the election. */
     static StatusResponse of(Evidence evidence, SignalQueries queries) {
+        if (evidence.snapshot().isEmpty()) {
+            return withoutDeliveries(evidence);
+        }
         try {
-            return evidence.snapshot().isEmpty() ? withoutDeliveries(evidence) : of(evidence, queries.health());
+            var health = queries.health();
+            var findings = DeliveryFindings.of(new DeliveryState(health.failing(), health.pauses(), health.rejected()));
+            return new StatusResponse(StatusEvaluator.evaluate(evidence, findings), Optional.of(health));
         } catch (DatabaseUnavailableException | PoolExhaustedException _) {
             return withoutDeliveries(evidence);
         }
-    }
-
-    static StatusResponse of(Evidence evidence, DeliveryHealth deliveries) {
-        var state = new DeliveryState(deliveries.failing(), deliveries.pauses(), deliveries.rejected());
-        return new StatusResponse(
-                StatusEvaluator.evaluate(evidence, DeliveryFindings.of(state)), Optional.of(deliveries));
     }
 
     static StatusResponse withoutDeliveries(Evidence evidence) {

@@ -20,48 +20,20 @@ import java.util.function.Supplier;
  * Runs the claims that the {@link ClaimSchedule} has planned, starts their deliveries, and reports back to it. After a
  * claim, it also runs {@link QueueMaintenance} if that is due.
  */
-final class ClaimRunner {
-
-    private final ClaimStore claims;
-    private final SourceSelection sources;
-    private final SourceRotation rotation;
-    private final Supplier<String> owner;
-    private final Duration claimDuration;
-    private final ClaimSchedule schedule;
-    private final ClaimsInProgress inProgress;
-    private final QueueMaintenance maintenance;
-    private final OutageLog outages;
-    private final OutageLog maintenanceOutages;
-    private final Ticker ticker;
-    private final Executor threads;
-    private final Runnable onScheduleChanged;
-
-    ClaimRunner(
-            ClaimStore claims,
-            SourceSelection sources,
-            Supplier<String> owner,
-            Duration claimDuration,
-            ClaimSchedule schedule,
-            ClaimsInProgress inProgress,
-            QueueMaintenance maintenance,
-            OutageLogs outageLogs,
-            Ticker ticker,
-            Executor threads,
-            Runnable onScheduleChanged) {
-        this.claims = claims;
-        this.sources = sources;
-        this.rotation = new SourceRotation(sources, ticker.nanos());
-        this.owner = owner;
-        this.claimDuration = claimDuration;
-        this.schedule = schedule;
-        this.inProgress = inProgress;
-        this.maintenance = maintenance;
-        this.outages = outageLogs.create("claiming signals");
-        this.maintenanceOutages = outageLogs.create("queue maintenance");
-        this.ticker = ticker;
-        this.threads = threads;
-        this.onScheduleChanged = onScheduleChanged;
-    }
+record ClaimRunner(
+        ClaimStore claims,
+        SourceSelection sources,
+        SourceRotation rotation,
+        Supplier<String> owner,
+        Duration claimDuration,
+        ClaimSchedule schedule,
+        ClaimsInProgress inProgress,
+        QueueMaintenance maintenance,
+        OutageLog claimOutages,
+        OutageLog maintenanceOutages,
+        Ticker ticker,
+        Executor threads,
+        Runnable onScheduleChanged) {
 
     /** Starts a claim on another thread. */
     void start(PlannedClaim plan) {
@@ -76,7 +48,7 @@ final class ClaimRunner {
                     .excluding(inProgress.signalsWithExpiringClaims())
                     .after(completed.completions());
             var result = claimAndDeliver(request);
-            outages.recordSuccess();
+            claimOutages.recordSuccess();
             switch (result) {
                 case ClaimResult.Claimed(var signals, var hasMore, var _) -> {
                     schedule.recordSuccess(plan, signals.size(), ClaimedSignal.countRetries(signals));
@@ -95,7 +67,7 @@ final class ClaimRunner {
             }
         } catch (SQLException | RuntimeException | Error e) {
             // Report every failure to the schedule. Otherwise the claim stays active and blocks further claims.
-            outages.recordFailure(e);
+            claimOutages.recordFailure(e);
             schedule.recordFailure(plan, ticker.nanos());
         } finally {
             completed.end();

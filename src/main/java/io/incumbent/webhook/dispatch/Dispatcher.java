@@ -102,12 +102,14 @@ final class Dispatcher {
         this.claimRunner = new ClaimRunner(
                 claims,
                 sources,
+                new SourceRotation(sources, ticker.nanos()),
                 owner,
                 claimDuration,
                 schedule,
                 inProgress,
                 maintenance,
-                outageLogs,
+                outageLogs.create("claiming signals"),
+                outageLogs.create("queue maintenance"),
                 ticker,
                 threads,
                 this::onEvent);

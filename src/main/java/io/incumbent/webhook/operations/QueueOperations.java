@@ -72,9 +72,9 @@ public interface QueueOperations {
     final class TooManySignalsException extends RuntimeException {
 
         TooManySignalsException(long confirmed, long deleted) {
-            super(
-                    "More signals match than the %d that were confirmed, so the deletion stopped after %d. Start it again."
-                            .formatted(confirmed, deleted));
+            super(("More signals match than the %d that were confirmed, so the deletion stopped after %d."
+                            + " Start it again.")
+                    .formatted(confirmed, deleted));
         }
     }
 }

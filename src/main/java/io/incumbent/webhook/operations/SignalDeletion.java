@@ -24,6 +24,7 @@ record SignalDeletion(ConnectionPool connections, String group, AuditTrail audit
 
     private static final String SELECT_STATUS = "SELECT status FROM deliveries WHERE signal = ? AND group_name = ?";
 
+    /** The locking clause makes Pgpool-II send the query to the primary. */
     private static final String SELECT_CLOCK = "SELECT clock_timestamp() AS at FOR KEY SHARE";
 
     /** The statement erases a {@code PROCESSING} signal only if its claim has expired. */

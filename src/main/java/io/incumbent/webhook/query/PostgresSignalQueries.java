@@ -34,7 +34,6 @@ public class PostgresSignalQueries implements SignalQueries {
     private static final SqlStatement SELECT_BODY_SIZE =
             SqlStatement.of("SELECT max(octet_length(body)) FROM signals WHERE id = :id");
     private static final SqlStatement SELECT_TRAFFIC = SqlStatement.load(FILE, "select_traffic");
-
     private static final SqlStatement SELECT_OLDEST_WAITING = SqlStatement.load(FILE, "select_oldest_waiting");
 
     private final QueryRunner runner;

@@ -32,6 +32,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -365,8 +366,15 @@ class AccessRulesTest {
             List<String> tokens,
             boolean production,
             Map<String, String> settings) {
+        var dispatch = Map.of(
+                "incumbent.dispatch.authentication",
+                authentication.map(Enum::name).orElse("").toLowerCase(Locale.ROOT),
+                "incumbent.dispatch.bearer-tokens",
+                String.join(",", tokens));
         var identities = new BearerIdentityProvider(
-                authentication, tokens, TestConfig.of(AccessConfig.class, settings), new SigningKeys());
+                TestConfig.of(DispatchConfig.class, dispatch),
+                TestConfig.of(AccessConfig.class, settings),
+                new SigningKeys());
         var rejections = new SimpleMeterRegistry().counter("rejections");
         return new Access(identities, new AccessRules(authentication, identities, production, rejections));
     }

@@ -8,11 +8,9 @@ import static org.hamcrest.Matchers.is;
 import io.incumbent.api.http.RouteServer;
 import io.incumbent.platform.auth.Sha256;
 import io.incumbent.platform.config.TestConfig;
-import io.incumbent.webhook.dispatch.queue.DispatchConfig.Authentication;
+import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CallerDescriberTest {
@@ -23,8 +21,13 @@ class CallerDescriberTest {
     void describesCallerWithoutRevealingToken() {
         var fingerprint = HexFormat.of().formatHex(Sha256.of(TOKEN.getBytes(UTF_8)), 0, 4);
         var describer = new CallerDescriber(new BearerIdentityProvider(
-                Optional.of(Authentication.BEARER),
-                List.of(TOKEN),
+                TestConfig.of(
+                        DispatchConfig.class,
+                        Map.of(
+                                "incumbent.dispatch.authentication",
+                                "bearer",
+                                "incumbent.dispatch.bearer-tokens",
+                                TOKEN)),
                 TestConfig.of(AccessConfig.class, Map.of()),
                 new SigningKeys()));
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.incumbent.platform.config.TestConfig;
 import io.incumbent.platform.logging.LogCapture;
+import io.incumbent.webhook.dispatch.queue.DispatchConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.awaitility.Awaitility;
 import org.jose4j.jwk.EcJwkGenerator;
@@ -108,7 +108,9 @@ class GroupsClaimTest {
                 "incumbent.access.groups-claim",
                 claim);
         return new BearerIdentityProvider(
-                Optional.empty(), List.of(), TestConfig.of(AccessConfig.class, settings), new SigningKeys());
+                TestConfig.of(DispatchConfig.class, Map.of()),
+                TestConfig.of(AccessConfig.class, settings),
+                new SigningKeys());
     }
 
     private String sign(JwtClaims claims) throws JoseException {

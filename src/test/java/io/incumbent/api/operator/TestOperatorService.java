@@ -13,7 +13,7 @@ import java.util.Optional;
 public class TestOperatorService implements OperatorService {
 
     private static final Optional<Leader> LEADER = Optional.of(new Leader("web-1-77aa01fe", 8, true));
-    private static final Outcome DONE = new Outcome.Done(LEADER);
+    private static final Outcome DONE = new Outcome.Done(LEADER, Optional.empty());
 
     private volatile boolean handoverInProgress;
 

@@ -17,6 +17,7 @@ import io.incumbent.platform.database.connection.PoolConfig;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.stores.PostgresServer;
 import io.incumbent.stores.TestConnections;
+import io.incumbent.webhook.dispatch.queue.ClaimStore.Expiry;
 import io.incumbent.webhook.signal.LocalWakeup;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.SQLException;
@@ -142,8 +143,8 @@ public final class QueueDatabase implements AutoCloseable {
         var maintenance = new QueueMaintenance(connections, fenced.identity(), System::nanoTime);
         var marks = new LowWaterMarks(connections, fenced.identity(), new OldestSnapshot(meters, ticker), ticker);
         var claimMeters = new ClaimMeters(meters, new DeadSignals(meters, System::nanoTime), System::nanoTime);
-        var transactions = new ClaimTransactions(
-                leadership, connections, fenced.identity(), config, new ClaimStatement(config), marks, claimMeters);
+        var transactions =
+                new ClaimTransactions(leadership, connections, fenced.identity(), config, marks, claimMeters);
         var limited =
                 new MemoryLimitedClaims(transactions, new ClaimMemory(claimMemoryBytes), expiry, System::nanoTime);
         var claims = new PostgresClaimStore(transactions, limited, maintenance, System::nanoTime);

@@ -12,8 +12,6 @@ import java.util.Locale;
 /** Records the outcomes and durations of the deliveries to one target. */
 final class DeliveryMeters {
 
-    private static final List<String> OUTCOMES = List.of("completed", "failed", "dead", "given_back");
-
     private final MeterRegistry registry;
     private final Tags tags;
     private final Timer duration;
@@ -23,7 +21,8 @@ final class DeliveryMeters {
         this.tags = tags;
         this.duration = registry.timer("incumbent.delivery", tags);
         // Register the counters at zero, because Prometheus would otherwise miss the first increment.
-        OUTCOMES.forEach(outcome -> counter(outcome).increment(0));
+        List.of("completed", "failed", "dead", "given_back")
+                .forEach(outcome -> counter(outcome).increment(0));
     }
 
     void countOutcome(Outcome outcome) {

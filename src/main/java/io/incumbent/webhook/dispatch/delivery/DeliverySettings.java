@@ -39,11 +39,7 @@ public final class DeliverySettings {
 
     private DeliverySettings() {}
 
-    /**
-     * Validates the delivery configuration.
-     *
-     * @throws ConfigurationException if a setting is invalid. The message names the rule and the value, but no secrets.
-     */
+    /** @throws ConfigurationException if a setting is invalid, naming the rule and the value, but no secrets */
     public static void validate(DeliveryConfig config) {
         Map.of(
                         "connect-timeout", config.connectTimeout(),

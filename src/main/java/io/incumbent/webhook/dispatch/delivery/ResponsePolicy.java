@@ -121,14 +121,12 @@ record ResponsePolicy(RetrySchedule schedule, DeliveryConfig config, InstantSour
         };
     }
 
+    /** Parses the Retry-After header as a number of seconds or an HTTP date. Returns zero for anything else. */
     private Duration retryAfter(Response response) {
-        return response.retryAfter()
-                .map(value -> parseRetryAfter(value.strip()))
-                .orElse(Duration.ZERO);
-    }
-
-    /** Parses a number of seconds or an HTTP date. Returns zero for anything else. */
-    private Duration parseRetryAfter(String value) {
+        if (response.retryAfter().isEmpty()) {
+            return Duration.ZERO;
+        }
+        var value = response.retryAfter().get().strip();
         try {
             if (value.matches("\\d+")) {
                 return Duration.ofSeconds(Long.parseLong(value));

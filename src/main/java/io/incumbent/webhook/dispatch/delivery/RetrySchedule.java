@@ -4,8 +4,8 @@ import io.incumbent.platform.logging.DurationText;
 import io.incumbent.platform.logging.LogText;
 import io.incumbent.platform.time.Durations;
 import io.incumbent.webhook.dispatch.delivery.DeliveryConfig.Expire;
+import io.incumbent.webhook.dispatch.queue.ClaimStore.Expiry;
 import io.incumbent.webhook.dispatch.queue.ClaimedSignal;
-import io.incumbent.webhook.dispatch.queue.Expiry;
 import io.incumbent.webhook.dispatch.queue.Outcome;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -38,21 +38,12 @@ public class RetrySchedule implements Expiry {
     }
 
     /**
-     * Returns the delay before the next attempt.
-     *
-     * @param attempt the number of the failed attempt, starting at 1
-     */
-    public Duration backoff(int attempt) {
-        return backoff(attempt, Duration.ZERO);
-    }
-
-    /**
      * Returns the delay before the next attempt, honoring the target's Retry-After header.
      *
      * @param attempt the number of the failed attempt, starting at 1
      * @param retryAfter the minimum delay, which is capped at the maximum backoff
      */
-    Duration backoff(int attempt, Duration retryAfter) {
+    public Duration backoff(int attempt, Duration retryAfter) {
         var maxBackoff = config.maxBackoff();
         double exponential =
                 config.initialBackoff().toMillis() * Math.pow(config.backoffMultiplier(), Math.max(0, attempt - 1));

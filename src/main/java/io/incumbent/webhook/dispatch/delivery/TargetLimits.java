@@ -156,10 +156,6 @@ final class TargetLimits {
         return overallLimits.breaker().close() ? BreakerChange.CLOSED : BreakerChange.NONE;
     }
 
-    private boolean succeededRecently(long now) {
-        return Deadline.isPending(successWindowEnd, now);
-    }
-
     /**
      * Records a failed delivery.
      *
@@ -170,7 +166,7 @@ final class TargetLimits {
         if (!isCurrent(permit)) {
             return BreakerChange.NONE;
         }
-        boolean canOpen = unreachable || !succeededRecently(now);
+        boolean canOpen = unreachable || !Deadline.isPending(successWindowEnd, now);
         boolean opened = breaker(permit.fresh()).recordFailure(canOpen, now);
         if (!opened) {
             return BreakerChange.NONE;
@@ -191,7 +187,7 @@ final class TargetLimits {
         var limits = permit.fresh() ? overallLimits : retryLimits;
         recordInconclusive(permit, now);
         limits.rate().recordThrottled(now);
-        boolean canHold = !succeededRecently(now);
+        boolean canHold = !Deadline.isPending(successWindowEnd, now);
         boolean holdStarted = limits.hold().recordThrottled(retryAfter, canHold, now);
         return holdStarted && permit.fresh();
     }

@@ -18,11 +18,7 @@ public final class TargetProbe {
     private final TargetClient client;
     private final Duration timeout;
 
-    /**
-     * Creates a probe for a valid target URL.
-     *
-     * @param environment the environment variables, which select the proxy
-     */
+    /** Creates a probe for a valid target URL. The environment variables select the proxy. */
     public TargetProbe(URI url, DeliveryConfig config, Map<String, String> environment, Vertx vertx, Ticker ticker) {
         this.route = DeliverySettings.route(HttpTarget.of(url), environment);
         this.timeout = config.connectTimeout();

@@ -38,7 +38,6 @@ public record ClaimRequest(
         this(max, maxRetries, retryShare, newestFirst, SourceSelection.ALL, Set.of(), Completions.NONE);
     }
 
-    /** Returns a copy of this request for the given sources. */
     public ClaimRequest withSources(SourceSelection selection) {
         return new ClaimRequest(max, maxRetries, retryShare, newestFirst, selection, excluded, completions);
     }

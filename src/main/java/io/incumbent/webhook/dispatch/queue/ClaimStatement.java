@@ -9,7 +9,6 @@ import io.incumbent.webhook.dispatch.queue.LowWaterMarks.Mark;
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.incumbent.webhook.signal.TraceContext;
-import jakarta.inject.Singleton;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,16 +21,9 @@ import java.util.UUID;
  * Claims due signals in a single statement and round trip. It limits the number of fresh signals, the number of
  * retries, and the total size of the bodies.
  */
-@Singleton
-class ClaimStatement {
+record ClaimStatement(DispatchConfig config) {
 
     private static final SignalBody OMITTED = new SignalBody(new byte[0]);
-
-    private final DispatchConfig config;
-
-    ClaimStatement(DispatchConfig config) {
-        this.config = config;
-    }
 
     /**
      * The result of a claim.

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -17,11 +18,10 @@ import java.util.concurrent.CompletionStage;
 public interface ClaimStore {
 
     /**
-     * Claims due signals for {@code claimDuration}. The claim is limited by the request and by the memory
-     * budget for bodies. A signal whose body does not fit is skipped until there is memory for it. The caller must
-     * return the memory with {@link #release}.
+     * Claims due signals for {@code claimDuration}. The claim is limited by the request and by the memory budget for
+     * bodies. A signal whose body does not fit is skipped until there is memory for it. The caller must return the
+     * memory with {@link #release}.
      *
-     * @param owner the owner of the claims
      * @return the result, which is {@link ClaimResult.NotLeader} if only the leader processes signals and this instance
      *     is not the leader
      * @throws PoolExhaustedException if no connection became available in time
@@ -64,8 +64,8 @@ public interface ClaimStore {
     boolean extend(ClaimHandle claim, Duration claimDuration) throws SQLException;
 
     /**
-     * Extends claims to {@code claimDuration} from now. Skips claims that are locked, for example because their outcome is
-     * being recorded.
+     * Extends claims to {@code claimDuration} from now. Skips claims that are locked, for example because their
+     * outcome is being recorded.
      */
     Extension extend(Collection<ClaimHandle> claims, Duration claimDuration) throws SQLException;
 
@@ -104,5 +104,13 @@ public interface ClaimStore {
 
         /** Only the leader processes signals, and this instance is not the leader. */
         record NotLeader() implements ClaimResult {}
+    }
+
+    /** Decides which claimed signals are too old for another attempt. */
+    @FunctionalInterface
+    interface Expiry {
+
+        /** Returns the outcome that dead-letters an expired signal, or empty if the signal may be processed. */
+        Optional<Outcome.Dead> outcomeIfExpired(ClaimedSignal signal);
     }
 }

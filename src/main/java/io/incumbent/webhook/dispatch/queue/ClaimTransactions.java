@@ -66,14 +66,13 @@ class ClaimTransactions {
             ConnectionPool connections,
             InstanceIdentity identity,
             DispatchConfig config,
-            ClaimStatement claimStatement,
             LowWaterMarks marks,
             ClaimMeters meters) {
         this.leadership = leadership;
         this.connections = connections;
         this.identity = identity;
         this.config = config;
-        this.claimStatement = claimStatement;
+        this.claimStatement = new ClaimStatement(config);
         this.marks = marks;
         this.meters = meters;
     }

@@ -6,6 +6,7 @@ import io.incumbent.platform.logging.LogRateLimiter;
 import io.incumbent.platform.time.Ticker;
 import io.incumbent.webhook.dispatch.queue.ClaimMemory.Reservation;
 import io.incumbent.webhook.dispatch.queue.ClaimStore.ClaimResult;
+import io.incumbent.webhook.dispatch.queue.ClaimStore.Expiry;
 import jakarta.inject.Singleton;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -75,18 +75,19 @@ final class OutcomeStatement {
         var handles = ClaimHandles.of(outcomes.keySet());
         var ordered = handles.list().stream().map(outcomes::get).toList();
         var finishedKeys = new TreeSet<>(comparing(OrderingKey::source).thenComparing(OrderingKey::name));
-        var update = handles.bindTo(SETTLE, group)
+        var settled = new HashSet<>(handles.bindTo(SETTLE, group)
                 .with("term", term.map(Term::number))
                 .with("instance", identity.instance())
                 .with("outcomes", Sql.column(ordered, String[]::new, Outcome::code))
                 .with("delays_ms", Sql.column(ordered, Long[]::new, OutcomeStatement::delayMillis))
-                .with("details", Sql.column(ordered, String[]::new, Outcome::detail));
-        var settled = new HashSet<>(update.query(connection, row -> {
-            var source = row.getString("source");
-            Sql.optionalString(row, "ended_key").ifPresent(key -> finishedKeys.add(new OrderingKey(source, key)));
-            Sql.optionalInstant(row, "due_at").ifPresent(onDue);
-            return handles.handleForRow(row);
-        }));
+                .with("details", Sql.column(ordered, String[]::new, Outcome::detail))
+                .query(connection, row -> {
+                    var source = row.getString("source");
+                    Sql.optionalString(row, "ended_key")
+                            .ifPresent(key -> finishedKeys.add(new OrderingKey(source, key)));
+                    Sql.optionalInstant(row, "due_at").ifPresent(onDue);
+                    return handles.handleForRow(row);
+                }));
 
         if (!finishedKeys.isEmpty()) {
             unblockNext(connection, group, List.copyOf(finishedKeys), onDue);

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
  */
 public record SourceSelection(List<String> names, boolean inverted) {
 
-    /** All sources. */
     public static final SourceSelection ALL = except(List.of());
 
     public static SourceSelection of(Collection<String> names) {

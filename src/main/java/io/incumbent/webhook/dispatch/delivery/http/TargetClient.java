@@ -53,11 +53,7 @@ public final class TargetClient {
 
     private record Request(Map<String, String> headers, Buffer body, Duration timeout, BooleanSupplier maySend) {}
 
-    /**
-     * Creates a client for one target.
-     *
-     * @param connectTimeout the total time allowed for the DNS lookup, the TCP connection, and the TLS handshake
-     */
+    /** @param connectTimeout the total time allowed for the DNS lookup, the TCP connection, and the TLS handshake */
     public TargetClient(Route route, TlsFiles tls, Duration connectTimeout, Vertx vertx, Ticker ticker) {
         this(route, tls, connectTimeout, vertx, ticker, InetAddress::getAllByName);
     }
