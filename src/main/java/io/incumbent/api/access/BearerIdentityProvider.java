@@ -11,7 +11,6 @@ import io.quarkus.security.identity.SecurityIdentity;
 import io.quarkus.security.runtime.QuarkusPrincipal;
 import io.quarkus.security.runtime.QuarkusSecurityIdentity;
 import io.smallrye.mutiny.Uni;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Resolves a bearer token to an identity with a {@link Role}.
@@ -52,18 +52,14 @@ class BearerIdentityProvider implements IdentityProvider<BearerRequest> {
 
     private final Optional<JwtVerifier> jwtVerifier;
 
-    @Inject
-    BearerIdentityProvider(DispatchConfig dispatch, AccessConfig access, SigningKeys keys) {
-        this(dispatch.authentication(), dispatch.bearerTokens().orElse(List.of()), access, keys);
-    }
-
     /**
      * Loads and validates the configured tokens.
      *
      * @throws ConfigurationException if a token is missing or malformed, or would never be checked
      */
-    BearerIdentityProvider(
-            Optional<Authentication> authentication, List<String> workerTokens, AccessConfig access, SigningKeys keys) {
+    BearerIdentityProvider(DispatchConfig dispatch, AccessConfig access, SigningKeys keys) {
+        var authentication = dispatch.authentication();
+        var workerTokens = dispatch.bearerTokens().orElse(List.of());
         boolean bearerEnabled = authentication.equals(Optional.of(Authentication.BEARER));
         if (!bearerEnabled && !workerTokens.isEmpty()) {
             var actual = authentication.isPresent() ? "none" : "not set";
@@ -77,8 +73,10 @@ class BearerIdentityProvider implements IdentityProvider<BearerRequest> {
         addGrants(Role.OPERATOR, access.operatorsFile(), access.operators());
         addGrants(Role.WORKER, access.workersFile(), access.workers());
 
-        // If no other token source is configured, the token list is required. BearerTokens.of rejects an empty list.
-        boolean hasOtherSource = isConfigured() || access.viewersFile().isPresent();
+        // Bearer authentication needs a source of tokens. If there is no other, BearerTokens.of rejects the empty list.
+        boolean hasOtherSource = jwtVerifier.isPresent()
+                || Stream.of(access.operatorsFile(), access.workersFile(), access.viewersFile())
+                        .anyMatch(Optional::isPresent);
         if (bearerEnabled && (!workerTokens.isEmpty() || !hasOtherSource)) {
             var tokens = BearerTokens.of(TOKENS_KEY, workerTokens);
             grants.add(new Grant(Role.WORKER, credentials -> tokens.accepts(credentials.authorization())));

@@ -1,13 +1,11 @@
 package io.incumbent.webhook.dispatch.delivery;
 
-import static java.util.Comparator.naturalOrder;
-
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Limits what may be sent to a target, based on circuit breakers, Retry-After holds, and rate limits. One set of limits
@@ -54,9 +52,8 @@ final class TargetLimits {
          * breaker is waiting for probe results.
          */
         Duration timeUntilPermits(long now) {
-            return Stream.of(hold.remaining(now), breaker.remainingOpenTime(now), rate.timeUntilAvailable(now))
-                    .max(naturalOrder())
-                    .orElseThrow();
+            var paused = Durations.max(hold.remaining(now), breaker.remainingOpenTime(now));
+            return Durations.max(paused, rate.timeUntilAvailable(now));
         }
     }
 
@@ -118,6 +115,7 @@ final class TargetLimits {
         return (fresh ? overallLimits : retryLimits).breaker();
     }
 
+    /** Returns whether the breaker has not changed state since the permit was issued. */
     private boolean isCurrent(Permit permit) {
         return permit.generation() == breaker(permit.fresh()).generation();
     }
@@ -158,11 +156,6 @@ final class TargetLimits {
         return overallLimits.breaker().close() ? BreakerChange.CLOSED : BreakerChange.NONE;
     }
 
-    private boolean succeededRecently(long now) {
-        successWindowEnd = successWindowEnd.filter(until -> !until.hasPassed(now));
-        return successWindowEnd.isPresent();
-    }
-
     /**
      * Records a failed delivery.
      *
@@ -173,7 +166,7 @@ final class TargetLimits {
         if (!isCurrent(permit)) {
             return BreakerChange.NONE;
         }
-        boolean canOpen = unreachable || !succeededRecently(now);
+        boolean canOpen = unreachable || !Deadline.isPending(successWindowEnd, now);
         boolean opened = breaker(permit.fresh()).recordFailure(canOpen, now);
         if (!opened) {
             return BreakerChange.NONE;
@@ -194,7 +187,7 @@ final class TargetLimits {
         var limits = permit.fresh() ? overallLimits : retryLimits;
         recordInconclusive(permit, now);
         limits.rate().recordThrottled(now);
-        boolean canHold = !succeededRecently(now);
+        boolean canHold = !Deadline.isPending(successWindowEnd, now);
         boolean holdStarted = limits.hold().recordThrottled(retryAfter, canHold, now);
         return holdStarted && permit.fresh();
     }
@@ -203,6 +196,7 @@ final class TargetLimits {
         return overallLimits.breaker().isClosed();
     }
 
+    /** Returns whether deliveries are probes. The breaker for retries also opens whenever the overall one does. */
     boolean isProbing() {
         return !retryLimits.breaker().isClosed();
     }
@@ -214,9 +208,8 @@ final class TargetLimits {
 
     /** Returns how long retries remain paused, ignoring any pause that applies to the whole target. */
     Duration remainingRetryPause(long now) {
-        var open = retryLimits.breaker().remainingOpenTime(now);
-        var held = retryLimits.hold().remaining(now);
-        return open.compareTo(held) < 0 ? held : open;
+        return Durations.max(
+                retryLimits.breaker().remainingOpenTime(now), retryLimits.hold().remaining(now));
     }
 
     Duration remainingHold(long now) {

@@ -9,7 +9,6 @@ import io.incumbent.webhook.dispatch.queue.LowWaterMarks.Mark;
 import io.incumbent.webhook.signal.SignalBody;
 import io.incumbent.webhook.signal.StoredHeaders;
 import io.incumbent.webhook.signal.TraceContext;
-import jakarta.inject.Singleton;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,16 +21,9 @@ import java.util.UUID;
  * Claims due signals in a single statement and round trip. It limits the number of fresh signals, the number of
  * retries, and the total size of the bodies.
  */
-@Singleton
-class ClaimStatement {
+record ClaimStatement(DispatchConfig config) {
 
     private static final SignalBody OMITTED = new SignalBody(new byte[0]);
-
-    private final DispatchConfig config;
-
-    ClaimStatement(DispatchConfig config) {
-        this.config = config;
-    }
 
     /**
      * The result of a claim.
@@ -74,7 +66,7 @@ class ClaimStatement {
             ClaimRequest request,
             PausedSources paused,
             Optional<Mark> mark,
-            Duration lease,
+            Duration claimDuration,
             SizeLimit limit) {
         var exactSize = limit instanceof SizeLimit.SingleBody(int bytes) ? Optional.of(bytes) : Optional.empty();
         var statement = variant(request, mark, limit)
@@ -83,13 +75,13 @@ class ClaimStatement {
                 .with("retries_from", mark.map(Mark::retries))
                 .with("fresh_from", mark.map(Mark::fresh))
                 .with("max", request.max())
-                .with("max_retries", request.retries())
+                .with("max_retries", request.maxRetries())
                 .with("retry_share", request.retryShare())
                 .with("exact_size", exactSize)
                 .with("max_bytes", limit.bytes())
                 .with("inline_bytes", BodyTransfer.LARGE_BYTES)
                 .with("owner", owner)
-                .with("lease_ms", lease);
+                .with("lease_ms", claimDuration);
         return new FencedStatement<>(
                 term -> statement.with("term", term.map(Term::number)).withGenericPlan(),
                 term -> row -> readRow(row, owner, term));
