@@ -142,11 +142,16 @@ record LeaderTransitions(ElectionDeadlines deadlines, StepDownTransitions stepDo
      * effect without a response, which would delay the failover beyond its limit.
      */
     private Step onTermRead(Leader role, ReadResponse response, long now) {
+        var timing = deadlines.timing();
         var term = role.renewals().term();
-        if (role.rideThrough().isVetoed() && term instanceof RenewalState.Failed) {
-            term = RenewalState.yielding(deadlines.timing(), now);
+        if (role.rideThrough().isVetoed() && term.isFailing()) {
+            var yielding = term instanceof RenewalState.Yielding already ? already : RenewalState.yielding(timing, now);
+            // No standby can take over until the lease has expired too. That is one margin after the end of its trust,
+            // or two margins if the clock of Redis is slow.
+            long leaseExpiry = role.leaseTrust().nanos() + 2 * timing.margin().toNanos();
+            term = yielding.deferringToStandbys(leaseExpiry, timing);
         }
-        return onRead(role, response, role.renewals().withTerm(term.afterRead(response, deadlines.timing(), now)), now);
+        return onRead(role, response, role.renewals().withTerm(term.afterRead(response, timing, now)), now);
     }
 
     /** Renews immediately once both stores respond again. A duplicate response has no effect. */

@@ -21,7 +21,14 @@ public sealed interface RenewalState {
      * @param expiry when the record expires if the latest renewal took effect
      * @param retryAt the earliest time for the next renewal, which is postponed while the record is held
      */
-    record Yielding(Deadline expiry, Deadline retryAt) implements RenewalState {}
+    record Yielding(Deadline expiry, Deadline retryAt) implements RenewalState {
+
+        /** Postpones the next renewal until every standby has had time to bid, counting from the given time. */
+        Yielding deferringToStandbys(long from, Timing timing) {
+            var allHaveBidAt = Deadline.after(timing.renewInterval().plus(timing.retryInterval()), from);
+            return new Yielding(expiry, retryAt.later(allHaveBidAt));
+        }
+    }
 
     default boolean isGranted() {
         return this instanceof Granted;
@@ -50,16 +57,16 @@ public sealed interface RenewalState {
     default RenewalState afterRead(ReadResponse response, Timing timing, long now) {
         return switch (this) {
             case Granted _, Pending _ -> this;
-            // The record may be the result of an unconfirmed renewal, so wait until the standbys have had their turn.
-            case Yielding(var expiry, var _)
-            when response == ReadResponse.HELD && !expiry.hasPassed(now) ->
-                new Yielding(expiry, Deadline.after(timing.renewInterval().plus(timing.retryInterval()), now));
+            // The record may be the result of an unconfirmed renewal, so let the standbys bid first.
+            case Yielding yielding
+            when response == ReadResponse.HELD && !yielding.expiry().hasPassed(now) ->
+                yielding.deferringToStandbys(now, timing);
             case Yielding(var _, var retryAt) when !retryAt.hasPassed(now) -> this;
             case Failed _, Yielding _ -> response == ReadResponse.FAILED ? this : new Pending();
         };
     }
 
-    static RenewalState yielding(Timing timing, long now) {
+    static Yielding yielding(Timing timing, long now) {
         return new Yielding(Deadline.after(timing.ttl(), now), new Deadline(now));
     }
 }

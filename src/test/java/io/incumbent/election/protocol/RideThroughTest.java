@@ -81,6 +81,26 @@ class RideThroughTest {
                 .doesNotHaveAnyElementsOfTypes(Command.AcquireLease.class);
     }
 
+    /** The lease was renewed at 3 s, so it can block the standbys until 14 s. Each of them bids within 4 s more. */
+    @Test
+    void vetoedLeaderDoesNotRenewFreeTermWhileItsLeaseMayBlockTheStandbys() {
+        poll();
+        failRenewal();
+        reply(new ConsentReply.Veto("standby", OUR_BID, request().firstNumber()), "4.1s");
+        apply(new Event.TermRead(OUR_BID, ReadResponse.HELD), "4.2s");
+
+        readFreeTermAndTick("13s", "14s");
+        assertThat(commands).doesNotHaveAnyElementsOfTypes(Command.RenewTerm.class);
+
+        readFreeTermAndTick("18s", "19s");
+        assertThat(commands).hasAtLeastOneElementOfType(Command.RenewTerm.class);
+    }
+
+    private void readFreeTermAndTick(String readTime, String tickTime) {
+        apply(new Event.TermRead(OUR_BID, ReadResponse.FREE), readTime);
+        apply(new Event.Tick(), tickTime);
+    }
+
     private void poll() {
         apply(new Event.MembersPolled(OUR_BID, NOW, List.of(new Member("standby", "1", duration("20s"), false))), "0s");
     }
@@ -90,9 +110,16 @@ class RideThroughTest {
         apply(new Event.TermResponded(OUR_BID, after("3s"), new TermResponse.Failed()), "4s");
     }
 
+    private ConsentRequest request() {
+        return ((Command.RequestConsent) commands.getFirst()).request();
+    }
+
     private void consent(String time) {
-        var request = ((Command.RequestConsent) commands.getFirst()).request();
-        var reply = new ConsentReply.Consent("standby", OUR_BID, request.number());
+        reply(new ConsentReply.Consent("standby", OUR_BID, request().number()), time);
+    }
+
+    private void reply(ConsentReply reply, String time) {
+        var request = request();
         apply(
                 new Event.RepliesRead(
                         request,
