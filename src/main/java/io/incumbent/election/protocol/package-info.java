@@ -18,7 +18,8 @@
  *       within 100 ms of a release. If a store holds a record that no correct execution could have written, the bound
  *       is 2 &times; TTL + 1 s.
  *   <li><b>Bounded load.</b> No instance sends a store more than 10 requests per second, or 20 after a release
- *       notification or during shutdown.
+ *       notification, at the end of a promise or during shutdown. A standby's tests of its access add at most one
+ *       request per renew interval.
  * </ul>
  *
  * <h2>Responsibilities of the stores</h2>

@@ -12,6 +12,7 @@ final class Execution {
     private long endedAt = Long.MAX_VALUE;
     private boolean stopping;
     private boolean failed;
+    private boolean failedDuringShutdown;
 
     Execution(Simulation simulation, SimulatedInstance instance, long term, Runnable onFailure) {
         this.simulation = simulation;
@@ -35,6 +36,7 @@ final class Execution {
         if (isRunning() && !stopping) {
             simulation.log(instance.toString(), "work fails");
             failed = true;
+            failedDuringShutdown = instance.eligibility().candidacy().equals("draining");
             end();
             onFailure.run();
         }
@@ -75,6 +77,11 @@ final class Execution {
 
     boolean hasFailed() {
         return failed;
+    }
+
+    /** An instance that is shutting down has decided to stop its work, so it does not hold the end against it. */
+    boolean countsAsFailure() {
+        return failed && !failedDuringShutdown;
     }
 
     @Override

@@ -126,6 +126,10 @@ final class RecoveryCheck {
         simulation.log(leader.toString(), "crashes after healing");
         simulation.stores().fenceLock().dropAllSessions(); // The kernel closes the connections of the dead process.
         simulation.restart(leader, leader.directory());
+        var restarted = simulation.instances().getLast();
+        // While no instance used that store, nobody could cap the expiry of a lease that a fault had left there.
+        boolean findsEndlessLease =
+                simulation.stores().lease(restarted.leaseStore()).remaining().compareTo(parameters.longestTtl()) > 0;
         long remainingValidity = simulation.restarts().reportedValidityEnd()
                 - simulation.scheduler().now();
         // Allow an extra margin, because the new lease holder may have to wait for the old term to expire.
@@ -133,6 +137,9 @@ final class RecoveryCheck {
                 parameters.realDurationOnSlowestClock(leader.timing().margin()).toNanos();
         runFor(remainingValidity > 0 ? remainingValidity + margin + GRACE_PERIOD_NANOS : RESTART_NANOS);
         runFor(modes.notificationDelay());
+        if (findsEndlessLease) {
+            runFor(parameters.longestTtl().multipliedBy(2));
+        }
         requireLeaderRecord("after the dead leader's process was restarted");
         simulation.recordCoverage(CoverageScenario.TAKEOVER_AFTER_RESTART_MEASURED);
     }

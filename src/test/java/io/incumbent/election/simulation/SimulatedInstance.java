@@ -200,10 +200,8 @@ final class SimulatedInstance {
         }
         handlingEvents = true;
         for (var next = events.poll(); next != null; next = events.poll()) {
-            if (next instanceof Event.ReleaseNotified) {
+            if (next instanceof Event.ReleaseNotified || next instanceof Event.PromiseEnded) {
                 requestRate.onNotification();
-            } else if (next instanceof Event.PromiseEnded) {
-                requestRate.onPromiseEnded();
             }
             if (election.driver().isTickDue(now())) {
                 election.driver().handle(new Event.Tick());

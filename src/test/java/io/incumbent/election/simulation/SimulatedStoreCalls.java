@@ -8,6 +8,7 @@ import io.incumbent.election.store.UnmonitoredCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
@@ -29,12 +30,26 @@ final class SimulatedStoreCalls implements UnmonitoredCalls {
 
     @Override
     public <T> void submit(CallKind callKind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
+        requestRate.recordRequest(callKind, () -> instance.role().toString());
+        send(callKind, timeout, call, callback);
+    }
+
+    @Override
+    public void check(CallKind callKind, Duration timeout, Runnable call, Consumer<Optional<String>> callback) {
+        requestRate.recordAccessTest(callKind.target(), instance.timing().renewInterval(), instance.now());
+        send(
+                callKind,
+                timeout,
+                Executors.callable(call, true),
+                response -> callback.accept(response.isPresent() ? Optional.empty() : Optional.of("timeout")));
+    }
+
+    private <T> void send(CallKind callKind, Duration timeout, Callable<T> call, Consumer<Optional<T>> callback) {
         var store =
                 switch (callKind.target()) {
                     case LEASE -> instance.leaseStore();
                     case TERM, READ_BACK -> SimulatedNetwork.Store.POSTGRESQL;
                 };
-        requestRate.recordRequest(callKind, () -> instance.role().toString());
         var handler = new ResponseHandler<>(callback);
         simulation
                 .network()

@@ -1,9 +1,12 @@
 package io.incumbent.election.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.protocol.Role;
 import io.incumbent.election.simulation.InvariantViolation.Invariant;
 import io.incumbent.election.status.GroupStatus;
+import io.incumbent.election.status.GroupStatus.Problem;
 import io.incumbent.election.status.GroupStatus.State;
 import io.incumbent.election.status.InstanceStatus;
 import io.incumbent.election.status.StatusEvaluator;
@@ -190,9 +193,20 @@ final class StatusChecker {
         return simulation.excuses(
                 Exemption.STATUS_WHILE_WORK_RECOVERS,
                 allInstances.stream().anyMatch(it -> it.eligibility().work().failureCount() > 0)
-                        && status.problems().equals(List.of(GroupStatus.Problem.WORK_FAILING))
+                        && hasOnlyFailingWork(status)
                         && work != null
                         && "running".equals(work.state()));
+    }
+
+    /** After the clock is set back, a dead instance's last heartbeat looks recent, and so does its store error. */
+    private boolean hasOnlyFailingWork(GroupStatus status) {
+        var problems = status.problems();
+        return problems.equals(List.of(Problem.WORK_FAILING))
+                || (problems.equals(List.of(Problem.WORK_FAILING, Problem.STANDBY_STORE_ERROR))
+                        && requireNonNull(status.instances()).stream()
+                                .noneMatch(it -> it.storeError() != null
+                                        && findInstance(it.instance()).isRunning())
+                        && clockWasSetBackSince(0));
     }
 
     /**
@@ -212,7 +226,7 @@ final class StatusChecker {
                         .realDurationOnSlowestClock(recoveryTime.plus(parameters.longestTtl()))
                         .toNanos();
         var status = statusFromDatabase();
-        while (status.problems().contains(GroupStatus.Problem.WORK_FAILING)) {
+        while (status.problems().contains(Problem.WORK_FAILING)) {
             require(now() < deadline, Invariant.STATUS_RECOVERS, "the work has run for " + recoveryTime, status);
             simulation.runFor(parameters.longestTtl());
             status = statusFromDatabase();

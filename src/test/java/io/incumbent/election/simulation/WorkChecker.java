@@ -49,7 +49,16 @@ final class WorkChecker {
 
     /** Runs until the work is running on a host that is not broken. */
     Execution awaitHealthyHost(Duration limit) {
+        var _ = reachesHealthyHost(limit);
+        return requireHealthyHost(limit);
+    }
+
+    boolean reachesHealthyHost(Duration limit) {
         simulation.runUntil(now() + limit.toNanos(), () -> onHealthyHost().isPresent());
+        return onHealthyHost().isPresent();
+    }
+
+    Execution requireHealthyHost(Duration limit) {
         return onHealthyHost()
                 .orElseThrow(() -> new InvariantViolation(
                         Invariant.P10_WORK_FAILS_OVER, "the work did not reach a healthy host within " + limit));
@@ -86,7 +95,7 @@ final class WorkChecker {
             throw new InvariantViolation(Invariant.P10_WORK_FAILS_OVER, attempt + " returned to a broken host");
         }
         var failures = hosts.executions().stream()
-                .filter(it -> it.hasFailed() && it.startedAfterFaults())
+                .filter(it -> it.countsAsFailure() && it.startedAfterFaults())
                 .filter(it -> it.host().equals(attempt.host()) && it.term() < attempt.term())
                 .toList();
         var previous = hosts.executions().get(hosts.executions().indexOf(attempt) - 1);

@@ -151,8 +151,14 @@ final class WorkScripts {
         var ttl = simulation.parameters().longestTtl();
         simulation.runFor(ttl.multipliedBy(6));
         simulation.instances().stream().filter(it -> !it.isRunning()).toList().forEach(simulation::restartOnHost);
-        checker.awaitHealthyHost(
-                ttl.plusMinutes(1).multipliedBy(2L * hosts.names().size()));
+        var limit = ttl.plusMinutes(1).multipliedBy(2L * hosts.names().size());
+        // Without notifications, a process that exits and restarts at once can bid before a standby's next regular bid.
+        boolean mayOutbidStandbys = simulation.leaseModes().missesNotifications()
+                && simulation.workload().exitsProcess();
+        if (!checker.reachesHealthyHost(limit) && simulation.excuses(Exemption.HANDOVER_MISSED, mayOutbidStandbys)) {
+            return;
+        }
+        checker.requireHealthyHost(limit);
         checker.requireStays(ttl.multipliedBy(10), 100);
     }
 
