@@ -1,7 +1,6 @@
 package io.incumbent;
 
 import com.sun.source.tree.CaseTree;
-import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.ConditionalExpressionTree;
 import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.LiteralTree;
@@ -29,19 +28,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out which parameters a Java file binds to a SQL statement, without running it. Starting at each use of the
  * constant, it follows the value through {@code with} calls, conditional and switch expressions, local variables, and
- * methods of the same file that take the statement as their first argument.
+ * methods that take the statement as their first argument. Such a method is in the same file or in one of the binders.
  */
 final class ParameterBindings {
 
     private final TreePath root;
+    private final List<TreePath> binders;
 
-    ParameterBindings(String source) {
+    /** @param binders the sources of the classes that bind parameters for other classes */
+    ParameterBindings(String source, List<String> binders) {
+        this.root = parse(source);
+        this.binders = binders.stream().map(ParameterBindings::parse).toList();
+    }
+
+    private static TreePath parse(String source) {
         var file = SimpleJavaFileObject.forSource(URI.create("string:///Source.java"), source);
         var task =
                 (JavacTask) ToolProvider.getSystemJavaCompiler().getTask(null, null, null, null, null, List.of(file));
         try {
-            CompilationUnitTree unit = task.parse().iterator().next();
-            this.root = new TreePath(unit);
+            return new TreePath(task.parse().iterator().next());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -77,13 +82,25 @@ final class ParameterBindings {
             case VariableTree variable -> followUses(variable.getName().toString(), methodOf(parent), bound, calls);
             case MethodInvocationTree call
             when call.getMethodSelect() instanceof IdentifierTree callee ->
-                find(root, MethodTree.class)
-                        .filter(path -> ((MethodTree) path.getLeaf()).getName().equals(callee.getName()))
-                        .flatMap(method -> followUses(firstParameter(method), method, bound, append(calls, parent)));
+                followInto(methods(List.of(root), callee.getName()), bound, append(calls, parent));
+            case MethodInvocationTree call
+            when call.getMethodSelect() instanceof MemberSelectTree callee
+                    && callee.getIdentifier().toString().startsWith("bind") ->
+                followInto(methods(binders, callee.getIdentifier()), bound, append(calls, parent));
             case ReturnTree _
             when !calls.isEmpty() -> follow(calls.getLast(), bound, calls.subList(0, calls.size() - 1));
             default -> Stream.of(bound);
         };
+    }
+
+    private Stream<List<String>> followInto(Stream<TreePath> methods, List<String> bound, List<TreePath> calls) {
+        return methods.flatMap(method -> followUses(firstParameter(method), method, bound, calls));
+    }
+
+    private static Stream<TreePath> methods(List<TreePath> files, CharSequence name) {
+        return files.stream()
+                .flatMap(file -> find(file, MethodTree.class))
+                .filter(path -> ((MethodTree) path.getLeaf()).getName().contentEquals(name));
     }
 
     private static String firstParameter(TreePath method) {

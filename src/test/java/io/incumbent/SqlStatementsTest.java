@@ -72,8 +72,13 @@ class SqlStatementsTest {
 
     @Test
     void everyUseBindsExactlyTheParametersOfItsStatement() {
+        var binders = SourceFile.readAll("main").stream()
+                .map(SourceFile::text)
+                .filter(text -> text.contains("SqlStatement bind"))
+                .toList();
+
         assertThat(CONSTANTS).allSatisfy(constant -> {
-            var uses = new ParameterBindings(constant.file.text()).of(constant.field.getName());
+            var uses = new ParameterBindings(constant.file.text(), binders).of(constant.field.getName());
             var parameters = Set.copyOf(constant.statement.parameters());
 
             assertThat(uses).isNotEmpty().allSatisfy(bound -> assertThat(bound)
@@ -83,21 +88,24 @@ class SqlStatementsTest {
 
     @Test
     void followsStatementThroughChoicesVariablesAndMethods() {
-        var bindings = new ParameterBindings("""
+        var source = """
                 class Table {
                     void run(boolean first) {
                         var chosen = first ? FIRST : SECOND;
-                        withRow(chosen.with("a", 1)).with("c", 3).then(SECOND.with("d", 4)).execute(connection);
+                        var keyed = Keys.bind(SECOND.with("d", 4));
+                        withRow(chosen.with("a", 1)).with("c", 3).then(keyed).execute(connection);
                     }
 
                     SqlStatement withRow(SqlStatement statement) {
                         return statement.with("b", 2);
                     }
                 }
-                """);
+                """;
+        var binder = "class Keys { static SqlStatement bind(SqlStatement query) { return query.with(\"e\", 5); } }";
+        var bindings = new ParameterBindings(source, List.of(binder));
 
         assertThat(bindings.of("FIRST")).containsExactly(List.of("a", "b", "c"));
-        assertThat(bindings.of("SECOND")).containsExactly(List.of("a", "b", "c"), List.of("d"));
+        assertThat(bindings.of("SECOND")).containsExactly(List.of("a", "b", "c"), List.of("d", "e"));
     }
 
     @Test

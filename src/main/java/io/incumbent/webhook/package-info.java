@@ -1,5 +1,12 @@
 /**
- * Receives, stores and delivers webhooks. A stored webhook is called a signal. Start with the {@code intake} package,
- * which stores signals, and continue with {@code dispatch}, which delivers them.
+ * Receives, stores and delivers webhooks. A stored webhook is called a signal.
+ *
+ * <ul>
+ *   <li>{@code intake} authenticates webhooks and stores them. Start here.
+ *   <li>{@code dispatch} claims the stored signals and delivers them.
+ *   <li>{@code query} reads signals and queue sizes, and {@code operations} pauses, replays and deletes them.
+ *   <li>{@code retention} deletes old signals.
+ *   <li>{@code signal} has the types that these packages share.
+ * </ul>
  */
 package io.incumbent.webhook;
