@@ -45,14 +45,14 @@ public final class Main {
 
     public static void main(String... args) throws InterruptedException {
         if (args.length > 0 && args[0].equals(Supervisor.MODE_ARGUMENT)) {
-            Supervisor.main(args);
+            Supervisor.main(args); // This never returns.
         }
-        if (List.of(args).contains("run")) {
+        if (isRunCommand(args)) {
             ProcessAge.start();
         }
         configureRuntime();
-        if (startsWithRun(args)) {
-            ConsoleSetup.queueOutput(LogStream.STDERR); // A usage error must not block a cron job either.
+        if (isRunCommand(args)) {
+            ConsoleSetup.queueOutput(LogStream.STDERR); // Even a usage error must not block a cron job on its output.
         }
         // Run CLI commands before validating the environment, so that an unknown variable does not fail a container
         // health check.
@@ -83,11 +83,10 @@ public final class Main {
             case Action.Serve() -> {
                 ConsoleSetup.queueOutput(LogStream.STDOUT);
                 StartupSettings.prepareToStart();
-                StartupSettings.checkInstanceSettings();
+                StartupSettings.checkConfigFiles();
                 Launcher.serve(RunMode.SERVE, Optional.empty(), Main::exit);
             }
             case Action.Run(var options, boolean quiet) -> {
-                ConsoleSetup.queueOutput(LogStream.STDERR);
                 ConsoleSetup.setVerbosity(quiet);
                 StartupSettings.prepareToStart();
                 RunCommand.launch(options, args);
@@ -95,42 +94,44 @@ public final class Main {
             case Action.Observe() -> {
                 ConsoleSetup.queueOutput(LogStream.STDOUT);
                 StartupSettings.prepareToStart();
-                System.setProperty("quarkus.config.profile.parent", "observe");
-                StartupSettings.checkInstanceSettings();
+                StartupSettings.useObserverProfile();
+                StartupSettings.checkConfigFiles();
                 StartupSettings.allowReadOnlySessions();
                 Launcher.serve(RunMode.OBSERVE, Optional.empty(), Main::exit);
             }
             case Action.ListGroups options -> {
                 StartupSettings.prepareToStart();
-                StartupSettings.useRunProfile();
-                StartupSettings.checkInstanceSettings();
+                StartupSettings.logToStandardError();
+                StartupSettings.checkConfigFiles();
                 StartupSettings.allowReadOnlySessions();
                 queryDatabase(GroupsCommand.class, bean -> bean.run(options));
             }
             case Action.Retire(var reason) -> {
                 StartupSettings.prepareToStart();
-                StartupSettings.useRunProfile();
-                StartupSettings.checkInstanceSettings();
+                StartupSettings.logToStandardError();
+                StartupSettings.checkConfigFiles();
                 queryDatabase(RetireCommand.class, bean -> bean.run(reason));
             }
             case Action.Migrate() -> {
                 StartupSettings.prepareToStart();
-                StartupSettings.checkInstanceSettings();
+                StartupSettings.checkConfigFiles();
                 Launcher.runCommand(RunMode.MIGRATE, MigrateCommand.class, MigrateCommand::run, Main::exit);
             }
             case Action.Check options -> CheckCommand.launch(options);
             case Action.QueryDatabase(var command) -> {
                 StartupSettings.prepareToStart();
-                StartupSettings.useRunSettings();
+                StartupSettings.logToStandardError();
+                StartupSettings.ignoreWorkingDirectory();
                 queryDatabase(DatabaseElectionSource.class, command);
             }
             case Action.VerifyInstance(var command) -> {
-                StartupSettings.useRunProfile();
+                StartupSettings.logToStandardError();
                 queryDatabase(DatabaseElectionSource.class, command);
             }
             case Action.QueryHealth(boolean observerResponds) -> {
                 ConsoleSetup.discardOutput();
-                StartupSettings.useRunSettings();
+                StartupSettings.logToStandardError();
+                StartupSettings.ignoreWorkingDirectory();
                 if (observerResponds) {
                     StartupSettings.allowReadOnlySessions();
                 }
@@ -144,13 +145,16 @@ public final class Main {
         Launcher.runCommand(RunMode.STATUS, bean, command, Main::exit);
     }
 
-    private static boolean startsWithRun(String... args) {
+    private static boolean isRunCommand(String... args) {
         return args.length > 0 && args[0].equals("run");
     }
 
-    /** Returns all arguments as text. A native binary does not pass the arguments of {@code run} to {@code main}. */
+    /**
+     * Returns all arguments as text. For {@code incumbent run}, a native binary passes only the word {@code run} to
+     * {@code main}, so the arguments are read from the kernel instead.
+     */
     private static List<String> readArguments(String... args) {
-        if (startsWithRun(args) && Kernel.isAvailable()) {
+        if (isRunCommand(args) && Kernel.isAvailable()) {
             return ProgramOptions.rawArguments(args).stream()
                     .map(raw -> new String(raw.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
                     .toList();

@@ -46,13 +46,15 @@ final class RunCommand {
             System.setProperty("incumbent.election.failback-delay", ""); // A failback would interrupt the job.
         }
         ProgramSignals.ignoreForwardedSignals();
-        StartupSettings.useRunSettings();
+        StartupSettings.logToStandardError();
+        StartupSettings.ignoreWorkingDirectory();
         Launcher.serve(RunMode.RUN, Optional.of(options), Main::exit);
     }
 
     /** The error has been printed, and a failure to record it changes neither the output nor the exit code. */
     private static void recordStartFailure(JobOptions job, int exitCode) {
-        StartupSettings.useRunSettings();
+        StartupSettings.logToStandardError();
+        StartupSettings.ignoreWorkingDirectory();
         ConsoleSetup.discardOutput();
         Launcher.runCommand(
                 RunMode.STATUS,

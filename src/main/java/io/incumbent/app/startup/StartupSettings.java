@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 /** Selects and checks the settings before Quarkus starts. A failed check prints the error and exits. */
 public final class StartupSettings {
 
+    private static final String PROFILE = "quarkus.config.profile.parent";
+
     private StartupSettings() {}
 
     /** Records the state that this process has inherited, and checks the environment variables. */
@@ -25,27 +27,34 @@ public final class StartupSettings {
         EnvironmentCheck.findIgnoredVariables(System.getenv()).forEach(ExitMessage::printWarning);
     }
 
-    /** Activates the {@code run} profile of application.properties, which keeps the log out of standard output. */
-    public static void useRunProfile() {
-        System.setProperty("quarkus.config.profile.parent", "run");
+    /** Keeps the log out of standard output. The {@code run} profile of application.properties has these settings. */
+    public static void logToStandardError() {
+        System.setProperty(PROFILE, "run");
     }
 
-    /** Uses the settings of {@code incumbent run}, whose working directory belongs to the supervised program. */
-    public static void useRunSettings() {
+    public static void useObserverProfile() {
+        System.setProperty(PROFILE, "observe");
+    }
+
+    /**
+     * Checks the configuration files, but reads none from the working directory. With {@code incumbent run}, that
+     * directory belongs to the supervised program, and commands that replace a query to such an instance do the same.
+     */
+    public static void ignoreWorkingDirectory() {
         // A native binary resolves the working directory lazily. Resolve it now, before user.dir is changed.
         var workingDirectory = Path.of("").toAbsolutePath();
-        useRunProfile();
         // Quarkus looks for .env and config/application.properties in this directory.
         System.setProperty("user.dir", ConfigFiles.NO_DIRECTORY);
-        checkConfigFiles(() -> {
+        runCheck(() -> {
             var files = new ConfigFiles(Path.of(ConfigFiles.NO_DIRECTORY), System.getenv());
             return Stream.concat(files.check().stream(), files.checkIgnoredDirectory(workingDirectory).stream())
                     .toList();
         });
     }
 
-    public static void checkInstanceSettings() {
-        checkConfigFiles(() -> new ConfigFiles(Path.of(""), System.getenv()).check());
+    /** Checks the configuration files, including those in the working directory. */
+    public static void checkConfigFiles() {
+        runCheck(() -> new ConfigFiles(Path.of(""), System.getenv()).check());
     }
 
     /**
@@ -62,7 +71,7 @@ public final class StartupSettings {
     }
 
     /** Runs a check and prints its warnings. Exits if the check fails. */
-    private static void checkConfigFiles(Supplier<List<String>> check) {
+    private static void runCheck(Supplier<List<String>> check) {
         try {
             check.get().forEach(ExitMessage::printWarning);
         } catch (IllegalArgumentException | NoSuchElementException | ConfigurationException e) {

@@ -37,8 +37,8 @@ final class NewVersionFailures {
     private OptionalLong lastTermEndedBeforeCheck = OptionalLong.empty();
 
     /**
-     * Records the failures that an instance reports, and restarts in the leader's pod. Without a session, a crash of
-     * the application does not end the term, so only the restart shows it.
+     * Takes a replica of the new version. Records the failures that it reports, and restarts in the leader's pod.
+     * Without a session, a crash of the application does not end the term, so only the restart shows it.
      */
     void observe(Replica replica) {
         var pod = replica.pod();
@@ -89,11 +89,12 @@ final class NewVersionFailures {
         return reportedDuringCheck;
     }
 
-    /** Returns whether the work has failed on the new version, as opposed to only on the version that it replaces. */
+    /** Returns whether a replica of the new version has ever reported a failure or had a container restarted. */
     boolean hasAny() {
         return anyFailed;
     }
 
+    /** Returns the terms that failed during the check, and the restarts in the leader's pod. */
     List<String> duringCheck() {
         return List.copyOf(duringCheck);
     }

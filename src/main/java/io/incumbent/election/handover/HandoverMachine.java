@@ -34,7 +34,10 @@ record HandoverMachine(String instance, Timing timing, Duration readinessTimeout
         return timing.callTimeout().multipliedBy(2);
     }
 
-    /** Returns how long a nominee may take to accept. Without notifications, the exchange takes up to four polls. */
+    /**
+     * Returns how long a nominee may take to accept. Without notifications, the exchange takes up to four polls, and
+     * the fifth is a margin.
+     */
     Duration acceptanceTimeout() {
         return timing.callTimeout().plus(RESEND_INTERVAL.multipliedBy(5));
     }

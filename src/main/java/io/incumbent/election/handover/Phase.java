@@ -38,7 +38,7 @@ sealed interface Phase {
     /** A phase in which the instance is leaving the election or has left it. No further handover can start. */
     sealed interface Terminal extends Phase {}
 
-    /** A phase that ends at a deadline if the event that it waits for does not arrive. */
+    /** A phase that acts at a deadline if the event that it waits for has not arrived by then. */
     sealed interface Timed extends Phase {
 
         Deadline until();
@@ -84,8 +84,9 @@ sealed interface Phase {
     record Draining(Search search, Optional<Search.Successor> successor, Optional<Deadline> wakeAt) implements Phase {}
 
     /**
-     * A failback is pending, because the session has not stopped within the stop timeout. Any other request overrides
-     * the failback, because those requests are how stuck work is removed.
+     * The drain for a failback is overdue, because the application has not stopped its work within the stop timeout.
+     * The leader keeps its term, and drains again once the work has stopped. Any other request to step down cancels the
+     * failback, so that an operator or a shutdown can still replace a leader whose work is stuck.
      */
     record AwaitingStop(Search search, Optional<Search.Successor> successor) implements Phase {}
 
@@ -96,6 +97,7 @@ sealed interface Phase {
     record AwaitingReply(Search search, HandoverMessage request, long sentAt, Deadline giveUpAt, Deadline until)
             implements Timed {
 
+        /** Returns whether the request is the nomination, which is sent only after the work has been drained. */
         boolean isDrained() {
             return request.kind() == HandoverMessage.Kind.NOMINATED;
         }

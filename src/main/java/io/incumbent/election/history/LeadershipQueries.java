@@ -26,7 +26,7 @@ public interface LeadershipQueries {
     /** Returns the most recent entries that match the filter, newest first. */
     List<Entry> history(Filter filter, int limit);
 
-    /** Returns the latest term before the given one. It is listed after its gaps, so up to 100 entries are read. */
+    /** Returns the latest term before the given one. Gaps may precede it in the history, so 100 entries are read. */
     default Optional<Entry> termBefore(Term term) {
         var position = Optional.of(new Position(term.number(), Optional.empty()));
         var earlier = new Filter(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), position);

@@ -7,11 +7,11 @@ import io.incumbent.election.Term;
 import java.time.Duration;
 import java.util.Optional;
 
-/** An action that the election requests. The coordinator executes it and reports the result as an {@link Event}. */
+/** An action that the election requests. {@code CommandExecutor} runs it and reports an {@link Event}. */
 public sealed interface Command {
 
     /**
-     * Acquires the lease in Redis if it is free, or extends it if this bid holds it, and stores the term alongside it.
+     * Acquires the lease if it is free, or extends it if this bid holds it, and stores the term alongside it.
      *
      * @param record the leader record to store, or empty while the candidate has no term
      */
@@ -23,7 +23,7 @@ public sealed interface Command {
      */
     record ProbeLease(Bid bid, Duration timeout) implements Command {}
 
-    /** Reads the lease holder from Redis. It never extends the lease, so a lost response is harmless. */
+    /** Reads the lease holder. It never extends the lease, so a lost response is harmless. */
     record ReadLease(Bid bid, Duration timeout) implements Command {}
 
     /** Claims a new term in PostgreSQL that is greater than {@code highestTerm}. */
@@ -41,7 +41,10 @@ public sealed interface Command {
     record RenewTerm(Bid bid, Term term, Optional<Duration> sinceExtension, Continuity continuity, Duration timeout)
             implements Command {}
 
-    /** Attaches a request to the lease, notifies the group, and reads the replies and the acknowledgment. */
+    /**
+     * Attaches a request to the lease and notifies the group. Then reads the replies of the standbys, and whether the
+     * Redis replicas have acknowledged the request.
+     */
     record RequestConsent(ConsentRequest request, Duration timeout) implements Command {}
 
     /** Reads the term holder on a new connection to the PostgreSQL primary. */

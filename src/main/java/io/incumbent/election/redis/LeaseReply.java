@@ -100,14 +100,14 @@ record LeaseReply(List<String> fields) {
         return fields.get(EPOCH);
     }
 
-    /** Returns how often replicas have connected, or an empty string if that was not requested or is unknown. */
+    /** Returns how many times replicas have connected, or an empty string if that was not requested or is unknown. */
     String synchronizations() {
         return fields.get(SYNCHRONIZATIONS);
     }
 
     /**
-     * Returns a copy of this reply with the lease's value and remaining time taken from {@code other}. It has no epoch,
-     * because one node cannot vouch for a lease on another.
+     * Returns a copy of this reply with the lease's value and remaining time taken from {@code other}. This is for a Redis
+     * that keeps the two keys on different nodes. The copy has no epoch, which says nothing about the other node.
      */
     LeaseReply withLeaseFrom(LeaseReply other) {
         var merged = new ArrayList<>(fields);

@@ -4,7 +4,6 @@ import io.incumbent.election.Bid;
 import io.incumbent.election.LeaderRecord;
 import io.incumbent.election.Term;
 import io.incumbent.election.loop.TransitionListener;
-import io.incumbent.election.protocol.ConsentMailbox;
 import io.incumbent.election.protocol.Event;
 import io.incumbent.election.protocol.LeaseHolder;
 import io.incumbent.election.protocol.LeaseHolder.Origin;
@@ -28,10 +27,8 @@ import java.util.Optional;
  * Redis server. After detecting such a deployment, this instance does not bid until the lease has been free for one
  * TTL. A leader is therefore always succeeded by an instance that uses the same database.
  *
- * <p>The lease contains the ID of its holder's database, which usually reveals the conflict. However, a copy of a
- * database has the same ID, for example in a staging environment that was restored from production. That case is
- * detected indirectly. A leader renews its lease only while PostgreSQL renews its term or while it asks for consent. If
- * one bid keeps renewing the lease without either, the bid must belong to another database.
+ * <p>The lease contains the ID of its holder's database, which usually reveals the conflict. A copy of a database has
+ * the same ID, so {@link DatabaseCopyDetector} detects that case.
  */
 public final class OtherDatabaseGuard implements LeaseStore, TransitionListener {
 
@@ -41,40 +38,23 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
     private final String group;
     private final Timing timing;
     private final Ticker ticker;
-
-    private Optional<SuspectedHolder> suspect = Optional.empty();
+    private final DatabaseCopyDetector copyDetector;
 
     /** When this instance may bid again after detecting another deployment, or empty if none has been detected. */
     private volatile Optional<Deadline> deferUntil = Optional.empty();
-
-    /**
-     * A lease holder that claims to be the leader although this database records no leader.
-     *
-     * @param expiresAt the latest time at which the lease expires if it is not renewed
-     * @param renewals how often the value of the lease has changed since the suspicion arose
-     */
-    private record SuspectedHolder(Bid bid, Deadline expiresAt, String leaseValue, int renewals) {
-
-        SuspectedHolder withLeaseValue(String value) {
-            return value.equals(leaseValue) ? this : new SuspectedHolder(bid, expiresAt, value, renewals + 1);
-        }
-
-        /** A leader of this database may renew its lease once after its term has expired, when it tries to resume. */
-        boolean keepsRenewing(long now) {
-            return renewals > 1 && expiresAt.hasPassed(now);
-        }
-    }
 
     public OtherDatabaseGuard(LeaseStore lease, String group, Timing timing, Ticker ticker) {
         this.lease = lease;
         this.group = group;
         this.timing = timing;
         this.ticker = ticker;
+        this.copyDetector = new DatabaseCopyDetector(timing);
     }
 
     @Override
     public LeaseResponse acquire(Bid bid, Optional<LeaderRecord> record, Duration timeout) {
-        if (record.isEmpty() && isDeferring()) {
+        boolean isNewBid = record.isEmpty();
+        if (isNewBid && isDeferring()) {
             var response = probe(timeout); // The probe ends the deferral if the lease has been free for long enough.
             if (isDeferring()) {
                 return response;
@@ -117,47 +97,17 @@ public final class OtherDatabaseGuard implements LeaseStore, TransitionListener 
         return new LeaseHolder(holder.bid(), Optional.empty(), Origin.OTHER_DATABASE);
     }
 
-    /** Detects another deployment by inspecting each rejected bid and the PostgreSQL term query that follows it. */
+    /** Starts the deferral when another deployment is detected, and ends it when this database has a leader. */
     @Override
     public void onTransition(Role before, Event event, Step step, long now) {
-        if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)) {
-            onLeaseRejected(rejected, now);
-        } else if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Reserved _)) {
-            suspect = Optional.empty();
-        } else if (event instanceof Event.RequestRead(var mailbox)
-                && mailbox.flatMap(ConsentMailbox::request).isPresent()) {
-            suspect = Optional.empty(); // A leader that is riding through renews its lease without its term.
-        } else if (event instanceof Event.TermRead(var _, ReadResponse response)) {
-            onTermRead(response, now);
-        }
-    }
-
-    private void onLeaseRejected(LeaseResponse.Rejected rejected, long now) {
-        var holder = rejected.holder();
-        if (holder.origin() == Origin.OTHER_DATABASE) {
+        if (event instanceof Event.LeaseResponded(var _, var _, LeaseResponse.Rejected rejected)
+                && rejected.holder().origin() == Origin.OTHER_DATABASE) {
             deferUntil = deferUntil.or(() -> deferralDeadline(now)); // RedisRecordLog reports this case.
         }
-        if (holder.record().isEmpty()) {
-            // A lease without a leader record belongs to a candidate in an ongoing election, so it is not suspicious.
-            suspect = Optional.empty();
-        } else if (suspect.isPresent() && suspect.get().bid().equals(holder.bid())) {
-            suspect = Optional.of(suspect.get().withLeaseValue(rejected.rawValue()));
-        } else {
-            var maxRemaining = rejected.remaining().plus(timing.callTimeout().multipliedBy(2));
-            var expiresAt = Deadline.after(maxRemaining, now);
-            suspect = Optional.of(new SuspectedHolder(holder.bid(), expiresAt, rejected.rawValue(), 0));
+        if (event instanceof Event.TermRead(var _, var response) && response == ReadResponse.HELD) {
+            deferUntil = Optional.empty();
         }
-    }
-
-    private void onTermRead(ReadResponse response, long now) {
-        if (response == ReadResponse.HELD) {
-            deferUntil = Optional.empty(); // This database has a leader, so the deferral is over.
-        }
-        if (response != ReadResponse.FREE) {
-            suspect = Optional.empty();
-        } else if (suspect.isPresent() && suspect.get().keepsRenewing(now)) {
-            deferToDatabaseCopy(suspect.get().bid(), now);
-        }
+        copyDetector.observe(event, now).ifPresent(holder -> deferToDatabaseCopy(holder, now));
     }
 
     private void deferToDatabaseCopy(Bid holder, long now) {

@@ -2,6 +2,7 @@ package io.incumbent.run.lifecycle;
 
 import io.incumbent.election.Term;
 import io.incumbent.platform.time.Deadline;
+import io.incumbent.platform.time.Durations;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -61,29 +62,31 @@ public sealed interface JobPhase extends ProgramState.Phase {
     record RecordingResult(Term term, RunResult result, Deadline giveUpAt, Deadline limit) implements JobPhase {}
 
     /**
-     * When an invocation gives up on starting its job. The wait after a promotion of PostgreSQL does not count. It
-     * begins only when an instance first sees the promotion, so an invocation would otherwise fail although both stores
-     * work.
+     * When an invocation gives up on starting its job. After a PostgreSQL promotion, the election waits before it
+     * issues a new term, and that wait begins only when an instance first sees the promotion. The deadline is suspended
+     * during the wait, because the invocation would otherwise fail although both stores work.
      *
      * @param extension how much the deadline has been extended
-     * @param waitSeenAt the time of the latest observation, if the election was waiting then
+     * @param suspendedAt the time of the latest {@link ProgramEvent.Observed} event, if the election was waiting then
      */
-    record StartDeadline(Deadline at, Duration extension, Optional<Long> waitSeenAt) {
+    record StartDeadline(Deadline at, Duration extension, Optional<Long> suspendedAt) {
 
-        /** Observations are at most a second apart, so a longer interval means that the process was paused. */
+        /** These events are at most a second apart, so a longer interval means that the process was paused. */
         private static final Duration MAX_STEP = Duration.ofSeconds(2);
 
         static StartDeadline after(Duration limit, long now) {
             return new StartDeadline(Deadline.after(limit, now), Duration.ZERO, Optional.empty());
         }
 
-        /** Extends the deadline by the time since the previous observation, if the election was waiting then. */
-        StartDeadline afterObservation(boolean awaitsPromotion, long now) {
-            var waited = Duration.ofNanos(Math.min(now - waitSeenAt.orElse(now), MAX_STEP.toNanos()));
+        /** Extends the deadline by the time for which it has been suspended since the previous event. */
+        StartDeadline afterObservation(boolean electionIsWaiting, long now) {
+            var elapsed =
+                    suspendedAt.map(since -> Duration.ofNanos(now - since)).orElse(Duration.ZERO);
+            var waited = Durations.min(elapsed, MAX_STEP);
             return new StartDeadline(
                     Deadline.after(waited, at.nanos()),
                     extension.plus(waited),
-                    awaitsPromotion ? Optional.of(now) : Optional.empty());
+                    electionIsWaiting ? Optional.of(now) : Optional.empty());
         }
     }
 }

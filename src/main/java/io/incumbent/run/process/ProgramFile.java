@@ -28,14 +28,20 @@ final class ProgramFile {
             throw new CommandLineException(NOT_FOUND, notFoundMessage(name));
         }
         var executable = candidates.stream().filter(Descriptors::isExecutable).findFirst();
-        var file = executable.orElseGet(candidates::getFirst);
-        var problem = new Interpreters(path).check(file);
-        if (problem.isPresent()) {
-            int exitCode = executable.isPresent() ? problem.get().exitCode() : NOT_EXECUTABLE;
-            throw new CommandLineException(exitCode, problem.get().message());
+        var interpreters = new Interpreters(path);
+        if (executable.isEmpty()) {
+            // A problem with the interpreter is reported first, because chmod alone would not fix it.
+            var file = candidates.getFirst();
+            var message = interpreters.check(file).map(Interpreters.Problem::message);
+            throw new CommandLineException(
+                    NOT_EXECUTABLE, message.orElse(file + " is not executable. Use chmod +x to fix it."));
         }
-        return executable.orElseThrow(
-                () -> new CommandLineException(NOT_EXECUTABLE, file + " is not executable. Use chmod +x to fix it."));
+        var problem = interpreters.check(executable.get());
+        if (problem.isPresent()) {
+            throw new CommandLineException(
+                    problem.get().exitCode(), problem.get().message());
+        }
+        return executable.get();
     }
 
     /**

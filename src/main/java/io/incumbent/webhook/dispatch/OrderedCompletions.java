@@ -11,8 +11,8 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Holds the successful deliveries of signals with an ordering key for the next claim, which records them as
- * {@link Completions}. Completions that no claim records go to the {@link OutcomeReporter}.
+ * Holds successful deliveries of ordered signals until the next claim statement, which records them in its own
+ * transaction to save a commit (see {@link Completions}). If no claim follows, they go to the {@link OutcomeReporter}.
  */
 final class OrderedCompletions {
 

@@ -18,46 +18,55 @@ import org.postgresql.util.HostSpec;
  * Orders PostgreSQL hosts by the outcome of their last login. After one failed login to the primary, the driver starts
  * over with the first host in the URL. If that host does not respond, a caller with a short timeout never gets past it.
  *
+ * <p>The order is:
+ *
+ * <ol>
+ *   <li>Hosts that have worked before and whose last login was answered with an error. Such a host is probably still
+ *       the primary, so it also precedes a host that has accepted a login.
+ *   <li>The other hosts that respond, in the driver's order.
+ *   <li>Hosts that did not respond. The one that timed out most recently is last.
+ * </ol>
+ *
  * <p>Hosts are not tried concurrently, because a former primary that still accepts writes could respond first.
  */
 final class HostOrder {
 
-    /** The rank of a host that has worked before and still responds. It is probably the primary. */
-    private static final long FIRST = -1;
-
-    private static final long UNRANKED = 0;
+    private static final long PROBABLE_PRIMARY = -1;
+    private static final long DRIVER_ORDER = 0;
 
     private final Set<HostSpec> everConnected = new HashSet<>();
 
-    /** The hosts whose last login failed. Lower ranks come first, and the latest timeout has the highest rank. */
-    private final Map<HostSpec, Long> ranks = new HashMap<>();
+    /** The rank of each host whose last login failed. Lower ranks come first. */
+    private final Map<HostSpec, Long> ranksAfterFailure = new HashMap<>();
 
-    private long timeouts;
+    /** The rank of the host that timed out most recently. Each timeout gets a higher rank than all earlier ones. */
+    private long lastRank = DRIVER_ORDER;
 
     synchronized List<CandidateHost> sort(Iterable<CandidateHost> candidates) {
         var sorted = new ArrayList<CandidateHost>();
         candidates.forEach(sorted::add);
         // With targetServerType=preferPrimary, the candidates that accept any server must remain last.
         sorted.sort(Comparator.comparing((CandidateHost host) -> host.targetServerType == HostRequirement.any)
-                .thenComparingLong(host -> ranks.getOrDefault(host.hostSpec, UNRANKED)));
+                .thenComparingLong(host -> ranksAfterFailure.getOrDefault(host.hostSpec, DRIVER_ORDER)));
         return sorted;
     }
 
     synchronized void onSuccess(HostSpec host) {
         everConnected.add(host);
-        ranks.remove(host);
+        ranksAfterFailure.remove(host);
     }
 
     synchronized void onFailure(HostSpec host, SQLException error) {
         boolean abandoned = Thread.currentThread().isInterrupted();
-        if (abandoned && everConnected.contains(host) && !ranks.containsKey(host)) {
+        boolean lastLoginSucceeded = everConnected.contains(host) && !ranksAfterFailure.containsKey(host);
+        if (abandoned && lastLoginSucceeded) {
             return; // A caller that gives up is no reason to leave a working host.
         }
         if (abandoned || Causes.anyMatch(error, HostOrder::isUnresponsive)) {
-            timeouts++;
-            ranks.put(host, timeouts);
+            lastRank++;
+            ranksAfterFailure.put(host, lastRank);
         } else {
-            ranks.put(host, everConnected.contains(host) ? FIRST : UNRANKED);
+            ranksAfterFailure.put(host, everConnected.contains(host) ? PROBABLE_PRIMARY : DRIVER_ORDER);
         }
     }
 

@@ -123,7 +123,7 @@ public final class SqlStates {
                 || hasPrefix(e, CLASS_OPERATOR_INTERVENTION, CLASS_SYSTEM_ERROR, CLASS_INTERNAL_ERROR);
     }
 
-    /** Like {@link #isCommitOutcomeUnknown}, for work that may also have failed to get a connection. */
+    /** Like {@link #isCommitOutcomeUnknown}, but false if the work never got a connection and so cannot have run. */
     public static boolean mayHaveCommitted(SQLException e) {
         return isCommitOutcomeUnknown(e) && !isAnyOf(e, UNABLE_TO_CONNECT, CONNECTION_REJECTED, CANNOT_CONNECT_NOW);
     }
